@@ -17,7 +17,7 @@ import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
 import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
-import { isolate, t } from "./i18n/i18n.js";
+import { isolate, numberText, t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { shareLanguage } from "./i18n/worker.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
@@ -32,6 +32,7 @@ import { showOwnRemoval } from "./people/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
+import { followTheme } from "./settings/theme.js";
 import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { nameApp, serverName } from "./ui/logo.js";
@@ -74,7 +75,7 @@ function setTitle(store) {
   const unread = store.totalUnread;
   const server = serverName(store.client.hello);
   const name = store.current ? `${isolate(store.titleOf(store.current))} · ${server}` : server;
-  document.title = unread > 0 ? `(${unread}) ${name}` : name;
+  document.title = unread > 0 ? `(${numberText(unread)}) ${name}` : name;
 }
 
 /** Registers this device for push notifications again once the client has connected with its new token. */
@@ -214,6 +215,7 @@ function showConversations(remembered) {
 }
 
 async function start() {
+  followTheme();
   finishLogout();
   // Do not fetch the list of failover nodes for invite, setup and reset links. Those links need a request of their own,
   // and the first screen must load within five requests.

@@ -8,6 +8,7 @@ import { tabStorage } from "./browser/storage.js";
 import { startIfSupported } from "./browser/baseline.js";
 import { t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
+import { followTheme } from "./settings/theme.js";
 import { h } from "./ui/dom.js";
 import { tokenView } from "./views/token.js";
 
@@ -40,6 +41,7 @@ function watch(token) {
 }
 
 startIfSupported(async () => {
+  followTheme();
   await applyLanguage();
   document.title = `${t("Cluster")} · Caucus`;
   const kept = tabStorage.getItem(TOKEN_KEY);

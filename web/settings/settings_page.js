@@ -12,6 +12,7 @@ import { field } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { isTouchScreen } from "../ui/keys.js";
 import { deviceSettings, sharedSettings } from "./notification_settings.js";
+import { themeField } from "./theme.js";
 
 function section(title, ...rows) {
   return rows.some(Boolean) && h("section", {}, h("h3", {}, title), h("div", { class: "settings-card" }, ...rows));
@@ -45,7 +46,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
   return [
     section(t("Notifications on this device"), deviceSettings(store, alerts)),
     section(t("Notifications on all devices"), knows("notifications.set") && sharedSettings(store, alerts)),
-    section(t("Appearance"), h("div", { class: "settings-fields" }, compactSetting(store))),
+    section(t("Appearance"), h("div", { class: "settings-fields" }, themeField(), compactSetting(store))),
     section(
       t("General"),
       languageField(store),

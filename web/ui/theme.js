@@ -13,6 +13,12 @@ const VARIABLES = { background: "--canvas", panel: "--panel", text: "--text", fo
 const mix = (from, to, share) => from.map((value, i) => Math.round(value + (to[i] - value) * share));
 const toCss = colour => `rgb(${colour.join(" ")})`;
 
+/**
+ * Works like the CSS function of the same name, which older browsers lack. In css/base.css, the active theme's variable
+ * is unset, so its fallback applies. The other theme's variable is empty.
+ */
+export const lightDark = (light, dark) => `var(--if-light,${light}) var(--if-dark,${dark})`;
+
 function luminanceOf(colour) {
   const [red, green, blue] = colour
     .map(value => value / 255)
@@ -46,7 +52,7 @@ function channelsOf(colour) {
 function paletteOf(accent) {
   const light = shadesOf(accent, LIGHT_GROUND, BLACK);
   const dark = shadesOf(accent, DARK_GROUND, WHITE);
-  const shade = name => `light-dark(${toCss(light[name])}, ${toCss(dark[name])})`;
+  const shade = name => lightDark(toCss(light[name]), toCss(dark[name]));
   const [ink, opposite] = contrastOf(accent, WHITE) >= CONTRAST_MIN ? [WHITE, BLACK] : [BLACK, WHITE];
   return {
     "--accent": shade("text"),
@@ -63,9 +69,13 @@ function paletteOf(accent) {
 /** `theme` is "light" or "dark", and `accent` a CSS colour. Any other value
  * means the default: the device's theme, and Caucus' own colour. */
 export function applyTheme(options) {
-  const { style } = document.documentElement;
-  style.colorScheme = ["light", "dark"].includes(options.theme) ? options.theme : "";
+  const { style, dataset } = document.documentElement;
+  dataset.theme = options.theme ?? "";
   const accent = channelsOf(options.accent);
   for (const [name, value] of Object.entries(paletteOf(accent ?? BLACK))) style.setProperty(name, accent ? value : "");
-  for (const [option, name] of Object.entries(VARIABLES)) style.setProperty(name, options[option] ?? "");
+  for (const [option, name] of Object.entries(VARIABLES)) {
+    const value = options[option] ?? "";
+    // A colour that this browser cannot parse would make the background transparent.
+    style.setProperty(name, option === "font" || CSS.supports("background", value) ? value : "");
+  }
 }

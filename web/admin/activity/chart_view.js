@@ -26,12 +26,12 @@ const MOVES = {
 
 const timeText = (ts, timeStyle) => formatTime(ts, { timeStyle });
 
-/** Resolves a theme colour for the canvas, which supports neither CSS variables nor `light-dark()`. */
+/** Resolves a theme colour for the canvas, which does not support CSS variables. */
 const paint =
   (name, percent = 100) =>
   ({ root }) => {
-    root.style.color = `color-mix(in srgb, var(--${name}) ${percent}%, transparent)`;
-    return getComputedStyle(root).color;
+    root.style.color = `var(--${name})`;
+    return getComputedStyle(root).color.replace(")", `, ${percent}%)`);
   };
 
 /** Finds data points with a gap on both sides. No line passes through them, so they are drawn as dots. */

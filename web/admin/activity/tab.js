@@ -46,9 +46,7 @@ export function activityTab({ operate, signal }) {
     if (activity) charts.hidden = activity.points.length === 0;
     if (activity?.points.length) views.forEach(view => view.draw(activity));
   }
-  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => views.forEach(view => view.repaint()), {
-    signal,
-  });
+  addEventListener("themechange", () => views.forEach(view => view.repaint()), { signal });
   signal.addEventListener("abort", () => {
     clearTimeout(timer);
     views.forEach(view => view.destroy());
