@@ -1,7 +1,7 @@
 // The page at /admin. Its tabs are loaded only for an admin.
 
 import { BASE } from "../base_url.js";
-import { t } from "../i18n/i18n.js";
+import { loadAdminCatalogue, t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { convOf } from "../ui/names.js";
 import { bannerView } from "../views/banner.js";
@@ -17,8 +17,8 @@ const notice = text => h("p", { class: "admin-notice", role: "status" }, text);
 
 async function contentFor(store, operate, signal) {
   if (store.client.hello.role !== "admin") return notice(t("This page is for the admins of this server."));
-  return import("./tabs.js").then(
-    ({ tabsView }) => tabsView(store, operate, signal),
+  return Promise.all([import("./tabs.js"), loadAdminCatalogue()]).then(
+    ([{ tabsView }]) => tabsView(store, operate, signal),
     () => notice(t("This page could not be loaded. Please reload it.")),
   );
 }

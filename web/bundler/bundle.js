@@ -14,7 +14,8 @@ import { BASELINE } from "../browser/baseline.js";
 import { emojiCodes, emojiTable } from "./emoji_table.js";
 import { cataloguesPlugin, readCatalogues } from "./catalogues.js";
 import { lazyStyles } from "./lazy_styles.js";
-import { extractMessages, WEB } from "./messages.js";
+import { extractMessages, isAdminOnly, listDeclarations, WEB } from "./messages.js";
+import { compileStyles } from "./styles.js";
 
 /** cmake/embed.py recognises content-hashed file names by this number of hexadecimal digits. */
 const HASH_LENGTH = 12;
@@ -41,6 +42,14 @@ function read(path, encoding = "utf8") {
 const messages = extractMessages();
 const catalogues = readCatalogues(messages, read);
 sources.add(join(WEB, "locales")); // adding a translation must trigger a rebuild
+for (const path of listDeclarations()) sources.add(join(WEB, path));
+
+const keysWhere = isWanted => [...messages.keys()].filter(key => isWanted(messages.get(key)));
+const pageCatalogues = cataloguesPlugin(
+  catalogues,
+  keysWhere(message => !isAdminOnly(message)),
+  keysWhere(isAdminOnly),
+);
 
 function hashOf(text) {
   return createHash("sha256").update(text).digest("hex").slice(0, HASH_LENGTH);
@@ -57,7 +66,7 @@ async function bundleScript(path, entryFileNames) {
     input: join(WEB, path),
     cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [emojiTable, lazyStyles, cataloguesPlugin(catalogues), nodeResolve({ browser: true })],
+    plugins: [emojiTable, lazyStyles, pageCatalogues, nodeResolve({ browser: true })],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY") throw new Error(warning.message);
     },
@@ -88,7 +97,7 @@ async function bundleScript(path, entryFileNames) {
 async function bundlePage(path) {
   const html = read(path);
   const scripts = await bundleScript(SCRIPT.exec(html)[1], HASHED_SCRIPT);
-  const css = await minify([...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"), { loader: "css" });
+  const css = await compileStyles([...html.matchAll(STYLE)].map(([, href]) => read(href)).join("\n"));
   const style = `${basename(path, ".html")}-${hashOf(css)}.css`;
   const icon = `data:image/svg+xml;base64,${read("favicon.svg", "base64")}`;
   outputs.set(style, css);
@@ -105,9 +114,7 @@ async function bundlePage(path) {
 
 /** Returns a script that defines the exports of worker_imports.js, with the service worker's strings in all languages. */
 async function bundleWorkerImports() {
-  const keys = [...messages]
-    .filter(([, { files }]) => files.has("push_worker.js") || files.has("files/kinds.js"))
-    .map(([key]) => key);
+  const keys = keysWhere(({ files }) => files.has("push_worker.js") || files.has("files/kinds.js"));
   const bundle = await rollup({
     input: join(WEB, "worker_imports.js"),
     plugins: [

@@ -8,6 +8,7 @@ import { po } from "gettext-parser";
 import { keyOf, placeholdersOf, WEB } from "./messages.js";
 
 const PREFIX = "catalogue.";
+const ADMIN_PREFIX = `${PREFIX}admin.`;
 /** Sample counts that cover every plural category that an integer can have. */
 const SAMPLES = [...Array(200).keys(), 1_000_000];
 
@@ -76,21 +77,19 @@ export function readCatalogues(messages, read) {
   );
 }
 
-/** A Rollup plugin that provides the catalogue modules. With `keys`, they contain only those messages. */
-export function cataloguesPlugin(catalogues, keys) {
+/** A Rollup plugin that provides two modules per language: the messages in `keys`, and those in `adminKeys`. */
+export function cataloguesPlugin(catalogues, keys, adminKeys = []) {
+  const indexOf = prefix => `{${[...catalogues.keys()].map(tag => `"${tag}": () => import("${prefix}${tag}")`)}}`;
   return {
     name: "catalogues",
     resolveId: id => (id.startsWith(PREFIX) ? `${id}.js` : null),
     load(id) {
       if (id === join(WEB, "i18n/catalogues.js"))
-        return `export const CATALOGUES = {${[...catalogues.keys()].map(
-          tag => `"${tag}": () => import("${PREFIX}${tag}")`,
-        )}};`;
+        return `export const CATALOGUES = ${indexOf(PREFIX)}, ADMIN_CATALOGUES = ${indexOf(ADMIN_PREFIX)};`;
       if (!id.startsWith(PREFIX)) return null;
-      const entries = Object.entries(catalogues.get(basename(id, ".js").slice(PREFIX.length)));
-      return `export default ${JSON.stringify(
-        Object.fromEntries(entries.filter(([key]) => keys?.includes(key) ?? true)),
-      )};`;
+      const catalogue = catalogues.get(id.split(".").at(-2));
+      const entries = (id.startsWith(ADMIN_PREFIX) ? adminKeys : keys).map(key => [key, catalogue[key]]);
+      return `export default ${JSON.stringify(Object.fromEntries(entries))};`;
     },
   };
 }

@@ -1,4 +1,5 @@
-// Extracts the translatable strings that the web client passes to `t`, `tc` and `tn`.
+// Extracts the translatable strings that the web client passes to `t`, `tc` and `tn`, and that the server's setting
+// declarations pass to `tr`.
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +14,15 @@ const ARGUMENTS = new Map([
   ["tc", ["msgctxt", "msgid"]],
   ["tn", ["msgid", "msgid_plural"]],
 ]);
+
+const DECLARATIONS = "../apps/caucusd/settings";
+const CPP_STRING = /"(?:[^"\\]|\\.)*"/g;
+const CPP_TRANSLATION = new RegExp(`\\btr\\(((?:\\s*${CPP_STRING.source})*)(\\s*\\))?`, "g");
+/** The scripts that are loaded only through admin/tabs.js. */
+const ADMIN_TABS = /^admin\/(activity|groups|keys|people|reports|settings|tabs|webhooks)\b/;
+
+export const isAdminOnly = ({ files }) =>
+  [...files].every(file => file.startsWith(DECLARATIONS) || ADMIN_TABS.test(file));
 
 /** Returns a UI string's key in a translation catalogue. */
 export const keyOf = ({ msgctxt, msgid }) => (msgctxt ? `${msgctxt}\x04${msgid}` : msgid);
@@ -61,6 +71,21 @@ function checkValues(call, { msgid, msgid_plural = "" }, file) {
   if (missing) throw new Error(`${file}: "${msgid}" gets no value for ${missing}`);
 }
 
+export function listDeclarations() {
+  const names = readdirSync(join(WEB, DECLARATIONS)).filter(name => name.endsWith(".cpp"));
+  return names.sort().map(name => join(DECLARATIONS, name));
+}
+
+function readDeclaredTexts(file) {
+  return [...readFileSync(join(WEB, file), "utf8").matchAll(CPP_TRANSLATION)].map(([, literals, end]) => {
+    if (!end) throw new Error(`${file}: a text to translate must be a string literal`);
+    return literals
+      .match(CPP_STRING)
+      .map(literal => JSON.parse(literal))
+      .join("");
+  });
+}
+
 /** Returns all translatable strings as a Map: key -> {msgctxt, msgid, msgid_plural, files}. */
 export function extractMessages() {
   const messages = new Map();
@@ -78,5 +103,10 @@ export function extractMessages() {
     known.files.add(file);
     messages.set(keyOf(message), known);
   });
+  for (const file of listDeclarations())
+    for (const msgid of readDeclaredTexts(file)) {
+      const message = { msgctxt: "setting", msgid, files: new Set([file]) };
+      messages.set(keyOf(message), message);
+    }
   return messages;
 }

@@ -2,3 +2,5 @@
 // locales/. Unbundled, the web client is English only.
 
 export const CATALOGUES = {};
+/** The strings that only the admin tabs use. They are not part of the initial load. */
+export const ADMIN_CATALOGUES = {};

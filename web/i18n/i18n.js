@@ -1,7 +1,7 @@
 // Translates UI strings (decision 0059). As in gettext, the English string is the key. The bundler extracts the strings
 // from calls to `t`, `tc` and `tn`, so they must be literals.
 
-import { CATALOGUES } from "./catalogues.js";
+import { ADMIN_CATALOGUES, CATALOGUES } from "./catalogues.js";
 
 export const LANGUAGES = ["en", ...Object.keys(CATALOGUES)];
 
@@ -13,6 +13,8 @@ const RTL_TEXT =
 const ENGLISH = { tag: "en", messages: {} };
 
 let current = ENGLISH;
+/** The locale for times, dates and numbers. */
+let formatTag = ENGLISH.tag;
 let newestChoice;
 /** A cache, because creating an Intl formatter is much slower than using one. */
 const formatters = new Map();
@@ -36,18 +38,41 @@ export function findLanguage(tag) {
  * Loads the first language in `tags` (one tag or a list) that has a catalogue. Falls back to English if there is none
  * or the download fails. Does not update text that is already rendered.
  */
-export async function setLanguage(tags) {
+export async function setLanguage(tags, browserTag = globalThis.navigator?.language) {
   const tag = [tags].flat().find(findLanguage) ?? "en";
   const choice = (newestChoice = CATALOGUES[findLanguage(tag)]?.().then(
     module => ({ tag, messages: module.default }),
     () => ENGLISH,
   ) ?? { tag, messages: {} });
   const loaded = await choice;
-  if (choice === newestChoice) current = loaded;
+  if (choice !== newestChoice) return;
+  current = loaded;
+  formatTag = findFormatTag(browserTag);
 }
 
-/** Returns a cached formatter for the current language, for example `intl(Intl.PluralRules)`. */
-export function intl(Formatter, options, tag = current.tag) {
+/**
+ * Formats follow the browser's locale, even if it has no translation. If it has one and another language was chosen,
+ * they follow that language, because the user may be unable to read the browser's month names.
+ */
+function findFormatTag(browserTag) {
+  const offered = findLanguage(browserTag);
+  if (offered && offered !== findLanguage(current.tag)) return wordingTag();
+  try {
+    return Intl.DateTimeFormat.supportedLocalesOf(browserTag)[0] ?? current.tag;
+  } catch {
+    return current.tag; // a malformed tag
+  }
+}
+
+/** Adds the strings of the admin tabs to the current language. They stay in English if the download fails. */
+export async function loadAdminCatalogue() {
+  const chosen = current;
+  const module = await ADMIN_CATALOGUES[findLanguage(chosen.tag)]?.().catch(() => undefined);
+  chosen.messages = { ...module?.default, ...chosen.messages };
+}
+
+/** Returns a cached formatter for the user's locale. Pass `language()` as `tag` for grammar and wording. */
+export function intl(Formatter, options, tag = formatTag) {
   // Include the UTC offset in the key, because a formatter does not follow changes of the device's time zone.
   const key = JSON.stringify([Formatter.name, tag, options, new Date(0).getTimezoneOffset()]);
   if (!formatters.has(key)) formatters.set(key, new Formatter(tag, options));
@@ -101,6 +126,7 @@ export function tc(context, message, values) {
 /** Translates a plural: `tn("{count} member", "{count} members", count)`. */
 export function tn(singular, plural, count, values) {
   const forms = current.messages[singular];
-  const text = forms?.[intl(Intl.PluralRules).select(count)] ?? forms?.other ?? (count === 1 ? singular : plural);
+  const text =
+    forms?.[intl(Intl.PluralRules, {}, current.tag).select(count)] ?? forms?.other ?? (count === 1 ? singular : plural);
   return fill(text, { count, ...values });
 }

@@ -1,6 +1,6 @@
 // Pure functions that format times, names and messages for display. The current time is passed as an argument.
 
-import { intl, listText, relativeTimeText, t, tn } from "../i18n/i18n.js";
+import { intl, language, listText, relativeTimeText, t, tn } from "../i18n/i18n.js";
 
 export { linkParts } from "./links.js";
 
@@ -25,7 +25,7 @@ export function sameDay(a, b) {
 }
 
 export function clockOf(ms) {
-  return formatTime(ms, { hour: "numeric", minute: "2-digit" });
+  return formatTime(ms, { timeStyle: "short" });
 }
 
 export function fullTimeOf(ms) {
@@ -139,5 +139,5 @@ export function durationText(seconds) {
   const [unit, size] = Object.entries({ year: 365 * 86_400, day: 86_400, hour: 3600, minute: 60, second: 1 }).find(
     ([, length]) => seconds % length === 0,
   );
-  return intl(Intl.NumberFormat, { style: "unit", unit, unitDisplay: "long" }).format(seconds / size);
+  return intl(Intl.NumberFormat, { style: "unit", unit, unitDisplay: "long" }, language()).format(seconds / size);
 }

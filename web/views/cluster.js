@@ -1,6 +1,6 @@
 // Renders the cluster's health and, for each node, its leader and replica counts, connections and lag.
 
-import { isolate, t, tn } from "../i18n/i18n.js";
+import { isolate, numberText, t, tn } from "../i18n/i18n.js";
 import { h, reconcile } from "../ui/dom.js";
 
 const stateTexts = () => ({ active: t("active"), draining: t("draining"), removed: t("removed") });
@@ -34,7 +34,7 @@ function card(node, cluster, groups) {
       h("span", { class: "tag link" }, linkWords(node, cluster)),
       node.zone && h("span", { class: "tag" }, t("zone {zone}", { zone: node.zone })),
     ),
-    gauge(t("Leaders"), node.leaders, groups, String(node.leaders)),
+    gauge(t("Leaders"), node.leaders, groups, numberText(node.leaders)),
     gauge(
       t("Replicas"),
       node.replicas,

@@ -6,7 +6,7 @@ import { isOpen } from "../client/entries.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
 import { errorText } from "../i18n/errors.js";
-import { t } from "../i18n/i18n.js";
+import { numberText, t } from "../i18n/i18n.js";
 import { linkCardOf } from "../link_previews/loader.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
@@ -181,7 +181,7 @@ function reactions(message, { store, me, actions }) {
             tabindex: -1,
             disabled: !store.mayHere("react"),
             "aria-pressed": String(users.includes(me)),
-            "aria-label": `${reaction} ${users.length}: ${reactorsOf(users, store)}`,
+            "aria-label": `${reaction} ${numberText(users.length)}: ${reactorsOf(users, store)}`,
             title: reactorsOf(users, store),
             onClick: () => actions.react(message, reaction),
             onContextmenu: event => {
@@ -190,7 +190,7 @@ function reactions(message, { store, me, actions }) {
             },
           },
           reaction,
-          h("span", {}, users.length),
+          h("span", {}, numberText(users.length)),
         ),
       ),
     )

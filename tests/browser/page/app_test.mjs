@@ -123,12 +123,33 @@ withNode("the web client as a PWA", scene => {
     await anna.leave();
   });
 
+  it("a chosen theme applies in other tabs, and before the app's script runs", { timeout: LIMIT_MS }, async () => {
+    const anna = await arrive(scene.node.url, "block");
+    await anna.register();
+    const other = await anna.context.newPage();
+    const hasBackground = colour =>
+      other.waitForFunction(wanted => getComputedStyle(document.body).backgroundColor === wanted, colour);
+    await other.goto(scene.node.url);
+    await anna.page.goto(`${scene.node.url}#/settings`);
+    await anna.page.getByLabel("Theme").selectOption("Dark");
+    await hasBackground("rgb(14, 17, 23)");
+    assert.equal(await other.locator('[name="theme-color"][media="all"]').getAttribute("content"), "#151922");
+    await anna.page.getByLabel("Theme").selectOption("Light");
+    await other.emulateMedia({ colorScheme: "dark" });
+    await other.route("**/*.js", route => route.fulfill({ contentType: "text/javascript", body: "" }));
+    await other.reload();
+    await hasBackground("rgb(243, 244, 248)");
+    const styles = await other.evaluate(async () => (await fetch(document.styleSheets[0].href)).text());
+    assert.ok(!styles.includes("light-dark("));
+    await anna.leave();
+  });
+
   it("a reload fetches a new build, whose service worker drops the old one", { timeout: LIMIT_MS }, async () => {
     const site = Object.assign(await startSite(scene.node), { build: 1 });
     const url = `http://127.0.0.1:${site.address().port}/`;
     const anna = await arrive(url);
     const { page, context } = anna;
-    const script = () => page.locator("script").getAttribute("src");
+    const script = () => page.locator("script[src]").getAttribute("src");
     await waitForWorker(page);
     site.build = 2;
     const started = context.waitForEvent("serviceworker");

@@ -14,8 +14,8 @@ const PLAIN = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 const ACCENTED = "áƀçďéƒğĥíĵķľɱñóþɋŕšţúʋŵχýžÁƁÇĎÉƑĞĤÍĴĶĽṀÑÓÞɊŔŠŢÚƲŴΧÝŽ";
 /** Strings that are not translated: test user names, keyboard keys and technical names. */
 const UNTRANSLATED = new RegExp(
-  "Caucus|olga|berg|ann|lee|ben|ott|mile|zola|Ctrl|Alt|Shift|Enter|Esc|\\bK\\b|billing|archive|https" +
-    "|(ws|http)://\\S+",
+  "Caucus|olga|berg|ann|lee|ben|ott|mile|zola|Ctrl|Alt|Shift|Enter|Esc|billing|archive|https" +
+    "|\\b([BCIKUXZ]|F10|[KMG]B)\\b|(ws|http)://\\S+",
   "gi",
 );
 
@@ -152,6 +152,7 @@ withClub("translations", [], club => {
       invites: "form",
       reports: ".report",
       groups: ".record-actions",
+      settings: ".setting",
       keys: "form",
       webhooks: "form",
     })) {

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { compileCatalogue, readCatalogues } from "../../../web/bundler/catalogues.js";
-import { extractMessages, isTranslation, visitScripts } from "../../../web/bundler/messages.js";
+import { extractMessages, isAdminOnly, isTranslation, visitScripts } from "../../../web/bundler/messages.js";
 import { CaucusError } from "../../../web/caucus.js";
 import { CATALOGUES } from "../../../web/i18n/catalogues.js";
 
@@ -16,7 +16,7 @@ for (const [tag, catalogue] of readCatalogues(messages, read)) CATALOGUES[tag] =
 CATALOGUES.fr = () => Promise.reject(new Error("no network"));
 const { direction, language, setLanguage, t } = await import("../../../web/i18n/i18n.js");
 const { errorText } = await import("../../../web/i18n/errors.js");
-const { membersText } = await import("../../../web/ui/format.js");
+const { clockOf, durationText, membersText, shortTimeOf } = await import("../../../web/ui/format.js");
 const { noticeText } = await import("../../../web/ui/notices.js");
 
 /** Matches English prose: a capitalised word, or two words. */
@@ -85,6 +85,31 @@ test("the first language with a catalogue wins, and English is the fallback", as
     await setLanguage(tags);
     assert.deepEqual([language(), t("Send")], [tag, text]);
   }
+});
+
+test("times and numbers follow the browser's locale, with or without a translation", async () => {
+  const time = new Date(2027, 0, 5, 0, 5);
+  for (const [chosen, browser, expected] of [
+    ["en-US", "it-IT", "it-IT"],
+    [null, "it-IT", "it-IT"],
+    [null, "sv", "sv"],
+    ["de", "de-CH", "de-CH"],
+    [null, "en-GB", "en-GB"],
+    ["en", "ja", "en-GB"],
+    [null, "en-US@posix", "en"],
+  ]) {
+    await setLanguage([chosen, browser], browser);
+    assert.equal(clockOf(time), time.toLocaleString(expected, { timeStyle: "short" }));
+    assert.equal(shortTimeOf(time), time.toLocaleString(expected, { dateStyle: "medium", timeStyle: "short" }));
+    assert.ok(membersText(12_345).startsWith((12_345).toLocaleString(expected)));
+  }
+  await setLanguage("sv", "sv");
+  assert.equal(durationText(7200), "2 hours");
+});
+
+test("the strings of the setting declarations are extracted for the admin catalogue", () => {
+  assert.ok(isAdminOnly(messages.get("setting\x04Server name")));
+  assert.ok(!isAdminOnly(messages.get("Settings")));
 });
 
 test("Arabic runs from right to left, and has six plural forms", async () => {
