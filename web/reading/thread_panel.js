@@ -130,7 +130,9 @@ export class ThreadPanel {
   #afterMove() {
     const { current: one, reading, isLooking } = this.#store;
     if (!one || !this.#replies || this.#replies !== reading.replies || reading.threadState.isLoading) return;
-    this.#list.extend(this.#replies);
+    // Load the scroll target first. After older replies, the list would no longer be near its end.
+    if (this.#target && this.#replies.hasNewer && this.#store.client.state === "online") this.#replies.loadNewer();
+    else this.#list.extend(this.#replies);
     if (!this.#target && isLooking && this.#wasLooking) this.#markSeen(reading.threadState);
   }
 
@@ -180,6 +182,7 @@ export class ThreadPanel {
     this.#wasAtEnd = false;
     if (this.#replies.hasNewer) this.#store.reading.openThread(this.#replies.thread, Infinity);
     this.#list.position.toEnd();
+    this.#store.changed(); // no scroll event follows if the list was already at its end
   }
 
   #onKey(event) {

@@ -39,7 +39,7 @@ export class ThreadState {
     return this.#store.unreadRepliesOf(this.#store.current, this.thread);
   }
 
-  /** Fetches the state unless it is current. Calls `onMoved()` if the response changes `firstUnread`. */
+  /** Fetches the state unless it is current. Calls `onMoved()` if the response may change `firstUnread`. */
   load(onMoved) {
     const { conv, thread } = this;
     const { client, current: one, hasFollowedThreads } = this.#store;
@@ -52,7 +52,7 @@ export class ThreadState {
       const first = one.unreadReplies.find(reply => reply.thread === thread);
       if (this.isLoading && unread > 0 && (!first || first.omitted)) {
         this.#unreadFrom = Math.max(read, unsentMark, thread) + 1;
-        if (this.#unreadFrom !== first?.seq) onMoved();
+        onMoved();
       }
       if (changes.size === 0) this.isFollowing = following;
       this.isLoading = false;

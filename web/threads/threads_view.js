@@ -6,7 +6,7 @@ import { repliesText } from "../reading/quote.js";
 import { timeOf } from "../search/results.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
-import { h, icon, iconButton, orElse } from "../ui/dom.js";
+import { h, icon, orElse } from "../ui/dom.js";
 import { authoredText, fullTimeOf } from "../ui/format.js";
 import { threadHashOf } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
@@ -92,7 +92,8 @@ export function threadsView(store, signal) {
     const unfollow = async () => (await setFollowing(store, item, false)) && threads.remove(item);
     return {
       version: JSON.stringify([state, disabled]),
-      build: () => h("li", {}, linkOf(item, state, store), iconButton("muted", t("Unfollow"), unfollow, { disabled })),
+      build: () =>
+        h("li", {}, linkOf(item, state, store), Object.assign(textButton(t("Unfollow"), unfollow), { disabled })),
     };
   }
 

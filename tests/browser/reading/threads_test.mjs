@@ -98,6 +98,8 @@ withNode("threads", scene => {
   it("open at the first unread reply; sending does not mark off-screen replies as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
     const first = await club.say("anna", "Count");
+    const read = await club.fill("read", 50, () => ({ reply_to: first, thread_only: true }));
+    await club.ask("anna", "mark.thread", { thread: first, seq: read.at(-1) });
     await club.fill("number", 45, () => ({ reply_to: first, thread_only: true }));
     await club.fill("line", 60);
     const anna = await club.arrive({ seq: `thread/${first}` });
