@@ -44,6 +44,8 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
            {"user", notice.user.value()}};
   if (notice.type != notice_type::test)
     out["conv"] = notice.conv.value();
+  if (notice.type == notice_type::clear && notice.unread > 0)
+    out["badge"] = notice.unread;
   if (notice.type != notice_type::message)
     return dump_sanitized(out);
   out.update({{"kind", to_string(notice.kind)},

@@ -466,18 +466,19 @@ private:
     if (!is_current(key, job))
       co_return;
     if (rows.empty() || !rows[0].news)
-      co_return clear_notification(key, job);
+      co_return clear_notification(key, job, 0);
+    auto notice = make_notice(key.user, rows[0], shows_text(key.user));
+    notice.is_quiet = current_level(key, rows[0]) != notify_level::all;
     const auto cause = rows[0].news->cause;
     if (const auto pushed = std::max(job->pushed.seq, rows[0].news->pushed);
         cause <= pushed) {
       if (cause < std::max(pushed, job->seq())) // deleted or read since
-        co_return clear_notification(key, job);
+        co_return clear_notification(
+          key, job, notice.is_quiet ? notice.quiet_unread : notice.unread);
       co_return finish(key, job);
     }
     std::vector<push_offer> offers(1);
-    offers[0].notice = make_notice(key.user, rows[0], shows_text(key.user));
-    offers[0].notice.is_quiet
-      = current_level(key, rows[0]) != notify_level::all;
+    offers[0].notice = std::move(notice);
     const auto named = AWAIT(members_.add_names(std::move(offers)));
     if (!is_current(key, job) || hold(key, job))
       co_return;
@@ -529,11 +530,14 @@ private:
     return true;
   }
 
-  void clear_notification(const job_key& key, const job_ptr& job) {
+  /// `badge` counts the earlier messages that are still unread.
+  void clear_notification(const job_key& key, const job_ptr& job,
+                          std::uint64_t badge) {
     if (job->pushed.is_shown)
       send_all(key, job,
                {.user = key.user,
                 .conv = key.conv,
+                .unread = badge,
                 .type = outbound::notice_type::clear});
     else
       finish(key, job);

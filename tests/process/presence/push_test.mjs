@@ -174,7 +174,8 @@ test("a push names the mentioned users, and is cleared when a moderator deletes 
   const { seq } = await liam.send(conv, "spam");
   await receiver.hears("the spam", push => push.seq === seq, "deleted");
   await ann.ask("msg.delete", { conv, seq });
-  await receiver.hears("the clearing", ({ type }) => type === "clear", "deleted");
+  const clear = await receiver.hears("the clearing", ({ type }) => type === "clear", "deleted");
+  assert.deepEqual(clear, { type: "clear", user, conv, badge: 1 });
 });
 
 test("a push has the beginning of the text, unless its user or the operator hides that", async () => {
