@@ -133,7 +133,8 @@ test("threads are listed unread first across conversations, and follow changes r
   assert.deepEqual(rowsOf(await dan.ask("thread.list", { before: first.next })), ["2,0,1,2"]);
   await dan.ask("thread.unfollow", { conv: convs[0], thread: 1 });
   await phone.event("the change", ({ ev, following }) => ev === "thread.followed" && !following);
-  await dan.ask("conv.delete", { conv: convs[1] });
+  await dan.ask("conv.remove", { conv: convs[1], members: ["cat"] });
+  await dan.ask("conv.leave", { conv: convs[1] });
   assert.deepEqual(rowsOf(await dan.ask("thread.list")), ["2,0,1,2"]);
 });
 
