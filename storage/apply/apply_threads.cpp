@@ -406,6 +406,10 @@ std::uint32_t state_machine::note_reply(const conversation_row& conv,
   for (const auto& user : users) {
     auto* member = view_.member(keys_, conv.conv, user);
     if (auto one = threads.find_follower(user, place.root)) {
+      // Clients detect the end of a stream through `participants`, which lack
+      // the users who began to follow during the stream.
+      if (reply.seq <= one->row.read && !lists_user(place.participants, user))
+        continue;
       if (threads.add_reply(*one, reply, conv.head) && changes != nullptr
           && !lists_user(place.participants, user))
         changes->members.push_back(member->row);
