@@ -8854,10 +8854,40 @@ components:
             text:
               type: string
               description: The message text. Included only in Web Push notifications.
+            mentions:
+              description: The display names of the users that `text` mentions.
+              type: array
+              items:
+                type: object
+                required:
+                  - user
+                  - name
+                properties:
+                  user:
+                    $ref: "#/components/schemas/UserId"
+                  name:
+                    type: string
+            files:
+              description: The attachments of a message without text. Included only in Web Push notifications.
+              type: array
+              items:
+                type: object
+                required:
+                  - name
+                  - type
+                properties:
+                  name:
+                    type: string
+                  type:
+                    type: string
             unread:
               type: integer
               minimum: 1
-        - description: The user has read the conversation.
+            badge:
+              type: integer
+              minimum: 1
+              description: The conversation's unread mentions and thread replies. Present at the level `mentions`, unless equal to `unread`.
+        - description: Dismisses the conversation's notification, because its message was read or deleted.
           type: object
           required:
             - type
@@ -8871,6 +8901,10 @@ components:
               $ref: "#/components/schemas/UserId"
             conv:
               $ref: "#/components/schemas/ConvId"
+            badge:
+              type: integer
+              minimum: 1
+              description: The number of earlier messages that are still unread and match the notification level, if any.
         - description: A test notification sent by `push.test`.
           type: object
           required:
