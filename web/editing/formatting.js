@@ -128,8 +128,8 @@ function toggleLink({ text, start, end }) {
 export const FORMATS = [
   { keys: "B", label: () => t("Bold"), toggle: state => toggleInline(state, "**") },
   { keys: "I", label: () => t("Italic"), toggle: state => toggleInline(state, "*") },
-  { keys: "Shift+X", label: () => t("Strikethrough"), toggle: state => toggleInline(state, "~~") },
-  { keys: "Shift+C", label: () => t("Inline code"), toggle: state => toggleInline(state, "`") },
-  { keys: "Alt+Shift+C", label: () => t("Code block"), toggle: toggleCodeBlock },
-  { keys: "Shift+U", label: () => t("Insert link"), toggle: toggleLink },
+  { keys: "shift+X", label: () => t("Strikethrough"), toggle: state => toggleInline(state, "~~") },
+  { keys: "shift+C", label: () => t("Inline code"), toggle: state => toggleInline(state, "`") },
+  { keys: "alt+shift+C", label: () => t("Code block"), toggle: toggleCodeBlock },
+  { keys: "shift+U", label: () => t("Insert link"), toggle: toggleLink },
 ];

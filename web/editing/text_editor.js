@@ -8,7 +8,7 @@ import { FORMATS } from "./formatting.js";
 /** How many drafts keep their undo history. The least recently opened one is dropped first. */
 const HISTORIES_MAX = 10;
 /** The EditHistory method for each shortcut and `inputType`. The Edit menu and iOS gestures cause input events. */
-const STEPS = { Z: "undo", "Shift+Z": "redo", Y: "redo", historyUndo: "undo", historyRedo: "redo" };
+const STEPS = { Z: "undo", "shift+Z": "redo", Y: "redo", historyUndo: "undo", historyRedo: "redo" };
 const TYPING = ["insertText", "deleteContentBackward", "deleteContentForward"];
 
 export class TextEditor {

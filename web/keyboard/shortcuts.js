@@ -20,7 +20,11 @@ const listKeys = () => [
   [t("Edit your last message"), "↑"],
   [t("Start a new line"), "Shift", "Enter"],
   [t("Send from inside a code block"), CTRL, "Enter"],
-  ...FORMATS.map(({ label, keys }) => [label(), CTRL, ...keys.replace("Alt", ALT).split("+")]),
+  ...FORMATS.map(({ label, keys }) => [
+    label(),
+    CTRL,
+    ...keys.replace("alt", ALT).replace("shift", "Shift").split("+"),
+  ]),
   [t("Undo"), CTRL, "Z"],
   [t("Redo"), CTRL, "Shift", "Z"],
   [t("Cancel, close, or leave the message box"), "Esc"],

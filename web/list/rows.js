@@ -91,7 +91,7 @@ export class Rows {
     if (!focused || event.altKey || event.ctrlKey || event.metaKey) return;
     const [link, options] = this.#window.nodeOf(focused).children;
     const move = step => this.#focusAt(this.shown.findIndex(({ conv }) => conv === focused) + step);
-    const action = {
+    const actions = {
       ArrowUp: () => move(-1),
       ArrowDown: () => move(1),
       PageUp: () => move(1 - this.#window.inView.length),
@@ -101,7 +101,8 @@ export class Rows {
       ArrowLeft: () => link.focus(),
       ArrowRight: () => options.focus(),
       ContextMenu: () => options.offsetParent && options.click(),
-    }[event.shiftKey && event.key === "F10" ? "ContextMenu" : logicalKey(event)];
+    };
+    const action = event.shiftKey && event.key === "F10" ? actions.ContextMenu : actions[logicalKey(event)];
     if (!action) return;
     event.preventDefault();
     action();

@@ -91,6 +91,7 @@ export class OpenGroups {
     if (group.isLink)
       return h("li", {}, recordText(t("Linked group")), h("button", { type: "submit", class: "quiet" }, t("Join")));
     const isMember = this.#client.conversations.has(group.conv);
+    const join = () => this.#join(() => this.#client.join(group.conv));
     return h(
       "li",
       {},
@@ -98,7 +99,7 @@ export class OpenGroups {
       recordText(nameOf(group), isMember && t("Joined"), membersText(group.members), plainTopic(group)),
       isMember
         ? textButton(t("Open"), () => this.#onJoined(group))
-        : textButton(t("Join"), () => this.#join(() => this.#client.join(group.conv)), "quiet join"),
+        : h("button", { type: "button", class: "quiet join", onClick: join }, t("Join")),
     );
   }
 

@@ -30,8 +30,8 @@ export function letterOf({ key = "", code, altKey }) {
   return isLatin ? key.toUpperCase() : /^Key(.)$/.exec(code)?.[1];
 }
 
-/** Names the keys that are pressed with Ctrl, or with Cmd on a Mac, such as "Shift+X". Null without that modifier. */
+/** Names the keys that are pressed with Ctrl, or with Cmd on a Mac, such as "shift+X". Null without that modifier. */
 export function shortcutOf(event) {
   if (!(isApple() ? event.metaKey : event.ctrlKey)) return null;
-  return `${event.altKey ? "Alt+" : ""}${event.shiftKey ? "Shift+" : ""}${letterOf(event)}`;
+  return `${event.altKey ? "alt+" : ""}${event.shiftKey ? "shift+" : ""}${letterOf(event)}`;
 }

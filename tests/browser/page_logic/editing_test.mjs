@@ -32,12 +32,12 @@ it("a formatting shortcut adds its style, and then removes it", () => {
     ["B", "- «a\n\n- b»", "- **«a**\n\n- **b»**"],
     ["I", "**«b»**", "***«b»***"],
     ["I", "请«看»一下", "请*«看»*一下"],
-    ["Shift+X", "`«b»`", "~~`«b»`~~"],
-    ["Shift+C", "«__init__»", "`«__init__»`"],
-    ["Alt+Shift+C", "«a\n b»", "```\n«a\n b»\n```"],
-    ["Alt+Shift+C", "«»", "```\n«»\n```"],
-    ["Shift+U", "«plan»", "[plan](«»)"],
-    ["Shift+U", "«https://x.org/a_(b)»", "[«»](https://x.org/a_(b))"],
+    ["shift+X", "`«b»`", "~~`«b»`~~"],
+    ["shift+C", "«__init__»", "`«__init__»`"],
+    ["alt+shift+C", "«a\n b»", "```\n«a\n b»\n```"],
+    ["alt+shift+C", "«»", "```\n«»\n```"],
+    ["shift+U", "«plan»", "[plan](«»)"],
+    ["shift+U", "«https://x.org/a_(b)»", "[«»](https://x.org/a_(b))"],
   ])
     assert.deepEqual([press(keys, plain), press(keys, formatted)], [formatted, plain]);
 });
@@ -63,8 +63,8 @@ it("shortcuts work in other keyboard layouts, and use Cmd on a Mac", () => {
   const codeBlock = { code: "KeyC", altKey: true, shiftKey: true };
   assert.equal(on("Win32", { ctrlKey: true, key: "и", code: "KeyB" }), "B");
   assert.equal(on("Win32", { ctrlKey: true, key: "z", code: "KeyY" }), "Z");
-  assert.notEqual(on("Win32", { ctrlKey: true, key: "Ć", ...codeBlock }), "Alt+Shift+C"); // AltGr in Polish
-  assert.equal(on("MacIntel", { metaKey: true, key: "Ç", ...codeBlock }), "Alt+Shift+C");
+  assert.notEqual(on("Win32", { ctrlKey: true, key: "Ć", ...codeBlock }), "alt+shift+C"); // AltGr in Polish
+  assert.equal(on("MacIntel", { metaKey: true, key: "Ç", ...codeBlock }), "alt+shift+C");
   assert.equal(on("MacIntel", { ctrlKey: true, key: "b", code: "KeyB" }), null);
 });
 
