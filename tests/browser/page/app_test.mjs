@@ -135,6 +135,7 @@ withNode("the web client as a PWA", scene => {
     await hasBackground("rgb(14, 17, 23)");
     assert.equal(await other.locator('[name="theme-color"][media="all"]').getAttribute("content"), "#151922");
     await anna.page.getByLabel("Theme").selectOption("Light");
+    await hasBackground("rgb(243, 244, 248)");
     await other.emulateMedia({ colorScheme: "dark" });
     await other.route("**/*.js", route => route.fulfill({ contentType: "text/javascript", body: "" }));
     await other.reload();

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
@@ -56,7 +57,7 @@ withClub("the composer and the message menu", [], club => {
     const touch = (type, ...touchPoints) => cdp.send("Input.dispatchTouchEvent", { type, touchPoints });
     const hold = async (target, name) => {
       await target.tap({ trial: true });
-      const { x, y } = await target.boundingBox();
+      const { x, y } = await until("the target", () => target.boundingBox()); // null while a row is replaced
       await touch("touchStart", { x: x + 8, y: y + 8 });
       const dialog = page.getByRole("dialog", { name });
       await dialog.waitFor();
@@ -83,14 +84,15 @@ withClub("the composer and the message menu", [], club => {
     await page.getByRole("dialog", { name: "Emoji" }).waitFor();
   });
 
-  // This test must be the last one, because it stops the node.
-  it("edit and discard unsent messages while offline", async () => {
+  it("edit and discard unsent messages while offline", async t => {
     const conv = await club.group("ann", "Board", ["ben"]);
+    await club.say("ben", conv, "When do we meet?");
     const ann = await club.visit("ann", `#/c/${conv}`);
     const { page } = ann;
     const box = page.locator("#composer");
-    await box.waitFor();
+    await ann.sees("When do we meet?");
     await club.node.kill();
+    t.after(() => club.node.up());
     await ann.disconnected();
     for (const text of ["wrong room", "See you at tenn"]) await ann.write(text);
     const file = { name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("plan") };

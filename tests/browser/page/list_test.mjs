@@ -1,9 +1,9 @@
 // A long list of conversations on two devices, with a real node.
 
 import assert from "node:assert/strict";
-import { it } from "node:test";
+import { before, it } from "node:test";
 
-import { laterTimestamp } from "../../process/lib/wait.mjs";
+import { laterTimestamp, until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
@@ -16,12 +16,14 @@ const hasDraft = ({ page }, text) =>
   page.waitForFunction(wanted => document.querySelector("#composer").value === wanted, text);
 
 withClub("the list of conversations", [], club => {
-  it("begins with old mentions and favourites, and is the same on all devices", async () => {
-    const convs = {};
+  const convs = {};
+  let mention;
+
+  before(async () => {
     const direct = await club.ask("zola", "conv.create", { kind: "direct", members: ["olga"] });
     await club.say("olga", direct.conv, "Salut");
     for (const title of ["Budget", "Chess", "Noise"]) convs[title] = await club.group("ben", title, ["olga"]);
-    const seq = await club.say("ben", convs.Budget, "@olga, yes or no?", { mentions: ["olga"] });
+    mention = await club.say("ben", convs.Budget, "@olga, yes or no?", { mentions: ["olga"] });
     await club.say("ben", convs.Budget, "Anyway");
     await club.ask("olga", "conv.move", { conv: convs.Chess, folder: "favourites" });
     await club.ask("olga", "conv.notify", { conv: convs.Noise, level: "nothing" });
@@ -29,8 +31,11 @@ withClub("the list of conversations", [], club => {
     for (let i = 0; i < 100; ++i)
       await club.group(["ann", "ben", "zola", "olga"][i % 4], `Project ${i}`, ["olga"], true);
     await laterTimestamp();
+  });
+
+  it("begins with old mentions and favourites, and is the same on all devices", async () => {
     const lunch = await club.group("ben", "Lunch", ["olga"]);
-    await club.ask("olga", "msg.report", { conv: convs.Budget, seq });
+    await club.ask("olga", "msg.report", { conv: convs.Budget, seq: mention });
     const [desk, phone] = [await club.visit("olga"), await club.visit("olga")];
     assert.deepEqual((await desk.page.locator(".row-name").allTextContents()).slice(0, 3), [
       "Budget",
@@ -45,12 +50,13 @@ withClub("the list of conversations", [], club => {
     await desk.page.evaluate(() => location.assign("#/settings"));
     await desk.page.getByLabel("Compact conversation list").check();
     await button(desk.page, "Close settings").click();
+    await desk.page.locator(".settings-page").waitFor({ state: "hidden" });
     await desk.page.reload();
     await desk.page.getByRole("link", { name: "Reported messages 1" }).waitFor();
     await desk.row("Budget").waitFor();
     await checkScreen(desk.page, "list-compact");
     await desk.page.setViewportSize({ width: 1280, height: 720 });
-    const { y, height } = await desk.page.locator(".row").nth(19).boundingBox();
+    const { y, height } = await until("row 20", () => desk.page.locator(".row").nth(19).boundingBox());
     assert(y + height <= 720, `row 20 ends at ${y + height}`);
 
     await button(phone.page, "Direct").click();
@@ -82,8 +88,8 @@ withClub("the list of conversations", [], club => {
     await phone.page.getByText("You're all caught up.").waitFor();
   });
 
-  // The next two tests use the conversations of the first test.
   it("is one tab stop, and keeps the focus while rows move", async () => {
+    await club.ask("olga", "mark.read", { conv: convs.Budget, seq: mention });
     const olga = await club.visit("olga");
     const { page } = olga;
     const press = async (key, name) => {
@@ -129,7 +135,7 @@ withClub("the list of conversations", [], club => {
     await button(dialog, "Show more").click();
     await dialog.getByText("Project 60").waitFor();
     await dialog.getByLabel("Public groups").fill("launch");
-    await dialog.getByText("Project 60").waitFor({ state: "detached" });
+    await dialog.getByText("Project").first().waitFor({ state: "detached" });
     await button(dialog, "Join").click();
     await olga.seesNotice("You joined");
 
@@ -144,6 +150,10 @@ withClub("the list of conversations", [], club => {
 
     await club.say("ben", conv, "The billing run failed for all customers in the northern region");
     await club.say("zola", conv, "Billing works for me");
+    await club.say("zola", conv, "Merci");
+    await until("the group in Olga's list, which a search covers", async () =>
+      (await club.ask("olga", "conv.list")).conversations.some(row => row.conv === conv),
+    );
     await page.keyboard.press("Control+k");
     await input.fill("billing from:ott");
     await page.getByRole("option", { name: "Ben Ott" }).click();
@@ -156,7 +166,7 @@ withClub("the list of conversations", [], club => {
     await page.getByText("Several users match").waitFor();
     await checkScreen(page, "search-senders");
     await page.locator(".results button", { hasText: "Émile" }).click();
-    await page.locator(".result", { hasText: "Bonjour" }).waitFor();
+    await page.locator(".result", { hasText: "Merci" }).waitFor();
     await page.locator(".chat-head .icon-search").click();
     await dialog.getByRole("searchbox").fill("from:emile billing");
     await dialog.getByText("works for me").waitFor();

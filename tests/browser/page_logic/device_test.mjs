@@ -10,7 +10,8 @@ const MINUTE = 60_000;
 setMaxListeners(0); // Node.js warns about more than 10 listeners on an AbortSignal
 
 function openPage(t, { userAgent = "Linux", isTouch = false, isOn = true } = {}) {
-  t.mock.timers.enable({ apis: ["setInterval"] });
+  const intervals = []; // `t.mock.timers` takes different arguments in Node.js 18 and 20
+  t.mock.method(globalThis, "setInterval", callback => intervals.push(callback));
   let now = 1000 * MINUTE;
   t.mock.method(Date, "now", () => now);
   const events = Object.assign(new EventTarget(), { navigator: { userAgent } });
@@ -44,7 +45,7 @@ function openPage(t, { userAgent = "Linux", isTouch = false, isOn = true } = {})
     /** Advances the clock, but fires each timer late, as a throttled tab does. */
     pass(ms) {
       now += ms;
-      t.mock.timers.tick(MINUTE);
+      for (const callback of intervals) callback();
     },
   };
 }

@@ -77,6 +77,12 @@ withNode(
       const requested = new Promise(resolve => {
         sites.pages["/slow"] = resolve;
       });
+      await anna.page.locator("#composer").waitFor();
+      // A busy machine can exceed the SDK's 3 s limit, which client_test.mjs tests with a simulated clock.
+      await anna.page.evaluate(() => {
+        const { setTimeout } = window;
+        window.setTimeout = (callback, ms, ...args) => setTimeout(callback, ms === 3000 ? 60_000 : ms, ...args);
+      });
       await anna.page.locator("#composer").fill("http://chess.test/slow");
       await anna.page.keyboard.press("Enter");
       article({ title: "Slow" })(await requested);

@@ -97,6 +97,10 @@ test("the end of a streamed reply is unread in its thread, and only there", asyn
 
 const IN_THREAD = { in_thread: true };
 
+/// `sync` and `thread.list` include a new conversation only after the user's shard has stored the membership.
+const waitUntilListed = (client, conv) =>
+  until("the membership", async () => (await client.ask("conv.list")).conversations.some(row => row.conv === conv));
+
 test("80 replies count as 80 and are no mentions, and the read position precedes the first", async () => {
   const conv = await newGroup();
   await ann.send(conv, "1");
@@ -120,6 +124,7 @@ test("threads are listed unread first across conversations, and follow changes r
   for (let i = 0; i < 3; i++) {
     const { conv } = await dan.ask("conv.create", { kind: "group", members: ["cat"] });
     convs.push(conv);
+    await waitUntilListed(dan, conv);
     await cat.send(conv, "1");
     assert.equal((await cat.ask("thread.info", { conv, thread: 1 })).following, true);
     await dan.ask("thread.follow", { conv, thread: 1 });
@@ -140,6 +145,7 @@ test("threads are listed unread first across conversations, and follow changes r
 
 test("`sync` and `conv.list` do not grow with read threads", async () => {
   const conv = await newGroup();
+  await waitUntilListed(ann, conv);
   const countFields = async threads => {
     for (let i = 0; i < threads; i++) {
       const { seq } = await reply(cat, conv, (await ann.send(conv, "root")).seq, IN_THREAD);

@@ -10,7 +10,7 @@ import { Cluster } from "../lib/cluster.mjs";
 import { settledEntries } from "../lib/costs/marks.mjs";
 import { Node, binary } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
-import { mint } from "../lib/token.mjs";
+import { adminToken, mint } from "../lib/token.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const args = ["--push-private"];
@@ -300,13 +300,18 @@ async function checkDeferredPushes({ nodes: [one, , victim] }) {
   const desktops = await Promise.all(
     members.map(async (user, i) => {
       await one.register(user);
-      const client = await Client.open(i % 2 ? victim : one, mint(one, user), { active: true });
-      await client.ask("push.register", receiver.webhook(user));
-      return client;
+      return Client.open(i % 2 ? victim : one, mint(one, user), { active: true });
     }),
   );
   const create = async title => (await dan.ask("conv.create", { kind: "group", title, members })).conv;
   const [read, unread] = [await create("Read"), await create("Unread")];
+  // A busy node postpones storing a user's activity, and would send pushes meanwhile.
+  const probe = await dan.send(read, "probe");
+  await until("the stored activity", async () => {
+    const { body } = await call(one, adminToken(one), "GET", `admin/deliveries/${read}/${probe.seq}`);
+    return members.every(user => body.members?.find(row => row.user === user).active);
+  });
+  await Promise.all(desktops.map(client => client.ask("push.register", receiver.webhook(client.user))));
   const { seq } = await dan.send(read, "hi");
   await Promise.all(desktops.map(client => client.ask("mark.read", { conv: read, seq })));
   await dan.send(unread, "hi");
