@@ -72,7 +72,7 @@ class TolerantStorage {
 export const deviceStorage = new TolerantStorage("localStorage");
 export const tabStorage = new TolerantStorage("sessionStorage");
 
-/** Stores a value that the next page load needs. Throws a user-facing error if the browser rejects it. */
+/** Stores a value that the next page load needs. Throws a user-facing error if a reload would lose any value. */
 export function storeForNextPage(storage, key, value) {
   storage.setItem(key, value);
   if (!storage.hasUnsaved) return;

@@ -1,5 +1,5 @@
 // Adds undo and formatting shortcuts to a textarea. Browsers discard their undo history when a script changes the text,
-// so the editor keeps its own. It compares texts, so even a change that bypasses the editor can be undone.
+// so the editor keeps its own. That history stores whole texts, so even a change that bypasses the editor can be undone.
 
 import { shortcutOf } from "../ui/keys.js";
 import { EditHistory } from "./edit_history.js";

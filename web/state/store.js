@@ -137,8 +137,8 @@ export class Store extends People {
     const mentioned = this.mentionsOf(one);
     const isMention = reply => mentioned.some(({ seq }) => seq === reply.seq);
     const replies = this.unreadRepliesOf(one);
-    const mentions = mentioned.length + countReplies(replies) - replies.filter(isMention).length;
-    return { all: Math.max(mentions, this.countUnread(one)), mentions, nothing: 0 }[this.levelOf(one)];
+    const forUser = mentioned.length + countReplies(replies) - replies.filter(isMention).length;
+    return { all: Math.max(forUser, this.countUnread(one)), mentions: forUser, nothing: 0 }[this.levelOf(one)];
   }
 
   /** Counts the unread messages in the main timeline and in followed threads. A reply can be in both. */

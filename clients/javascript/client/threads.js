@@ -122,7 +122,10 @@ export function isInTimeline({ log, last }, reply) {
   return Boolean(message) && !message.thread_only;
 }
 
-/** Returns the unread replies that the user has read in the main timeline, up to each thread's first other one. */
+/**
+ * Returns the items of `unreadReplies` that the user has read in the main timeline. A thread's read position cannot
+ * skip a reply, so the items after a thread's first unseen reply are excluded.
+ */
 export function findRepliesReadInTimeline(conversation) {
   const stillUnread = new Set();
   return conversation.unreadReplies.filter(reply => {
