@@ -2,10 +2,7 @@
 
 import { changed, isMessage, textChangeOf } from "../client/entries.js";
 import { StaleGuard } from "../client/stale_guard.js";
-import { countReplies } from "../client/threads.js";
-
-/** A conversation's `unreadReplies` covers all of its unread threads while the list is shorter than this. */
-const LISTED_THREADS_MAX = 50;
+import { countReplies, mayOmitThreads } from "../client/threads.js";
 
 export const keyOf = ({ conv, thread }) => `${conv} ${thread}`;
 
@@ -51,7 +48,7 @@ export class FollowedThreads {
       message?.seq >= one.log.firstSeq ? message : undefined,
     );
     const replies = this.#store.unreadRepliesOf(one, item.thread);
-    const isUnlisted = item.unread > 0 && one.unreadReplies.length >= LISTED_THREADS_MAX;
+    const isUnlisted = item.unread > 0 && mayOmitThreads(one);
     const counts = !isUnlisted && { unread: countReplies(replies), mention: replies.some(reply => reply.mention) };
     return { ...item, root, last, ts: (last ?? root)?.ts ?? 0, ...counts };
   }

@@ -6,7 +6,8 @@ import { mentionsUser, messageSeqOf } from "./mentions.js";
 
 /** Maximum length of `unreadReplies`. The server lists fewer, so a refetch shortens the list. */
 const REPLIES_MAX = 500;
-/** A reply names at most this many followers in `participants`. */
+/** The server's limits on `unread_replies` and on a reply's `participants` (model/limits/preferences.hpp). */
+const LISTED_REPLIES_MAX = 50;
 const PARTICIPANTS_MAX = 100;
 /** The `threadMarks` key for a read position that applies to all threads. */
 export const ALL_THREADS = 0;
@@ -18,6 +19,11 @@ export function countReplies(replies) {
 
 export function hasOmittedReplies({ unreadReplies }, thread = ALL_THREADS) {
   return unreadReplies.some(reply => reply.omitted && (thread === ALL_THREADS || thread === reply.thread));
+}
+
+/** Whether `unreadReplies` may lack entire unread threads. */
+export function mayOmitThreads({ unreadReplies }) {
+  return unreadReplies.length >= LISTED_REPLIES_MAX;
 }
 
 function addOmitted(replies, thread, count) {
