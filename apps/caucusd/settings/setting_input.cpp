@@ -18,14 +18,17 @@ namespace {
 struct file_field {
   std::string_view name;
   std::string_view path;
-  std::string_view issuer; // from the same line, if any
+  // The next two fields are from the same line. They determine which server
+  // receives the secret, or the tokens that the key signs.
+  std::string_view issuer;
+  std::string_view url;
 };
 
 constexpr std::string_view stored_path = "STORED";
 
-std::string_view find_issuer_field(std::string_view line) {
+std::string_view find_line_field(std::string_view line, std::string_view name) {
   while (!line.empty())
-    if (auto value = take_part(line, ','); take_part(value, '=') == "issuer")
+    if (auto value = take_part(line, ','); take_part(value, '=') == name)
       return value;
   return {};
 }
@@ -35,13 +38,14 @@ std::vector<file_field> find_file_fields(std::string_view text) {
   std::vector<file_field> fields;
   while (!text.empty()) {
     auto line = take_part(text, '\n');
-    const auto issuer = find_issuer_field(line);
+    const auto issuer = find_line_field(line, "issuer");
+    const auto url = find_line_field(line, "url");
     while (!line.empty()) {
       auto value = take_part(line, ',');
       const auto name = take_part(value, '=');
       if (name == "key" || name == "jwks" || name == "secret"
           || name == "secret64")
-        fields.push_back({name, value, issuer});
+        fields.push_back({name, value, issuer, url});
     }
   }
   return fields;
@@ -93,13 +97,14 @@ setting_input add_stored_files(setting_input input,
   for (const auto& field : find_file_fields(input.text)) {
     if (field.path == stored_path) {
       const auto found = std::ranges::find_if(known, [&](const auto& old) {
-        return old.name == field.name && old.issuer == field.issuer;
+        return old.name == field.name && old.issuer == field.issuer
+               && old.url == field.url;
       });
       const auto index = static_cast<std::size_t>(found - known.begin());
       if (index >= stored.files.size())
         throw bad_setting{
           std::string{field.name}
-          + "= is not stored for this provider; supply it again"};
+          + "= is not stored for this issuer or URL; supply it again"};
       next = input.files.insert(next, stored.files[index]);
     }
     ++next;
@@ -113,7 +118,7 @@ std::string hide_paths(const setting_input& input) {
     throw bad_setting{"needs exactly one file for each key=, jwks=, secret= "
                       "and secret64= field"};
   auto text = input.text;
-  for (const auto& [name, path, issuer] : fields | std::views::reverse)
+  for (const auto& [name, path, issuer, url] : fields | std::views::reverse)
     text.replace(static_cast<std::size_t>(path.data() - input.text.data()),
                  path.size(), "FILE");
   return text;

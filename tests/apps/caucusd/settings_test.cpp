@@ -109,6 +109,13 @@ TEST_CASE("a change keeps a stored file only for the same field and issuer") {
   CHECK_FALSE(keeps_stored_files({"key=new,secret=STORED"}));
 }
 
+TEST_CASE("a stored push service key cannot be used with another URL") {
+  const setting_input stored{"key=FILE,topic=a", {"1"}};
+  CHECK(add_stored_files({"key=STORED,topic=b"}, stored).files == stored.files);
+  CHECK_THROWS_AS((void)add_stored_files({"key=STORED,url=https://x"}, stored),
+                  bad_setting);
+}
+
 TEST_CASE("values that mean the same have the same text") {
   CHECK(canonical("keep-messages", {"48h"}) == "2d");
   // Not shortened to "2m", which the parser rejects.
