@@ -13,6 +13,19 @@
 
 namespace caucus {
 
+namespace {
+
+/// Whether the user's default level mutes plain messages. False unless this
+/// node leads the user's shard, because a follower's replica may be stale.
+bool is_known_quiet(const pusher_deps& deps, const user_id& user) {
+  if (deps.actors.leaders.server(shard_of(user)) != deps.actors.node)
+    return false;
+  const auto row = deps.state->user(user);
+  return row && row->group_level() != notify_level::all;
+}
+
+} // namespace
+
 task<std::size_t> member_pushes::notify(conv_id conv) {
   const auto news = deps_.state->unpushed_of(conv);
   if (!news)
@@ -56,6 +69,13 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
     const auto news = member ? finder.find(*member) : std::nullopt;
     if (!news || news->cause <= news->pushed)
       continue;
+    std::optional<message_seq> quiet_cause;
+    if (is_under_default(conv, *member, news->cause, filter.now_ms)) {
+      const auto quiet = quiet_finder.find(*member).value_or(alert{});
+      quiet_cause = quiet.cause > quiet.pushed ? quiet.cause : message_seq{};
+    }
+    if (quiet_cause == message_seq{} && is_known_quiet(deps_, user))
+      continue;
     auto summary
       = summarize(store, seen_by(*row, *member), *member, {.conv = conv});
     summary.news = news;
@@ -63,15 +83,9 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
     found.offers.push_back(
       {make_notice(user, summary, true), summary.last->author().from,
        snowflake::display_time(summary.last->id, summary.last->ts),
-       member->read});
-    auto& added = found.offers.back();
-    added.notice.is_quiet
+       member->read, quiet_cause});
+    found.offers.back().notice.is_quiet
       = level_at(member->notify, filter.now_ms) != notify_level::all;
-    if (is_under_default(conv, *member, news->cause, filter.now_ms)) {
-      const auto quiet = quiet_finder.find(*member).value_or(alert{});
-      added.quiet_cause
-        = quiet.cause > quiet.pushed ? quiet.cause : message_seq{};
-    }
     found.records[user] = {user, news->cause, false, member->changed_at};
   }
   return found;
