@@ -68,9 +68,21 @@ private:
             return;
           refresh_cost_ = presence_units(found.front().conversations.all);
           logic_.recall(found.front(), services_->now());
+          if (found.front().is_active)
+            await_reconnect();
         },
         // Stop on error. The shard then starts a new presence actor.
         [this](const caf::error& why) { self_->quit(why); });
+  }
+
+  /// A user who was active under the previous leader may have lost the
+  /// connection together with that node. Going offline at once would release
+  /// the user's deferred push notifications before the client can reconnect.
+  void await_reconnect() {
+    reconnect_timer_ = self_->run_delayed(limits::away_delay, [this] {
+      reconnect_timer_ = {};
+      on_tick();
+    });
   }
 
   /// Handles `presence.set`. The new status is committed before it is
@@ -138,6 +150,7 @@ private:
     check_invariant(
       session.user == user_,
       "a connection must register with its own user's presence actor");
+    std::exchange(reconnect_timer_, {}).dispose();
     logic_.up(session.session, services_->now(), session.is_active,
               session.again);
     update_away_timer();
@@ -173,7 +186,7 @@ private:
   }
 
   void on_tick() {
-    if (logic_.expire(services_->now()))
+    if (!reconnect_timer_ && logic_.expire(services_->now()))
       publish();
     leave_if_done();
   }
@@ -367,6 +380,7 @@ private:
   people me_;
   std::unique_ptr<delivery> new_profile_; // not announced yet
   caf::disposable away_timer_;
+  caf::disposable reconnect_timer_;
   caf::disposable save_timer_;
   std::uint32_t refresh_cost_ = 0; // the estimated rate-limit cost of `refresh`
   std::uint64_t handled_ = 0;      // messages received from the shard

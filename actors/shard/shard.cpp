@@ -187,6 +187,7 @@ private:
       return;
     untold_.clear();
     unverified_.clear();
+    lost_active_.clear();
     to_repeat_.clear();
     clearing_ = false;
     for (auto& to : deadlines_.abandon())
@@ -290,10 +291,26 @@ private:
     clearing_ = true; // mark users offline in batches, to spare the Raft log
   }
 
+  /// Active connections end `limits::away_delay` later, so that their clients
+  /// can reconnect before the deferred push notifications are released.
   void drop_unverified(node_id node) {
+    const auto deadline = mono_now(self_) + in_ms(limits::away_delay);
     users_.each_unverified(node, [&](const user_id& user, session_id session) {
-      end_session({user, session, node});
+      const session_down lost{user, session, node};
+      if (is_lost_while_active(lost))
+        lost_active_.emplace_back(deadline, lost);
+      else
+        end_session(lost);
     });
+  }
+
+  bool is_lost_while_active(const session_down& lost) {
+    const auto* entry = users_.find(lost.user);
+    return entry != nullptr
+           && std::ranges::any_of(entry->sessions, [&](const auto& one) {
+                return one.id == lost.session && one.is_unverified
+                       && one.is_active == true;
+              });
   }
 
   void check_nodes(mono_ms now) {
@@ -304,6 +321,10 @@ private:
         drop_unverified(one.first);
       return now >= one.second;
     });
+    for (; !lost_active_.empty() && now >= lost_active_.front().first;
+         lost_active_.pop_front())
+      if (is_lost_while_active(lost_active_.front().second))
+        end_session(lost_active_.front().second);
     if (clearing_)
       clearing_ = users_.each_gone(limits::presence_gone_per_tick,
                                    [this, now](const user_id& user) {
@@ -451,6 +472,7 @@ private:
   /// Unreachable nodes, and the deadline at which their client connections are
   /// dropped.
   std::map<node_id, mono_ms> unverified_;
+  std::deque<std::pair<mono_ms, session_down>> lost_active_; // by deadline
   bool clearing_ = false; // still marking users offline after a takeover
   /// Users whose presence must be republished, because clients may have missed
   /// it.

@@ -196,6 +196,34 @@ TEST_CASE_FIXTURE(with_friends,
 }
 
 TEST_CASE_FIXTURE(with_friends,
+                  "an active user has time to reconnect after a node fails") {
+  const node_id peer{7};
+  tell(shard,
+       session_up{user_id{"ann"}, session_id{1}, peer, false, false, true});
+  run();
+  tell(shard, link_changed{peer, boot_id{1}, false});
+  run();
+  advance(limits::away_delay);
+  CHECK(is_stored_active());
+  advance(limits::away_delay);
+  CHECK_FALSE(is_stored_active());
+}
+
+TEST_CASE_FIXTURE(with_friends,
+                  "a new leader gives an active user time to reconnect") {
+  set_active(1, true);
+  const frame::presence_row inherited{user_id{"ann"}, presence_status::online};
+  const auto presence
+    = keep(spawn_presence(system(), services, inherited, shard, log_term{1}));
+  tell(presence, caf::tick_atom_v);
+  run();
+  CHECK(heard_by("bob", "ann").empty());
+  advance(limits::away_delay);
+  CHECK(heard_by("bob", "ann") == list{"offline"});
+  CHECK_FALSE(is_stored_active());
+}
+
+TEST_CASE_FIXTURE(with_friends,
                   "a new leader repeats a status only for a connected user") {
   const frame::presence_row inherited{user_id{"ann"}, presence_status::online};
   const auto presence
