@@ -21,12 +21,21 @@ function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, te
   };
 }
 
+/** If earlier messages are still unread, their count silently replaces the text of the read or deleted message. */
+async function clearNotifications(shown, { conv, badge }) {
+  if (!badge || shown.length === 0) return shown.forEach(notification => notification.close());
+  await followPageLanguage();
+  const [{ title, icon }] = shown;
+  const { body } = wordsOf({ unread: badge });
+  return self.registration.showNotification(title, { body, tag: conv, silent: true, icon, data: { conv } });
+}
+
 /** A conversation has one notification: a new one replaces the old one. */
 async function takePush(push) {
   const { conv, seq, thread, cause, type } = push;
   const tag = conv ?? type;
   const shown = await self.registration.getNotifications({ tag });
-  if (type === "clear") return shown.forEach(notification => notification.close());
+  if (type === "clear") return clearNotifications(shown, push);
   await followPageLanguage();
   const { title, body } = wordsOf({ ...push, text: await pushTextOf(push) });
   // Do not alert again if an open tab has already shown a notification for this message.

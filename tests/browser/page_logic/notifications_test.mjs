@@ -243,6 +243,9 @@ test("the worker keeps one notification for each conversation, and each message 
   assert.deepEqual(await push(direct), ["ann", "1 new message", false]);
   assert.deepEqual(await push(group), ["Tea", "3 new messages, the last one from ann", true]);
   assert.deepEqual(await push({ ...group, seq: 2, text: "Hi" }), ["Tea", "ann: Hi", true]);
+  const partialClear = { type: "clear", conv: "g:1", badge: 2 };
+  assert.deepEqual(await push(partialClear), ["Tea", "2 new messages", undefined]);
   await push({ type: "clear", conv: "g:1" });
+  await push(partialClear);
   assert.deepEqual([...shown.keys()], [direct.conv]);
 });
