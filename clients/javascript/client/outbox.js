@@ -32,6 +32,9 @@ function contentOf({
   };
 }
 
+/** As on the server, a duplicate may have a different link preview. */
+const identityOf = entry => JSON.stringify(contentOf({ ...entry, link_preview: undefined }));
+
 /** A message that was queued before the client first connected has no author yet, so it matches any user. */
 const isSameUser = (a, b) => !a || !b || a === b;
 
@@ -83,7 +86,7 @@ export class Outbox {
       const isLocalOnly = !entry || entry.isLocalOnly;
       this.#entries.add((entry = { ...message, user: this.user, state: "queued", isLocalOnly }));
       this.#save();
-    } else if (JSON.stringify(contentOf(entry)) !== JSON.stringify(contentOf(message))) {
+    } else if (identityOf(entry) !== identityOf(message)) {
       throw new CaucusError("conflict", "Another message with this cid is being sent.");
     }
     return (entry.promise ??= new Promise((resolve, reject) => Object.assign(entry, { resolve, reject })));

@@ -54,6 +54,7 @@ export class Sender {
   }
 
   retry(entry) {
+    this.#outbox.refresh(entry); // otherwise a stale `isLocalOnly` would be saved
     this.#outbox.setState(entry, "queued");
     this.#handlers.onChange(entry.conv, entry.cid);
     this.pump(entry.conv);

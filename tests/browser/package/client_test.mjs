@@ -366,4 +366,15 @@ describe("a message whose link preview is still loading", () => {
       ["hung", undefined],
     ]);
   });
+
+  it("can be sent again with the same cid", async () => {
+    const node = oneConversation();
+    const { client } = await connected(node);
+    const options = { cid: "same", link_preview: Promise.resolve({ code: "signed" }) };
+    const send = () => client.send("c", { text: "link" }, undefined, options);
+    client.close();
+    send();
+    await settled();
+    assert.equal(await Promise.race([send(), settled().then(() => "queued")]), "queued");
+  });
 });

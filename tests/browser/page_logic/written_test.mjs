@@ -93,6 +93,20 @@ describe("unsent messages", () => {
     assert.equal(storage.length, 0);
   });
 
+  it("do not count as discarded if another tab has retried them", async () => {
+    const storage = new Storage();
+    const refusal = { code: "forbidden", retry: false };
+    new Written("anna", storage).save([{ conv: "c", cid: "x", body: {}, isLocalOnly: true, refusal }]);
+    const node = oneConversation();
+    node.intercept = ({ op }) => op === "msg.send"; // no response
+    const openTab = async () => (await connected(node, { outboxStore: new Written("anna", storage) })).client;
+    const [online, offline] = [await openTab(), await openTab()];
+    offline.close();
+    online.retry("x");
+    offline.retry("x");
+    assert.equal(offline.discard("x"), false);
+  });
+
   it("that the node rejected are not sent again after a reload", async () => {
     const storage = new Storage();
     const node = oneConversation();
