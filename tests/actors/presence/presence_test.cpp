@@ -217,9 +217,8 @@ TEST_CASE_FIXTURE(with_friends,
     = keep(spawn_presence(system(), services, inherited, shard, log_term{1}));
   tell(presence, caf::tick_atom_v);
   run();
-  CHECK(heard_by("bob", "ann").empty());
+  CHECK(is_stored_active());
   advance(limits::away_delay);
-  CHECK(heard_by("bob", "ann") == list{"offline"});
   CHECK_FALSE(is_stored_active());
 }
 

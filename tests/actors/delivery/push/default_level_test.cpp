@@ -42,7 +42,9 @@ TEST_CASE_FIXTURE(
   say();
   CHECK(count_pushes() == 0);
   mention();
-  CHECK(count_pushes() == 1);
+  settle(); // a push is queued on disk after `push_first_attempt_wait`
+  CHECK(sender->requests.size() == 1);
+  answer(200);
   say();
   CHECK(count_pushes() == 0);
   CHECK(disk.db->state().applied(shard_of(bob)) == applied);
