@@ -76,6 +76,20 @@ withNode(
       await checkScreen(page, "admin_setting_file");
       assert.equal(await save("jwt-issuer"), "issuer=shop,audience=chat,secret=FILE");
     });
+
+    it("asks before another tab discards an unsaved setting", limit, async () => {
+      const name = row("server-name").getByRole("textbox");
+      const prompt = page.getByRole("dialog", { name: "Discard unsaved changes?" });
+      await name.fill("Acme");
+      await page.getByRole("link", { name: "Groups" }).click();
+      await prompt.getByText("Server name").waitFor();
+      await prompt.getByRole("button", { name: "Cancel" }).click();
+      await page.waitForURL(/#settings$/);
+      assert.equal(await name.inputValue(), "Acme");
+      await page.getByRole("link", { name: "Groups" }).click();
+      await button("Discard").click();
+      await page.getByRole("heading", { name: "Groups", exact: true }).waitFor();
+    });
   },
   ["--invites", "members"],
 );

@@ -120,6 +120,8 @@ export class SettingRow {
 
   #drawEdit() {
     const { source, value, default: initial } = this.#setting;
+    if (this.isEdited) this.element.dataset.unsaved = this.element.querySelector("h4").textContent;
+    else delete this.element.dataset.unsaved;
     this.#buttons.hidden = !this.isEdited && source !== "undecided";
     this.#reset.hidden = this.#fieldset.disabled || value === initial || this.#output() === initial;
     this.#status.replaceChildren(this.isEdited ? t("Not saved") : "");

@@ -39,7 +39,7 @@ function sectionLinks(sections) {
   return h("nav", { class: "setting-links", "aria-label": t("Settings") }, links);
 }
 
-function formOf(settings, { client, operate, signal }) {
+function formOf(settings, { client, operate }) {
   const rows = new Map();
   const sections = new Map();
 
@@ -60,8 +60,6 @@ function formOf(settings, { client, operate, signal }) {
     rows.set(name, new SettingRow({ ...setting, form }, { client, save: change => save(name, change) }));
     sections.get(title).append(rows.get(name).element);
   }
-  const warnOfEdits = event => [...rows.values()].some(row => row.isEdited) && event.preventDefault();
-  addEventListener("beforeunload", warnOfEdits, { signal });
   return [sectionLinks([...sections.values()]), ...sections.values()];
 }
 
