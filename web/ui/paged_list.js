@@ -79,11 +79,17 @@ export class PagedList {
       }
       return page;
     };
+    if (this.items.length === 0) this.#status.textContent ||= t("Loading…");
     return this.attempt(async () => {
-      await this.#guard.runLatest(request, page => {
-        this.#next = page.next;
-        this.update(items => (after ? [...items, ...page.items] : page.items));
-      });
+      try {
+        await this.#guard.runLatest(request, page => {
+          this.#next = page.next;
+          this.update(items => (after ? [...items, ...page.items] : page.items));
+        });
+      } catch (error) {
+        this.#status.textContent = "";
+        throw error;
+      }
     });
   }
 }
