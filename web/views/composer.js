@@ -218,6 +218,8 @@ export class Composer {
     this.#draftKey = draftKey;
     this.#tray.open(conv, draftKey);
     this.#load();
+    // An open thread keeps the focus. Otherwise, a reply would be sent to the whole conversation.
+    if (!thread && this.#store.reading.thread) return;
     // Never autofocus in an iframe, which would steal the focus from the host page.
     if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere) this.input.focus();
   }

@@ -92,6 +92,14 @@ withNode("threads", scene => {
     await panel.getByRole("button", { name: "Follow", exact: true }).waitFor();
     await panel.getByRole("button", { name: "Back to threads" }).click();
     await page.getByText("Threads appear here").waitFor();
+
+    // The link opens a conversation and its thread at once.
+    const { conv } = await club.clients.anna.ask("conv.create", { kind: "group", title: "Notes", members: [] });
+    const { seq } = await club.clients.anna.ask("msg.send", { conv, cid: "n", body: { text: "Note" } });
+    await club.clients.anna.ask("msg.send", { conv, cid: "r", body: { text: "Reply" }, ...inThread(seq) });
+    await rows.getByRole("link").click();
+    await panel.getByRole("button", { name: "Unfollow" }).waitFor();
+    assert.equal(await page.evaluate(() => document.activeElement.id), "thread-composer");
     await club.close();
   });
 
