@@ -61,11 +61,16 @@ function textsByCode(detail) {
   };
 }
 
+/** A failed `import()` has no error code. Chromium and Firefox use the first phrase, and WebKit uses the second. */
+const IMPORT_FAILURE = /dynamically imported module|Importing a module script/;
+
 /**
  * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
  * server's message is used, because it is more specific.
  */
 export function errorText({ name, code, reason, message }) {
+  if (name === TypeError.name && IMPORT_FAILURE.test(message))
+    return t("This page could not be loaded. Please reload it.");
   if (name !== "CaucusError" || isEnglish()) return message;
   const texts = textsByCode(message);
   return texts[reason] ?? texts[code] ?? message;

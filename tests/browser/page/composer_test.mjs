@@ -111,5 +111,9 @@ withClub("the composer and the message menu", [], club => {
     await button(ann.message("See you at tenn"), "Edit").click();
     assert.equal(await box.inputValue(), "See you at tenn");
     assert.deepEqual(await page.evaluate(() => Object.keys(localStorage).filter(key => key.includes("unsent"))), []);
+
+    // Without a service worker, a lazy-loaded view is unavailable offline.
+    await page.getByRole("link", { name: "Threads" }).click();
+    await page.getByText("This page could not be loaded").waitFor();
   });
 });
