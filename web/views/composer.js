@@ -220,8 +220,9 @@ export class Composer {
     this.#load();
     // An open thread keeps the focus. Otherwise, a reply would be sent to the whole conversation.
     if (!thread && this.#store.reading.thread) return;
-    // Never autofocus in an iframe, which would steal the focus from the host page.
-    if (matchMedia("(hover: hover)").matches && parent === window && !isTypingElsewhere) this.input.focus();
+    // An iframe must not steal the focus from its host page.
+    const mayFocus = parent === window || (thread && document.hasFocus());
+    if (matchMedia("(hover: hover)").matches && mayFocus && !isTypingElsewhere) this.input.focus();
   }
 
   close() {
