@@ -5,8 +5,10 @@ import { changeHistory, goBack } from "./ui/history.js";
 import { convOf, hashOf, seqOf, threadHashOf } from "./ui/names.js";
 
 /** Pushes a thread's history entry on top of its conversation's, so Back closes the thread even after a deep link. */
-function writeAddress({ openConv, reading: { thread } }) {
+function writeAddress({ openConv, reading: { thread, isFromThreadsView } }) {
   if (openConv === null || convOf(location.hash) !== openConv) return;
+  // Back returns to the Threads view instead, if the thread was opened there.
+  if (isFromThreadsView && location.hash === threadHashOf(openConv, thread)) return;
   const isAtThread = history.state?.isThread;
   if (isAtThread && !thread) return goBack();
   if (!isAtThread) history.replaceState(history.state, "", hashOf(openConv));

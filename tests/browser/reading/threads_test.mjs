@@ -100,6 +100,10 @@ withNode("threads", scene => {
     await rows.getByRole("link").click();
     await panel.getByRole("button", { name: "Unfollow" }).waitFor();
     assert.equal(await page.evaluate(() => document.activeElement.id), "thread-composer");
+    await page.goBack();
+    await rows.getByRole("link").click();
+    await panel.getByRole("button", { name: "Close thread" }).click();
+    await page.waitForURL(({ hash }) => hash === `#/c/${encodeURIComponent(conv)}`);
     await club.close();
   });
 
