@@ -121,6 +121,8 @@ describe("the examples in tests/vectors", () => {
       "conv.members": ["rights"],
       "presence.watch": ["profiles_unchanged_ms"],
       "conv.bans": ["removed", "muted_until"],
+      "thread.info": ["mention"],
+      "thread.list": ["mention"],
       "link.preview": ["card", "code", "description", "picture"],
       sync: ["partial"],
       "notifications.get": ["quiet_hours", "hide_text", "paused"],
