@@ -38,7 +38,7 @@ struct thread_follow {
 
   void named_rights(auto&) const {}
 
-  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+  [[nodiscard]] static quota_cost cost() { return {2, 2 * row_bytes}; }
 };
 
 struct thread_unfollow {
@@ -71,6 +71,8 @@ struct thread_unfollow {
 
   void named_rights(auto&) const {}
 
+  /// Exempt from the daily write quota. It can store the thread's list of
+  /// followers, but only once per thread.
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 

@@ -322,6 +322,8 @@ struct followed_threads : state_machine {
       add_followers(root, {command.user});
     }
     auto one = find_follower(command.user, root);
+    if (!command.on && !one && !lists_thread(member.row, root))
+      return {.units = units()};
     if (command.on && !one)
       return too_many(limits::followers_max.in(version_),
                       "followers per thread");

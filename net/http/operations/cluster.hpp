@@ -154,10 +154,11 @@ struct setting_put {
     d.required(
       "value", value, api::opaque(1, limits::setting_value_bytes_max),
       "The new value, in the same format as the corresponding caucusd option.");
-    d.optional("files", files, api::list(0, limits::jwt_issuers_max),
-               "The files that `value` refers to, in order of appearance. To "
-               "keep a stored file, omit it here and give `STORED` as its "
-               "path, as in `secret=STORED`. The `issuer` must be unchanged.");
+    d.optional(
+      "files", files, api::list(0, limits::jwt_issuers_max),
+      "The files that `value` refers to, in order of appearance. To "
+      "keep a stored file, omit it here and give `STORED` as its "
+      "path, as in `secret=STORED`. The `issuer` and `url` must be unchanged.");
     d.optional("confirm", is_confirmed,
                "Set to true to confirm a change that deletes data.");
     d.error(errc::forbidden,
