@@ -92,8 +92,8 @@ std::size_t skip_code(std::string_view text, std::size_t start,
     = text.substr(start, std::min<std::size_t>(signs - start, 3));
   const auto end = text.find(fence, signs);
   if (is_strict && end == text.npos && fence.size() == 3) {
-    const auto rest
-      = text.substr(signs); // an optional language tag comes first
+    // An optional language tag follows the fence.
+    const auto rest = text.substr(signs);
     const auto tag_end = std::ranges::find_if_not(rest, is_letter_or_digit);
     if (tag_end != rest.end() && *tag_end == '\n')
       return text.size();

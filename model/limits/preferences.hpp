@@ -27,8 +27,8 @@ inline constexpr std::size_t participants_max = 100;
 /// Maximum unread thread replies listed per member. Further replies are only
 /// counted (`unread_reply::omitted`).
 inline constexpr std::size_t unread_replies_max = 50;
-/// Maximum threads in that list. Further unread threads enter the list when
-/// others are read.
+/// Maximum threads in `unread_replies`. Further unread threads enter the list
+/// when others are read.
 inline constexpr changed_limit listed_threads_max{0, 4, 50};
 static_assert(listed_threads_max.after == unread_replies_max);
 /// Maximum followers per thread, which bounds the writes of a reply. Further

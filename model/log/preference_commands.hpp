@@ -56,8 +56,8 @@ struct set_notify {
   user_id user{};
   notify_level level = notify_level::all;
   unix_ms until_ms = 0;
-  bool is_default
-    = false; // follow the user's `default_level`; `level` is `all`
+  /// Selects the user's `default_level`. `level` is then `all`.
+  bool is_default = false;
 
   static constexpr std::tuple added_fields{
     added_field{&set_notify::is_default, 4}};

@@ -27,8 +27,8 @@ struct static_file {
   std::string_view bytes;
   std::string_view gzipped{}; // empty if there is no gzipped variant
   bool is_immutable = false;  // the path changes with the content
-  std::string
-    generated{}; // replaces `bytes` if the content depends on settings
+  /// Replaces `bytes` if the content depends on settings.
+  std::string generated{};
 };
 
 /// Returns the file at a URL path (with a leading slash, without a query), or

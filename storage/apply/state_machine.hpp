@@ -406,8 +406,8 @@ protected:
   // The thread functions below are in apply_threads.cpp.
   //
   /// Makes the author of a reply that is about to be appended, and the users
-  /// that it mentions, follow its thread. Takes the thread's participants, and
-  /// returns the reply's.
+  /// that it mentions, follow its thread. Returns the reply's `participants`,
+  /// which are derived from the thread's `participants`.
   std::vector<user_id> follow_by_reply(const conversation_row& conv,
                                        const conv_entry& reply,
                                        std::vector<user_id> participants);

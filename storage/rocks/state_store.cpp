@@ -230,7 +230,7 @@ std::optional<follow_row> state_store::follow(const conv_id& conv,
   return find<data_table::follow>(shard_of(conv), conv, user, root);
 }
 
-bool state_store::has_followers(const conv_id& conv, message_seq root) {
+bool state_store::has_thread_row(const conv_id& conv, message_seq root) {
   return find<data_table::thread>(shard_of(conv), conv, root).has_value();
 }
 

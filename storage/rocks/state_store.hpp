@@ -120,8 +120,8 @@ public:
                                    std::size_t limit, bool backwards);
   std::optional<follow_row> follow(const conv_id& conv, const user_id& user,
                                    message_seq root);
-  /// Whether the thread has a `thread_row`. If not, its participants follow it.
-  bool has_followers(const conv_id& conv, message_seq root);
+  /// Without a `thread_row`, a thread's followers are its participants.
+  bool has_thread_row(const conv_id& conv, message_seq root);
   /// Reads a user message or a system message.
   std::optional<conv_entry> message(const conversation_row& conv,
                                     message_seq seq);

@@ -26,7 +26,7 @@ frame::thread_status load_thread_status(storage::state_store& store,
     status.is_following = true;
     status.read = follow->read;
     status.unread = std::max<std::uint64_t>(status.unread, follow->unread);
-  } else if (!store.has_followers(conv.conv, root)) {
+  } else if (!store.has_thread_row(conv.conv, root)) {
     const auto first = store.message(conv, root);
     status.is_following
       = first && first->is_message()
