@@ -89,7 +89,7 @@ before(async () => {
 after(() => cluster.remove());
 
 /// Creates the test data that maximises the command's work.
-async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo, effect, site }) {
+async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo, site }) {
   const conv = op === "conv.delete" ? await newHall() : hub;
   const scene = {
     conv,
@@ -106,7 +106,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   await shop.ask("conv.add", { conv, members: ["whale", ...scene.members] });
   await shop.ask("conv.update", { conv, members: ["whale"], role: "owner" });
   if (op === "presence.set") await whale.ask(op, { status: "online" });
-  if (site === "conversation" && effect !== "reads") scene.seq = (await sendLarge(conv)).seq;
+  if (site === "conversation") scene.seq = (await sendLarge(conv)).seq;
   if (needsStream) scene.seq = (await whale.send(conv, text, { stream: true })).seq;
   if (op === "msg.close")
     for (const n of [1, 2, 3]) await whale.ask("msg.append", { conv, seq: scene.seq, offset: n * text.length, text });
