@@ -40,7 +40,7 @@ caucus_library(auth PUBLIC caucus_model
                        nlohmann_json::nlohmann_json unistring)
 caucus_library(net PUBLIC caucus_model
                PRIVATE Boost::headers OpenSSL::SSL Threads::Threads
-                       nlohmann_json::nlohmann_json unistring)
+                       nlohmann_json::nlohmann_json unistring PkgConfig::md4c)
 caucus_add_emoji_codes(caucus_net)
 caucus_library(files PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto)

@@ -62,6 +62,7 @@ need_module(hiredis hiredis)
 need_module(libzip libzip)
 need_module(libzstd libzstd)
 need_module(libxml libxml-2.0)
+need_module(md4c md4c)
 need_module(sqlite sqlite3>=3.40)
 need_module(ncursesw ncursesw)
 

@@ -55,6 +55,12 @@ inline constexpr std::size_t alert_search_max = 256;
 inline constexpr changed_limit listed_closes_max{0, 3, 8};
 /// Message text in a push is truncated to this size.
 inline constexpr std::size_t push_text_bytes_max = 300;
+/// A phone's text is rendered from this much Markdown. Markup that is closed
+/// later is displayed as typed.
+inline constexpr std::size_t push_source_bytes_max = 2048;
+/// Maximum size of an APNs or FCM payload. A larger payload is sent without the
+/// message text.
+inline constexpr std::size_t phone_push_bytes_max = 4096;
 /// Maximum display names of mentioned users in a push. Further mentions are
 /// displayed as usernames.
 inline constexpr std::size_t push_mentions_max = 16;

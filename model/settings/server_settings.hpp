@@ -42,6 +42,7 @@ struct server_settings {
   bool has_fcm = false;
   bool has_apns = false;
   bool has_push_text = true;
+  bool has_mobile_push_text = false;
   /// Whether outbound requests may use private IP addresses and plain HTTP.
   bool push_private = false;
   bool webhook_private = false;

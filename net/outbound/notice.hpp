@@ -54,7 +54,7 @@ struct notice {
   attention reason = attention::message;
   message_seq cause{};            // see `alert::cause`
   message_seq thread{};           // thread root; 0 for the main timeline
-  notice_preview preview{};       // sent only by Web Push, which encrypts it
+  notice_preview preview{};       // empty if the text must stay hidden
   bool is_quiet = false;          // the notification level is `mentions`
   std::uint64_t quiet_unread = 0; // unread mentions and thread replies
 };

@@ -4,6 +4,7 @@
 #include "model/limits/push.hpp"
 #include "net/outbound/web_push.hpp"
 #include "support/encoding/base64.hpp"
+#include "support/encoding/utf8.hpp"
 #include "support/parsed_url.hpp"
 #include "support/text.hpp"
 
@@ -25,7 +26,7 @@ std::string dump_sanitized(const json& value) {
 
 std::string dump_with_preview(json payload, const notice_preview& preview) {
   if (!preview.text.empty())
-    payload["text"] = preview.text;
+    payload["text"] = truncate_text(preview.text, limits::push_text_bytes_max);
   for (const auto& [user, name] : preview.mentions)
     payload["mentions"].push_back(json{
       {"user", user.value()}, {"name", name.empty() ? user.value() : name}});
@@ -67,15 +68,20 @@ std::string to_json(const notice& notice, bool is_encrypted = false) {
                       : dump_sanitized(out);
 }
 
-/// The title may be empty, as in a test notification. Phones then show only the
-/// app's name.
-std::string title_of(const notice& notice) {
-  if (!notice.title.empty())
-    return notice.title;
+std::string sender_name_of(const notice& notice) {
   return notice.from_name.empty() ? notice.from.value() : notice.from_name;
 }
 
-std::string body_of(const push_device& device, const notice& notice) {
+/// The title may be empty, as in a test notification. Phones then show only the
+/// app's name.
+std::string title_of(const notice& notice) {
+  return notice.title.empty() ? sender_name_of(notice) : notice.title;
+}
+
+std::string body_of(const push_device& device, const notice& notice,
+                    const std::string& text) {
+  if (!text.empty())
+    return notice.title.empty() ? text : sender_name_of(notice) + ": " + text;
   const auto unread = std::to_string(notice.unread);
   if (auto body = device.notification_body; !body.empty()) {
     constexpr std::string_view placeholder = "{unread}";
@@ -89,11 +95,20 @@ std::string body_of(const push_device& device, const notice& notice) {
 }
 
 /// The title and body for APNs and FCM, where the OS displays the notification.
-json notification_for(const push_device& device, const notice& notice) {
-  json notification{{"body", body_of(device, notice)}};
+json notification_for(const push_device& device, const notice& notice,
+                      const std::string& text) {
+  json notification{{"body", body_of(device, notice, text)}};
   if (const auto title = title_of(notice); !title.empty())
     notification["title"] = title;
   return notification;
+}
+
+/// `content-available` wakes an iOS app in the background. `mutable-content`
+/// runs its notification service extension, which can fetch the message text.
+json aps_flags_for(const notice& notice) {
+  if (notice.type == notice_type::clear)
+    return {{"content-available", 1}};
+  return {{"mutable-content", 1}, {"thread-id", notice.conv.value()}};
 }
 
 /// The collapse key: while a device is offline, its push service keeps only the
@@ -118,20 +133,35 @@ request to_webhook(const push_device& device, const notice& notice,
 
 } // namespace
 
+std::string truncate_text(std::string text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max)
+    return text;
+  text.resize(bytes_max);
+  while (!valid_utf8(text))
+    text.pop_back();
+  return text + "…";
+}
+
 request to_fcm(const fcm_account& account, const push_device& device,
-               const notice& notice) {
+               const notice& notice, const std::string& text) {
   const auto tag = topic_of(notice.conv);
   json message{{"token", device.target},
                {"data", {{"caucus", to_json(notice)}}},
                {"android", {{"collapse_key", tag}}}};
-  if (notice.type != notice_type::clear) {
-    message["notification"] = notification_for(device, notice);
+  message["apns"]["payload"]["aps"] = aps_flags_for(notice);
+  if (notice.type == notice_type::clear) {
+    message["apns"]["headers"]
+      = {{"apns-push-type", "background"}, {"apns-priority", "5"}};
+  } else {
+    message["notification"] = notification_for(device, notice, text);
     message["android"]["priority"] = "high";
     message["android"]["notification"]["tag"] = tag;
   }
-  const json body{{"message", message}};
+  auto body = dump_sanitized(json{{"message", message}});
+  if (body.size() > limits::phone_push_bytes_max && !text.empty())
+    return to_fcm(account, device, notice);
   return {
-    account.send_url, {"Content-Type: application/json"}, dump_sanitized(body)};
+    account.send_url, {"Content-Type: application/json"}, std::move(body)};
 }
 
 std::string apns_maker::token(unix_ms now) {
@@ -152,16 +182,15 @@ std::string apns_maker::token(unix_ms now) {
 }
 
 request apns_maker::make(const push_device& device, const notice& notice,
-                         unix_ms now) {
+                         unix_ms now, const std::string& text) {
   constexpr unix_ms day_s = 24 * 60 * 60;
   const bool is_silent = notice.type == notice_type::clear;
-  json body{{"aps",
-             {{"alert", notification_for(device, notice)},
-              {"sound", "default"},
-              {"thread-id", notice.conv.value()}}},
+  json body{{"aps", aps_flags_for(notice)},
             {"caucus", json::parse(to_json(notice))}};
-  if (is_silent)
-    body["aps"] = {{"content-available", 1}};
+  if (!is_silent) {
+    body["aps"]["alert"] = notification_for(device, notice, text);
+    body["aps"]["sound"] = "default";
+  }
   request out{
     account_.base + "/3/device/" + device.target,
     {"Authorization: bearer " + token(now), "apns-topic: " + account_.topic,
@@ -169,6 +198,8 @@ request apns_maker::make(const push_device& device, const notice& notice,
      "apns-collapse-id: " + topic_of(notice.conv),
      "apns-expiration: " + std::to_string(now / 1000 + day_s)},
     dump_sanitized(body)};
+  if (out.body.size() > limits::phone_push_bytes_max && !text.empty())
+    return make(device, notice, now);
   if (is_silent)
     out.headers.emplace_back("apns-priority: 5");
   out.http2 = true;
@@ -215,15 +246,16 @@ std::optional<request> request_maker::to_browser(const push_device& device,
 }
 
 std::optional<request> request_maker::make(const push_device& device,
-                                           const notice& notice,
-                                           unix_ms now) const try {
+                                           const notice& notice, unix_ms now,
+                                           const std::string& text) const try {
   switch (device.kind) {
     case push_kind::webhook: return to_webhook(device, notice, now);
     case push_kind::webpush: return to_browser(device, notice, now);
     case push_kind::fcm:
-      return fcm_ ? std::optional{to_fcm(*fcm_, device, notice)} : std::nullopt;
+      return fcm_ ? std::optional{to_fcm(*fcm_, device, notice, text)}
+                  : std::nullopt;
     case push_kind::apns:
-      return apns_ ? std::optional{apns_->make(device, notice, now)}
+      return apns_ ? std::optional{apns_->make(device, notice, now, text)}
                    : std::nullopt;
   }
   return std::nullopt;

@@ -16,9 +16,14 @@
 
 namespace caucus::outbound {
 
+/// Cuts longer text at a character boundary, and appends an ellipsis.
+[[nodiscard]] std::string truncate_text(std::string text,
+                                        std::size_t bytes_max);
+
 /// Builds an FCM request. `with_fcm_tokens` adds the `Authorization` header.
 [[nodiscard]] request to_fcm(const fcm_account& account,
-                             const push_device& device, const notice& notice);
+                             const push_device& device, const notice& notice,
+                             const std::string& text = {});
 
 /// Credentials for APNs token-based authentication.
 struct apns_account {
@@ -35,7 +40,7 @@ public:
   explicit apns_maker(apns_account account) : account_(std::move(account)) {}
 
   [[nodiscard]] request make(const push_device& device, const notice& notice,
-                             unix_ms now);
+                             unix_ms now, const std::string& text = {});
 
 private:
   /// Caches the provider token for 40 minutes. APNs rejects tokens that are
@@ -68,9 +73,11 @@ public:
   [[nodiscard]] std::string public_key() const;
 
   /// Builds the push request. Returns nothing if this device cannot be
-  /// notified.
-  [[nodiscard]] std::optional<request>
-  make(const push_device& device, const notice& notice, unix_ms now) const;
+  /// notified. FCM and APNs never receive `notice.preview`: a phone displays
+  /// `text`, or the unread count if `text` is empty.
+  [[nodiscard]] std::optional<request> make(const push_device& device,
+                                            const notice& notice, unix_ms now,
+                                            const std::string& text = {}) const;
 
 private:
   [[nodiscard]] std::optional<request> to_browser(const push_device& device,

@@ -40,6 +40,7 @@ MAY_INCLUDE = {
 SHARED = {"runtime", "messages", "services"}
 SUBFOLDERS = {
     "net": {
+        "markdown": {"slack"},
         "session": {"protocol"},
         "http": {"admission", "session", "protocol", "slack"},
         "transfer": {"http", "admission", "protocol"},

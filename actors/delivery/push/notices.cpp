@@ -2,26 +2,20 @@
 #include "actors/delivery/push/notices.hpp"
 
 #include "model/limits.hpp"
+#include "net/markdown/plain_text.hpp"
 #include "support/encoding/json_view.hpp"
-#include "support/encoding/utf8.hpp"
 #include "support/text.hpp"
 
 namespace caucus {
 
 namespace {
 
-std::string push_text_of(const message_entry& message) {
-  std::string text{json_view::parse(message.body)["text"].text()};
-  if (text.size() <= limits::push_text_bytes_max)
-    return text;
-  text.resize(limits::push_text_bytes_max);
-  while (!valid_utf8(text))
-    text.pop_back();
-  return text + "…";
-}
+constexpr std::string_view hook_name_prefix = "(bot) ";
 
 outbound::notice_preview preview_of(const message_entry& message) {
-  outbound::notice_preview preview{push_text_of(message)};
+  outbound::notice_preview preview{outbound::truncate_text(
+    std::string{json_view::parse(message.body)["text"].text()},
+    limits::push_source_bytes_max)};
   const auto text = ascii_lowercase(preview.text);
   for (const auto& user : message.mentions)
     if (preview.mentions.size() < limits::push_mentions_max
@@ -54,12 +48,24 @@ outbound::notice make_notice(const user_id& user,
   notice.seq = row.last->seq;
   notice.from = row.last->from;
   if (!message->hook.empty())
-    notice.from_name = "(bot) " + message->hook;
+    notice.from_name = std::string{hook_name_prefix} + message->hook;
   if (row.last->is_thread_reply())
     notice.thread = message->thread->root;
   if (shows_text)
     notice.preview = preview_of(*message);
   return notice;
+}
+
+std::string phone_text_of(const outbound::notice& notice) {
+  net::markdown_context context{
+    .has_escapes = notice.from_name.starts_with(hook_name_prefix)};
+  for (const auto& [user, name] : notice.preview.mentions)
+    if (!name.empty())
+      context.names[ascii_lowercase(user.value())] = name;
+  auto text = net::plain_text_of(notice.preview.text, context);
+  for (const auto& file : notice.preview.files)
+    text += (text.empty() ? "" : ", ") + file.name;
+  return outbound::truncate_text(std::move(text), limits::push_text_bytes_max);
 }
 
 } // namespace caucus

@@ -12,4 +12,7 @@ namespace caucus {
                                            const frame::conv_summary& row,
                                            bool shows_text);
 
+/// Renders the preview as plain text, which a phone displays verbatim.
+[[nodiscard]] std::string phone_text_of(const outbound::notice& notice);
+
 } // namespace caucus

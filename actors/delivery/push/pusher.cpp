@@ -661,7 +661,11 @@ private:
         return std::nullopt;
       device.key = *key;
     }
-    return deps_.maker()->make(device, notice, deps_.now());
+    const bool has_phone_text
+      = (device.kind == push_kind::fcm || device.kind == push_kind::apns)
+        && deps_.settings.get().has_mobile_push_text;
+    return deps_.maker()->make(device, notice, deps_.now(),
+                               has_phone_text ? phone_text_of(notice) : "");
   }
 
   void send_one(std::uint64_t number, const request_row& row) {

@@ -518,6 +518,14 @@ const std::vector<setting> setting_table = {
    tr("Include the start of the message in Web Push notifications, which are "
       "encrypted"),
    switch_type(&server_settings::has_push_text, setting_form::word)},
+  {.name = "mobile-push-text",
+   .section = section::notifications,
+   .label = tr("Show message text in mobile apps"),
+   .description = tr("Also include the message text in FCM and APNs "
+                     "notifications, which Google and Apple can read"),
+   .type
+   = switch_type(&server_settings::has_mobile_push_text, setting_form::word),
+   .added_in = version_1_1},
   {"max-file", section::messages, tr("Maximum file size"),
    tr("Maximum size of an uploaded file"),
    size_type(&server_settings::max_file, tr("No uploads"))},

@@ -172,6 +172,38 @@ TEST_CASE(
   CHECK(apple.make({}, push, 0).body.find("title") == std::string::npos);
 }
 
+TEST_CASE("a phone shows the sender and the text, if they fit the payload") {
+  apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
+  auto push = message;
+  const auto shown = [&](const std::string& text) {
+    const json alert
+      = json::parse(apple.make({}, push, 0, text).body)["aps"]["alert"];
+    const auto fcm = json::parse(to_fcm(google(), {}, push, text).body);
+    CHECK(fcm["message"]["notification"] == alert);
+    return alert;
+  };
+  push.from_name = "Ann";
+  CHECK(shown("hi") == json{{"title", "Tea"}, {"body", "Ann: hi"}});
+  CHECK(shown(std::string(2048, '"')) == shown(""));
+  push.title.clear();
+  CHECK(shown("hi") == json{{"title", "Ann"}, {"body", "hi"}});
+}
+
+TEST_CASE("an iOS app can process every push, also through FCM") {
+  apns_maker apple{{*signing_key::read(curve()), "K", "TEAM", "org.app"}};
+  auto push = message;
+  auto fcm = json::parse(to_fcm(google(), {}, push).body);
+  auto apns = json::parse(apple.make({}, push, 0).body);
+  CHECK(fcm["message"]["apns"]["payload"]["aps"]["mutable-content"] == 1);
+  CHECK(apns["aps"]["mutable-content"] == 1);
+  push.type = notice_type::clear;
+  fcm = json::parse(to_fcm(google(), {}, push).body);
+  apns = json::parse(apple.make({}, push, 0).body);
+  CHECK(apns["aps"].dump() == R"({"content-available":1})");
+  CHECK(fcm["message"]["apns"]["payload"]["aps"] == apns["aps"]);
+  CHECK(fcm["message"]["apns"]["headers"]["apns-priority"] == "5");
+}
+
 TEST_CASE("phones cannot be reached without an account") {
   const request_maker maker{accounts{"secret", "", {}, {}}};
   CHECK_FALSE(maker.make({"d", push_kind::fcm, "x"}, message, 0));
