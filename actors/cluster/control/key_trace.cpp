@@ -1,7 +1,7 @@
 // Lists or revokes the webhooks and account access created with an API key.
 #include "actors/cluster/control/key_trace.hpp"
 
-#include "actors/services/requests.hpp"
+#include "actors/services/retries.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
@@ -20,6 +20,26 @@ struct key_tracer : key_trace_request {
   router_actor router;
 };
 
+/// Sends an idempotent request, and repeats it after a leader change.
+template <class Handle, class Message>
+auto ask_across_failover(const key_tracer& job, Handle target,
+                         Message message) {
+  return retry_request(
+    job.self,
+    [self = job.self, target, message] { return ask(self, target, message); },
+    retry_policy{mono_now(job.self)});
+}
+
+task<apply_result> commit_across_failover(const key_tracer& job, shard_id shard,
+                                          command change) {
+  return retry_request(
+    job.self,
+    [job, shard, change] {
+      return commit_command(job.self, job.router, shard, change);
+    },
+    retry_policy{mono_now(job.self)});
+}
+
 /// Ignores "not found": the key, webhook or user may have been removed
 /// concurrently.
 template <class T>
@@ -31,12 +51,13 @@ task<> unless_gone(task<T> removal) {
 
 /// Removes the API key. Returns its creation time, or 0 if it was already gone.
 task<unix_ms> remove_traced_key(key_tracer job) {
-  const auto answer = AWAIT(ask(job.self, job.controller, admin_call{}));
+  const auto answer
+    = AWAIT(ask_across_failover(job, job.controller, admin_call{}));
   const auto key = std::ranges::find(answer.keys, job.key, &service_key::name);
   if (key == answer.keys.end())
     co_return 0;
-  AWAIT(unless_gone(ask(job.self, job.controller,
-                        admin_call{admin_op::remove_key, {}, false, *key})));
+  AWAIT(unless_gone(ask_across_failover(
+    job, job.controller, admin_call{admin_op::remove_key, {}, false, *key})));
   co_return key->created_ms;
 }
 
@@ -45,7 +66,7 @@ task<unix_ms> remove_traced_key(key_tracer job) {
 /// the key.
 task<> check_key_name(key_tracer job) {
   const auto row = AWAIT_RESULT(
-    ask(job.self, job.router, read_credentials{user_id{job.key}}));
+    ask_across_failover(job, job.router, read_credentials{user_id{job.key}}));
   if (!row && code_of(row) != errc::user_not_found)
     AWAIT(failed_task(row.error()));
   if (!row || row->tokens.issuer != key_issuer())
@@ -62,21 +83,21 @@ task<> remove_and_fence_key(key_tracer job) {
   const fence_key fence{job.key, std::max(job.services->now(), created_ms)};
   std::vector<task<apply_result>> commits;
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
-    commits.push_back(commit_command(job.self, job.router, shard_id{i}, fence));
+    commits.push_back(commit_across_failover(job, shard_id{i}, fence));
   AWAIT(when_all_ended(std::move(commits)));
 }
 
 task<std::vector<webhook>> trace_webhooks(key_tracer job) {
-  const auto answer = AWAIT(ask(job.self, job.router, webhook_call{}));
+  const auto answer
+    = AWAIT(ask_across_failover(job, job.router, webhook_call{}));
   std::vector<webhook> found;
   for (const auto& status : answer.webhooks) {
     if (!has_key(status.definition.provenance, job.key))
       continue;
     found.push_back(status.definition);
     if (job.revokes)
-      AWAIT(
-        unless_gone(ask(job.self, job.router,
-                        webhook_call{webhook_op::remove, status.definition})));
+      AWAIT(unless_gone(ask_across_failover(
+        job, job.router, webhook_call{webhook_op::remove, status.definition})));
   }
   co_return found;
 }
@@ -84,9 +105,10 @@ task<std::vector<webhook>> trace_webhooks(key_tracer job) {
 /// Revokes the account access granted with the API key. Connections with a
 /// revoked token are closed, and admin connections reload their role.
 task<> revoke_traced_account(key_tracer job, user_id user) {
-  AWAIT(commit_command(job.self, job.router, shard_of(user),
-                       revoke_grants{user, job.key, job.services->now()}));
-  const auto login = AWAIT(ask(job.self, job.router, read_credentials{user}));
+  AWAIT(commit_across_failover(
+    job, shard_of(user), revoke_grants{user, job.key, job.services->now()}));
+  const auto login
+    = AWAIT(ask_across_failover(job, job.router, read_credentials{user}));
   end_sessions(job.self, job.services->actors, login);
 }
 
@@ -103,9 +125,9 @@ task<key_trace> trace_key(caf::scheduled_actor* self, services_ptr services,
   }
   std::size_t scanned = 0;
   do {
-    auto reply = AWAIT(
-      ask(job.self, job.router,
-          read_list{all_users_query{}, page.next, limits::list_page_max}));
+    auto reply = AWAIT(ask_across_failover(
+      job, job.router,
+      read_list{all_users_query{}, page.next, limits::list_page_max}));
     auto& found = get<frame::user_page>(reply);
     std::vector<task<>> revocations;
     for (auto& row : found.users) {
