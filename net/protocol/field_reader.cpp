@@ -235,10 +235,14 @@ bool field_reader::flag(std::string_view name, bool absent) {
   return has(name) ? flag(name) : absent;
 }
 
+constexpr std::string_view conv_id_advice
+  = ": use an id from the server, or the prefix `a:` and a name made of A-Z "
+    "a-z 0-9 _ . -, such as `a:order-1`";
+
 conv_id field_reader::conv(std::string_view name) {
   auto result = opaque(name, limits::conv_bytes_max);
   if (ok() && !valid_conv_id(result))
-    wrong(name, "is not a valid conversation id");
+    wrong(name, "is not a valid conversation id" + std::string{conv_id_advice});
   return conv_id{std::move(result)};
 }
 
@@ -275,8 +279,11 @@ frame::since_list field_reader::since(std::string_view name) {
   while (ok() && walk.next()) {
     auto conv = json_unescape(walk.key());
     auto seq = json_uint(walk.value());
-    if (!valid_conv_id(conv) || !seq)
+    if (!seq)
       wrong(name, why);
+    else if (!valid_conv_id(conv))
+      wrong(name,
+            "has an invalid conversation id" + std::string{conv_id_advice});
     else if (result.size() == limits::since_max)
       wrong(name, "has too many conversations");
     else

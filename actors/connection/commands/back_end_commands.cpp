@@ -213,6 +213,10 @@ reply_task run_in_connection(command_context context, frame::conv_put request) {
   // The group was just deleted. A retry creates it again.
   if (code_of(changed) == errc::conv_not_found && is_named(request.conv))
     co_return error_with(errc::unavailable);
+  if (code_of(changed) == errc::conv_not_found)
+    co_return error_with(errc::conv_not_found,
+                         "no such conversation: the id of a new group needs "
+                         "the prefix `a:`, such as `a:order-1`");
   if (!changed)
     co_return changed.error();
   co_return frame::conv_created{request.conv, false};

@@ -97,7 +97,7 @@ conv_id parse_conversation(const std::string& text) {
   const conv_id conv{net::path_decoded(text).value_or("")};
   if (!valid_conv_id(conv.value()))
     throw wrong_options{
-      "expected a conversation id, such as d:ann:bob or g:123"};
+      "expected a conversation id, such as a:general, d:ann:bob or g:123"};
   const auto people = people_in(conv);
   return people.empty() ? conv : direct_conv_id(people.front(), people.back());
 }
