@@ -62,6 +62,10 @@ struct claims {
   /// The API key or service account that created the token with `user.token`,
   /// if any.
   user_id created_by{};
+
+  [[nodiscard]] bool is_key() const noexcept {
+    return token.issuer == key_issuer();
+  }
 };
 
 /// Whether the user authenticated within limits::admin_login_age_max. Token

@@ -231,7 +231,7 @@ private:
     if (const auto code = tokens.verify(token, services_->now(), who);
         code != errc::none)
       co_return error_with(code);
-    if (who.role != user_role::member)
+    if (who.is_key())
       co_return error_with(
         errc::forbidden,
         "An API key has no session. Only an operator can remove the key.");

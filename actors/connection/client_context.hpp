@@ -27,10 +27,21 @@ struct client_context {
   }
 
   /// Whether this is an API client: a service account, or any client with an
-  /// API key. API clients have no rate limit, only a limit on commands in
-  /// flight, and they never appear online.
+  /// API key. API clients never appear online.
   [[nodiscard]] bool is_api_client() const noexcept {
     return has_key || role == user_role::service;
+  }
+
+  /// Whether the client has a member key. Such a bot has the permissions and
+  /// rate limits of a user.
+  [[nodiscard]] bool is_bot() const noexcept {
+    return has_key && role == user_role::member;
+  }
+
+  /// Whether this is a privileged API client. A backend has all permissions of
+  /// its role, and no rate limit, only a limit on commands in flight.
+  [[nodiscard]] bool is_backend() const noexcept {
+    return is_api_client() && !is_bot();
   }
 
   /// Whether the client is an admin who must re-authenticate before a sensitive
@@ -87,7 +98,7 @@ struct client_context {
   unix_ms login_ms = 0;            // from `auth::claims`
   std::optional<unix_ms> key_id{}; // from `auth::claims`
   user_id token_created_by{};      // from `auth::claims`
-  /// The API keys that granted a service account or an admin its access. Empty
+  /// The API keys that granted an API client or an admin its access. Empty
   /// for ordinary users.
   key_list provenance{};
   rate_bucket bucket{};      // the per-connection rate limit

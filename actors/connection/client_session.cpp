@@ -28,6 +28,7 @@ struct client_session::pending_hello {
   std::optional<password_reset> last_reset{};
   std::vector<conv_id> large_groups{}; // not subscribed to yet
   std::optional<bool> is_active{};
+  std::string api_key{};
 };
 
 client_session::client_session(client_context& client,
@@ -84,7 +85,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   client_.rights.reset();
   client_.author.reset();
   denied_.reset();
-  client_.has_key = claims.role != user_role::member;
+  client_.has_key = claims.is_key();
   calls_.admit_as(claims.user);
   if (client_.out) {
     client_.command_bytes.move_to(client_.out->charge_user(claims.user));
@@ -96,7 +97,8 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
                   .expires_ms = claims.expires_ms,
                   .quiet = hello.quiet,
                   .status = hello.status,
-                  .is_active = hello.is_active});
+                  .is_active = hello.is_active,
+                  .api_key = claims.is_key() ? hello.token : std::string{}});
   // Subscribe to the user's events before verifying the token, so that this
   // node cannot miss a revocation or a new group membership that happens in
   // between.
@@ -130,7 +132,7 @@ void client_session::subscribe(expect_session request,
 }
 
 void client_session::check_first_token() {
-  if (client_.has_key) // API keys are verified locally
+  if (client_.is_backend()) // the API key alone determines its permissions
     return begin_session();
   check_hello(make_token_check(hello_->user));
 }
@@ -172,7 +174,9 @@ void client_session::learn_user_row(const frame::reply& reply) {
     client_.role = own->row.role;
     client_.is_operator = own->row.is_operator;
     client_.author.reset();
-    if (!own->row.name.empty() && own->row.name != own->row.user.value())
+    // Recipients must load a bot's full profile, which marks it as a bot.
+    if (!own->row.is_bot && !own->row.name.empty()
+        && own->row.name != own->row.user.value())
       client_.author = frame::author_profile{own->row.name, own->row.avatar};
     denied_ = client_.node().settings.get().denied_rights;
     const auto before
@@ -183,9 +187,10 @@ void client_session::learn_user_row(const frame::reply& reply) {
     const auto level = own->row.group_level();
     if (std::exchange(group_level_, level) != level && !hello_)
       client_.push(net::encode_event(frame::group_level_event{level}));
-    client_.provenance = client_.role == user_role::member
-                           ? key_list{}
-                           : keys_behind_rights(own->row.grants);
+    if (!client_.has_key)
+      client_.provenance = client_.role == user_role::member
+                             ? key_list{}
+                             : keys_behind_rights(own->row.grants);
   }
 }
 
@@ -196,8 +201,8 @@ bool client_session::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
   const auto now = client_.now();
-  auto admitted = (client_.is_api_client() ? client_.services->programs
-                                           : client_.services->users)
+  auto admitted = (client_.is_backend() ? client_.services->programs
+                                        : client_.services->users)
                     ->enter(hello_->user, now);
   client_.quota = std::move(admitted.held);
   frame::failure why{errc::rate_limited, "too many connections for this user",
@@ -231,6 +236,13 @@ bool client_session::store_first_status() {
 /// Completes `hello` after the token is verified. Runs again after each step
 /// that had to wait.
 void client_session::begin_session() {
+  // The user's shard does not validate API keys, and the key may have been
+  // removed during the wait for that shard.
+  if (auth::claims key; client_.is_bot()
+                        && client_.services->tokens->verify(
+                             hello_->api_key, client_.node().now(), key)
+                             != errc::none)
+    client_.close(net::close_code::unauthorized);
   close_if_key_ended();
   const bool stays = !client_.closing && admit_user();
   if (stays && store_first_status())
@@ -255,7 +267,7 @@ void client_session::begin_session() {
     session_up{client_.user, client_.session, client_.node().actors.node, false,
                hello->quiet || client_.is_api_client(), hello->is_active},
     connection_actor{client_.self});
-  if (client_.has_key) // load the group subscriptions in the background
+  if (client_.is_backend()) // load the group subscriptions in the background
     recheck_token();
   commands_.answer(hello->ref, make_welcome(*hello));
   released_ = std::move(hello->behind);
@@ -376,7 +388,7 @@ void client_session::on_renew(command_ref ref,
   auto code = renewal_ ? errc::too_many_in_flight
                        : client_.services->tokens->verify(
                          request.token, client_.node().now(), claims);
-  const bool is_key = claims.role != user_role::member;
+  const bool is_key = claims.is_key();
   if (code == errc::none
       && (claims.user != client_.user || is_key != client_.has_key))
     code = errc::forbidden;
@@ -421,12 +433,12 @@ void client_session::on_revoke(const revoke_sessions& revocation) {
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
     return client_.close(net::close_code::unauthorized);
-  awaits_rights_ = !client_.has_key;
+  awaits_rights_ = !client_.is_backend();
   recheck_token();
 }
 
 void client_session::follow_settings() {
-  if (!denied_ || hello_ || awaits_rights_ || client_.has_key
+  if (!denied_ || hello_ || awaits_rights_ || client_.is_backend()
       || denied_ == client_.node().settings.get().denied_rights)
     return;
   awaits_rights_ = true;
@@ -452,15 +464,15 @@ void client_session::close_if_key_ended() {
 
 void client_session::recheck_token() {
   close_if_key_ended();
-  // A client with an API key needs this request only to refresh its chat group
+  // A backend needs this request only to refresh its chat group
   // subscriptions. API key revocations arrive through the cluster map.
-  if (client_.closing || (client_.has_key && !wants_events()))
+  if (client_.closing || (client_.is_backend() && !wants_events()))
     return;
   client_calls::call check{make_token_check(client_.user), {}};
   check.then = [this, number = ++rechecks_](const frame::reply* reply,
                                             const caf::error& why) {
     follow_groups(reply);
-    if (number != rechecks_ || client_.has_key)
+    if (number != rechecks_ || client_.is_backend())
       return;
     const bool was_awaited = std::exchange(awaits_rights_, false);
     const auto code = without_reason(to_errc(why));
@@ -473,9 +485,9 @@ void client_session::recheck_token() {
       client_.close(net::close_code::internal); // permissions are unknown
     } // after other errors, the next leader change repeats the check
   };
-  // Use a separate ordering key, so that an API client's commands do not wait
+  // Use a separate ordering key, so that a backend's commands do not wait
   // for this request's retries.
-  calls_.begin(client_.has_key ? ":groups" : "", std::move(check));
+  calls_.begin(client_.is_backend() ? ":groups" : "", std::move(check));
 }
 
 } // namespace caucus

@@ -175,7 +175,7 @@ private:
     // rate-limit cost is charged with the response, and disconnecting must not
     // avoid that charge.
     if (!client_.out
-        && (calls_.scheduler().in_flight() == 0 || client_.is_api_client()
+        && (calls_.scheduler().in_flight() == 0 || client_.is_backend()
             || client_.user.value().empty()))
       client_.self->quit(caf::exit_reason::user_shutdown);
   }
@@ -277,7 +277,7 @@ private:
       return true;
     }
     if (auto* written = client_.quota.bytes();
-        written != nullptr && !client_.is_api_client())
+        written != nullptr && !client_.is_backend())
       count_written(client_.self->system(), *client_.services, client_.user,
                     cost.bytes, *written);
     enqueue(std::move(command), bytes);
@@ -337,7 +337,7 @@ private:
     const auto limit = rate::per_second(
       client_.node().settings.get().clients.commands_per_second);
     const auto wait
-      = client_.is_api_client() ? 0 : client_.bucket.take(limit, now);
+      = client_.is_backend() ? 0 : client_.bucket.take(limit, now);
     return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
   }
 
@@ -496,6 +496,10 @@ private:
     if (auto why = refusal_by_rights(waiting.by, waiting.command.op);
         why.code != errc::none)
       return why;
+    if (client_.is_bot()
+        && holds_alternative<frame::conv_join>(waiting.command.op))
+      return {errc::forbidden,
+              "a bot cannot join a group by itself: a member must add the bot"};
     if (needs_recent_login(waiting.command.op)
         && client_.is_admin_with_old_login())
       return {errc::login_too_old, {}};

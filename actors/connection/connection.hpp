@@ -41,7 +41,7 @@ struct connection_services {
   /// Shared by all I/O threads.
   std::shared_ptr<user_quotas> users
     = std::make_shared<user_quotas>(user_quota_of({}));
-  /// API clients have no rate limit, but their commands in flight are limited.
+  /// Backends have no rate limit, but their commands in flight are limited.
   std::shared_ptr<user_quotas> programs
     = std::make_shared<user_quotas>(net::quota{});
   /// Internal requests in flight that count towards `limits::thread_calls_max`.

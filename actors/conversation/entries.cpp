@@ -90,7 +90,8 @@ command make_command(const conv_call& call, const frame::msg_act& request) {
                       .privileged = call.privileged,
                       .target_id = request.target_id,
                       .credential = request.credential,
-                      .key = request.key};
+                      .key = request.key,
+                      .by_bot = request.by_bot};
 }
 
 command make_command(const conv_call& call, const frame::conv_add& request) {

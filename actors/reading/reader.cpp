@@ -171,8 +171,12 @@ frame::reply make_token_reply(storage::state_store& store,
 
 caf::result<frame::reply> validate_token(storage::state_store& store,
                                          const check_token& request) {
-  if (request.is_key)
-    return make_token_reply(store, request, {});
+  if (request.is_key) {
+    // Only a member key takes its permissions from its account.
+    const auto account = store.user(request.user);
+    return make_token_reply(store, request,
+                            account && account->is_bot ? *account : user_row{});
+  }
   const auto row = store.credentials(request.user);
   auto profile = store.user(request.user);
   if (!row || !profile)

@@ -220,7 +220,7 @@ inline constexpr auto search_text
                            "Matching ignores case and accents.");
 inline constexpr auto server_role = by_type.named(
   "UserRole", "A user's server-wide role. An `admin` has owner permissions in "
-              "every group. A `service` is a bot or backend, and may also act "
+              "every group. A `service` is a backend, and may also act "
               "on behalf of other users.");
 inline constexpr schema restricted{
   .about = "If true, the user has only the `send` permission by default, and "

@@ -364,12 +364,15 @@ struct user_row {
   /// fills it in from the user's credentials.
   bool has_second_factor = false;
   std::optional<default_level> groups{}; // absent: has always been `all`
+  /// True for the account of a member key (an API key with the role `member`).
+  /// Never changes.
+  bool is_bot = false;
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
     added_field{&user_row::is_active, 3},
     added_field{&user_row::has_second_factor, 4},
-    added_field{&user_row::groups, 4}};
+    added_field{&user_row::groups, 4}, added_field{&user_row::is_bot, 4}};
 
   [[nodiscard]] notify_level group_level() const noexcept {
     return groups ? groups->level : notify_level::all;

@@ -26,10 +26,11 @@ struct msg_act {
   // connection actor sets these fields; clients cannot.
   std::optional<credential_kind> credential{};
   user_id key{};
+  bool by_bot = false; // the key is a member key
 
-  static constexpr std::tuple added_fields{added_field{&msg_act::target_id, 4},
-                                           added_field{&msg_act::credential, 4},
-                                           added_field{&msg_act::key, 4}};
+  static constexpr std::tuple added_fields{
+    added_field{&msg_act::target_id, 4}, added_field{&msg_act::credential, 4},
+    added_field{&msg_act::key, 4}, added_field{&msg_act::by_bot, 4}};
 
   static constexpr declaration declared{.name = "msg.act",
                                         .where = runs_at::conversation,
@@ -46,7 +47,9 @@ struct msg_act {
             "If the message has `once`, it is an approval: only the first "
             "click by any user succeeds. Otherwise it is a poll, and the click "
             "replaces the caller's previous vote. A retry "
-            "with the same `cid` returns the original response.");
+            "with the same `cid` returns the original response. A member key "
+            "cannot click the buttons of its own messages, and decides only "
+            "approvals that name it in `for`.");
     d.method("act(conv, seq, action)");
     d.required("conv", conv);
     d.required("seq", seq);

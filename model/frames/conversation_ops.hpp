@@ -174,7 +174,8 @@ struct conv_join {
   using answer = struct entry_made;
 
   void describe(auto& d) {
-    d.about("Joins a public (`open`) group.");
+    d.about("Joins a public (`open`) group.",
+            "A bot with a member key cannot join. A member must add the bot.");
     d.method("join(conv)");
     d.required("conv", conv);
     d.error(errc::too_many_members, "The group is full.");

@@ -178,6 +178,9 @@ struct profile {
   bool removed = false;
   file_id avatar{};
   bool disabled = false;
+  bool is_bot = false;
+
+  static constexpr std::tuple added_fields{added_field{&profile::is_bot, 4}};
 
   void describe(auto& d) const {
     d.object("Profile", "A user's public profile.");
@@ -190,13 +193,17 @@ struct profile {
       "True if the account was deleted. Display the user as a former member.");
     d.optional("disabled", disabled,
                "True if the account is disabled and cannot log in.");
+    d.optional(
+      "bot", is_bot,
+      "True for a bot with a member key. Display a label next to the name.");
   }
 };
 
 [[nodiscard]] inline profile profile_of(const user_row& row) {
   return {row.user,   row.name,
           row.about,  row.removal.has_value(),
-          row.avatar, row.disabled && !row.removal};
+          row.avatar, row.disabled && !row.removal,
+          row.is_bot};
 }
 
 /// The part of a profile that clients display next to a message.

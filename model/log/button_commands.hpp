@@ -30,11 +30,12 @@ struct click_button {
   // any.
   std::optional<credential_kind> credential{};
   user_id key{};
+  bool by_bot = false; // the key is a member key
 
   static constexpr std::tuple added_fields{
     added_field{&click_button::target_id, 4},
     added_field{&click_button::credential, 4},
-    added_field{&click_button::key, 4}};
+    added_field{&click_button::key, 4}, added_field{&click_button::by_bot, 4}};
 };
 
 using commands_of_buttons = type_list<click_button>;

@@ -32,7 +32,8 @@
 namespace caucus {
 
 /// Creates an account in the user's shard. Fails with `user_exists` if the
-/// account exists, unless the user may take it over (see `claims`).
+/// account exists, unless the user may take it over (see `claims`). Fails with
+/// `conflict` if an API key's account exists with a different `is_bot`.
 struct create_user {
   static constexpr unsigned wire_id = 0;
 
@@ -52,9 +53,11 @@ struct create_user {
   key_list provenance{};      // the API keys behind the invite that was used
   bool restricted = false;    // applies only to a new account
   notify_level group_level{}; // applies only to a new account
+  bool is_bot = false;        // see `user_row::is_bot`
 
   static constexpr std::tuple added_fields{
-    added_field{&create_user::group_level, 4}};
+    added_field{&create_user::group_level, 4},
+    added_field{&create_user::is_bot, 4}};
 };
 
 /// Creates a user, or updates the fields that are set, in the user's shard.

@@ -79,11 +79,11 @@ struct full_disk_rules {
     return true;
   }
 
-  // On a full disk, regular users cannot be created. Other roles can, because
-  // replacing a revoked API key requires an account for the new key, and only
-  // operators can create keys.
+  // On a full disk, regular users cannot be created. Other accounts can,
+  // because replacing a revoked API key requires an account for the new key,
+  // and only operators can create keys.
   bool operator()(const create_user& command) const {
-    return command.role != user_role::member;
+    return command.role != user_role::member || command.is_bot;
   }
 
   bool operator()(const rehash_password&) const { return true; }

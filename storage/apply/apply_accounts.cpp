@@ -128,6 +128,14 @@ struct account_rows {
     return add_grants(row.grants, provenance, kind, now_ms);
   }
 
+  /// Whether the command would give a member key the account of a privileged
+  /// API key, or vice versa.
+  [[nodiscard]] bool has_other_key_kind(const create_user& command) const {
+    return command.issuer == key_issuer()
+           && credentials.tokens.issuer == key_issuer()
+           && command.is_bot != row.is_bot;
+  }
+
   /// Whether a registration may take ownership of (claim) this existing
   /// account, such as one that a backend created. This is possible only once.
   /// If the account's password is removed, only a newer activation link reopens
@@ -232,7 +240,8 @@ struct account_commands : state_machine {
   bool takes_reserved_name(const create_user& command) {
     if (version_ < version_1_0)
       return false;
-    const bool is_vouched = command.claims || command.role != user_role::member;
+    const bool is_vouched
+      = command.claims || command.is_bot || command.role != user_role::member;
     return is_bot_author(command.user)
            || (!is_vouched && view_.exists(keys_.reserved_name(command.user)));
   }
@@ -257,7 +266,10 @@ struct account_commands : state_machine {
                      .created_ms = command.now_ms,
                      .role = command.role,
                      .restricted = command.restricted,
-                     .groups = first_default(command.group_level)};
+                     .groups = first_default(command.group_level),
+                     .is_bot = command.is_bot};
+    else if (account.has_other_key_kind(command))
+      return {.error = errc::conflict};
     else if (!account.is_open_to(command))
       return {.error = errc::user_exists};
     else if (command.name != user.value()) // the user chose a display name

@@ -14,7 +14,8 @@ namespace {
 /// Validates a button click against the message. The result has no error if it
 /// passes.
 apply_result check_click(const click_button& command,
-                         const message_entry& message) {
+                         const conv_entry& target) {
+  const auto& message = *target.as<message_entry>();
   const auto& buttons = *message.buttons;
   if (!buttons.find(command.action))
     return refused(errc::bad_request, "the message has no such action");
@@ -22,6 +23,12 @@ apply_result check_click(const click_button& command,
       && std::ranges::count(buttons.allowed, command.from) == 0)
     return refused(errc::forbidden,
                    "these buttons are restricted to other users");
+  if (command.by_bot && command.from == target.from)
+    return refused(errc::forbidden, "a bot cannot click its own buttons");
+  if (command.by_bot && buttons.is_once && buttons.allowed.empty())
+    return refused(
+      errc::forbidden,
+      "a bot can decide only approvals that name the bot in `for`");
   if (buttons.decision)
     return refused(errc::conflict,
                    buttons.decision->by.value() + " has already decided");
@@ -69,7 +76,7 @@ struct button_commands : state_machine {
     if (buttons.is_once || !command.action.empty()) {
       if (auto refusal = refusal_to_click(at, time_of_entry(command)))
         return std::move(*refusal);
-      if (auto verdict = check_click(command, message);
+      if (auto verdict = check_click(command, target);
           verdict.error != errc::none)
         return verdict;
     }

@@ -87,6 +87,11 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
   if (outcome == errc::user_exists)
     co_return error_with(outcome,
                          "there is already a user named " + call.key.name);
+  if (outcome == errc::conflict)
+    co_return error_with(
+      errc::user_exists,
+      "the account " + call.key.name
+        + " belongs to API keys with a different role: choose another name");
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
   co_return AWAIT(commit(cluster::store_key(call.key)));
@@ -113,7 +118,8 @@ task<errc> operator_commands::make_key_user(service_key key) {
                         .name = key.name,
                         .now_ms = core_.services().now(),
                         .issuer = key_issuer(),
-                        .role = key.role};
+                        .role = key.role,
+                        .is_bot = key.role == user_role::member};
   const auto& router = core_.services().actors.router;
   const auto made
     = AWAIT_RESULT(commit_command(core_.self(), router, shard_of(user), row));

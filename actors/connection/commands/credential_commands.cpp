@@ -15,6 +15,7 @@ caf::error prepare_command(const client_context& client, const acting_user&,
     else if (request.credential == credential_kind::token)
       request.key = client.token_created_by;
   }
+  request.by_bot = client.is_bot();
   return {};
 }
 

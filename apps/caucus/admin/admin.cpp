@@ -697,11 +697,12 @@ void add_keys(CLI::App& admin, admin_options& into) {
                             "Create an API key. It is printed only once");
   fresh
     .add_option("--role", into.role,
+                "member: a bot that has access only to its own conversations; "
                 "service: has full access to conversations, and can act as any "
                 "user; admin: manages users, groups and nodes, but cannot read "
                 "other users' direct conversations")
     ->capture_default_str()
-    ->check(CLI::IsMember({"service", "admin"}));
+    ->check(CLI::IsMember({"member", "service", "admin"}));
   fresh
     .add_option("--expires", into.life,
                 "Key lifetime, such as 90d or 12h (default: never expires)")

@@ -9,7 +9,7 @@ namespace caucus {
 void describe(auto& d, const service_key& key) {
   d.object("ServiceKey", "An API key, without its secret.");
   d.required("name", key.name);
-  d.required("role", key.role, api::all_but({user_role::member}));
+  d.required("role", key.role, api::server_role);
   d.required("created", key.created_ms, api::time);
   d.optional("expires", key.expires_ms, api::time,
              "When the key expires. Absent if it never expires.");

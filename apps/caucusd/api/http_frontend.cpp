@@ -11,13 +11,12 @@
 #include <utility>
 
 void caucus::http_ops::api_context::audit(std::string action) const {
-  audited->emplace(services().audit,
-                   audit_event{sender.user.value(),
-                               sender.role == user_role::member
-                                 ? "operator"
-                                 : to_string(sender.role),
-                               std::move(action), name_credential(sender.token),
-                               net::address_text(request->from.address)});
+  audited->emplace(
+    services().audit,
+    audit_event{sender.user.value(),
+                sender.is_key() ? to_string(sender.role) : "operator",
+                std::move(action), name_credential(sender.token),
+                net::address_text(request->from.address)});
 }
 
 namespace caucus::node {
@@ -59,6 +58,8 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
   // may have been deleted while the node was down.
   if (at.services().settings.map_lease_end == 0)
     return errc::unavailable;
+  if (at.sender.role == user_role::member)
+    return errc::forbidden;
   const auto given = at.sender.role == user_role::service ? access::service_keys
                                                           : access::admin_keys;
   return given == needed ? errc::none : errc::forbidden;
@@ -190,8 +191,7 @@ void send_result(task<Result> work, const api_context& at,
 /// enough. API keys and `caucus admin` tokens are exempt.
 bool must_log_in_again(const api_context& at) {
   const auto& sender = at.sender;
-  const bool is_user
-    = sender.role == user_role::member && !sender.user.value().empty();
+  const bool is_user = !sender.is_key() && !sender.user.value().empty();
   return is_user && at.request->declared.does != effect::reads
          && !auth::is_recent_login(sender.login_ms, sender.token,
                                    at.services().now());

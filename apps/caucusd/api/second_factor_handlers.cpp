@@ -19,7 +19,7 @@ task<second_factor_page> serve(api_context at, second_factor_list op) {
   const auto& found = get<frame::user_page>(reply);
   second_factor_page page{{}, found.next};
   for (const auto& row : found.users)
-    if (!row.removal && row.role != user_role::service)
+    if (!row.removal && !row.is_bot && row.role != user_role::service)
       page.users.push_back({row.user, row.role, row.has_second_factor});
   co_return page;
 }

@@ -43,14 +43,16 @@ struct key_add {
       "name", name,
       api::text(1, limits::user_bytes_max).matching("^[a-z0-9][a-z0-9_.-]*$"),
       "The key's name, which is also the user id that the API client acts as.");
-    d.optional("role", role,
-               api::one_of({user_role::service, user_role::admin}),
-               "The key's role. Defaults to `service`.");
+    d.optional("role", role, api::server_role,
+               "The key's role. Use `member` for a bot, which then has access "
+               "only to its own conversations. Defaults to `service`.");
     d.optional("expires_s", expires_s, api::number(0, life_max.count()),
                "The key's lifetime in seconds. If 0 or omitted, the key does "
                "not expire.");
     d.error(errc::conflict, "An API key with this name already exists.");
     d.error(errc::user_exists, "A user with this name already exists.");
+    d.error(errc::upgrade_pending,
+            "The role is `member`, and the upgrade from 1.0 is not finished.");
   }
 
   void audit(audit_line& line) const {

@@ -288,7 +288,7 @@ TEST_CASE_FIXTURE(port,
     CHECK(run({"key", "add", name, "--token", "t"}) == 2);
     CHECK(run({"key", "remove", name, "--token", "t"}) == 2);
   }
-  CHECK(run({"key", "add", "b", "--role", "member", "--token", "t"}) == 2);
+  CHECK(run({"key", "add", "b", "--role", "owner", "--token", "t"}) == 2);
   CHECK(run({"key", "add", "--token", "t"}) == 2);
   CHECK(admin.calls.empty());
 }

@@ -108,10 +108,9 @@ TEST_CASE_FIXTURE(rig, "an operator can list, add and remove keys") {
 TEST_CASE_FIXTURE(rig, "an invalid request about a key is refused") {
   for (const auto* body :
        {"", "[]", "{}", R"({"name":7})", R"({"name":""})",
-        R"({"name":"x","role":"member"})", R"({"name":"x","role":"owner"})",
-        R"({"name":"x","role":2})", R"({"name":"x","expires_s":-1})",
-        R"({"name":"x","role":null})", R"({"name":"x","expires_s":null})",
-        R"({"name":"x","expires_s":"90d"})",
+        R"({"name":"x","role":"owner"})", R"({"name":"x","role":2})",
+        R"({"name":"x","expires_s":-1})", R"({"name":"x","role":null})",
+        R"({"name":"x","expires_s":null})", R"({"name":"x","expires_s":"90d"})",
         R"({"name":"x","expires_s":315360001})"})
     CHECK_MESSAGE(add_key(body).status == 400, body);
   CHECK(add_key(R"({"name":")" + std::string(65, 'x') + R"("})").status == 400);

@@ -137,6 +137,7 @@ test("at the cluster version of 1.0.0, tokens last 7 days and the new features m
   for (const request of [
     ["PUT", "admin/settings/session-lifetime", { value: "90d" }],
     ["GET", "admin/second-factors"],
+    ["POST", "admin/keys", { name: "helper", role: "member" }],
   ])
     assert.equal((await call(old, adminToken(old), ...request)).body.code, "upgrade_pending");
 });

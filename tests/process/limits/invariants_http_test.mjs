@@ -186,6 +186,7 @@ before(async () => {
   tokens.terminal = adminToken(node, 3600);
   tokens.shop = await addKey(node, "shop");
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
+  tokens.bot = await addKey(node, "bot", "member");
   operate = backEnd(node, tokens.terminal);
   shop = backEnd(node, tokens.shop);
   // Date the token an hour ahead, so that actions that require a recent login work for the whole run.
@@ -271,6 +272,7 @@ test("invariant 3: a user's operation needs a session, and an API key is not acc
       ["stranger", 401],
       ["terminal", 401],
       ["shop", 403],
+      ["bot", 403],
     ])
       assert.equal((await send({ by })).status, status, `${operation.name} by ${by}`);
   }

@@ -87,6 +87,23 @@ TEST_CASE_FIXTURE(buttons, "only the first click of a batch decides") {
   CHECK(run(winning).as<duplicate_result>()->seq == entry.seq);
 }
 
+TEST_CASE_FIXTURE(buttons, "a bot decides only others' requests that name it") {
+  cluster_version = version_1_1;
+  const auto click_as_bot = [this](const user_id& bot) {
+    auto command = click_of(bot, "yes");
+    command.by_bot = true;
+    return run(command).error;
+  };
+  auto named = approval;
+  named.allowed = {ann, bob};
+  for (const auto& set : {poll, approval, named}) {
+    send(message_with(set));
+    CHECK(click_as_bot(ann) == errc::forbidden);
+    CHECK(click_as_bot(bob)
+          == (set == approval ? errc::forbidden : errc::none));
+  }
+}
+
 TEST_CASE_FIXTURE(buttons, "a decision keeps its text from version 4 on") {
   for (const bool is_upgraded : {false, true}) {
     cluster_version = is_upgraded ? version_1_1 : 3;
