@@ -17,7 +17,8 @@ const keyEnds = () => [
 ];
 const REVOKE_PASSES_MAX = 10;
 
-const roleNames = () => ({ service: t("Service"), admin: t("Admin") });
+/** The first role is preselected, and has the least privilege. */
+const roleNames = () => ({ member: t("Member"), service: t("Service"), admin: t("Admin") });
 
 async function removeKey(name, operate) {
   if (
@@ -136,6 +137,8 @@ export function keysTab({ operate }) {
         "Bots and backends authenticate with API keys. A service key can read and post in every " +
           "conversation. An admin key manages users, groups and nodes.",
       ),
+      " ",
+      t("Give a bot a member key, which has access only to the bot's own conversations."),
     ),
     keyForm(operate, list),
     list.element,

@@ -5,7 +5,7 @@ import { linkBox } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
 import { showRemoval } from "../people/removal.js";
 import { formerMember } from "../state/profiles.js";
-import { disabledBadge } from "../people/label.js";
+import { botBadge, disabledBadge } from "../people/label.js";
 import { ask } from "../ui/ask.js";
 import { personAvatar } from "../ui/avatar.js";
 import { field, showDialog } from "../ui/dialog.js";
@@ -217,7 +217,7 @@ function rowOf(person, tab) {
   if (person.removal) return removedRowOf(person, tab);
   const { user, name, role, disabled, last_seen } = person;
   const isMe = user === tab.store.me;
-  const mayManage = !isMe && role !== "service" && (tab.client.hello.operator || !person.operator);
+  const mayManage = !isMe && role !== "service" && !person.bot && (tab.client.hello.operator || !person.operator);
   const label = t("Manage {name}", { name });
   return h(
     "li",
@@ -231,6 +231,7 @@ function rowOf(person, tab) {
     disabled && disabledBadge(),
     !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
     person.second_factor && h("span", { class: "role" }, t("2FA")),
+    person.bot && botBadge(),
     role !== "member" && roleBadge(roleOf(person)),
     mayManage &&
       iconButton("more", label, ({ currentTarget }) => openMenu(currentTarget, label, menuOf(person, tab)), {

@@ -4,6 +4,10 @@ import { isolate, t } from "../i18n/i18n.js";
 import { personAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 
+export function botBadge() {
+  return h("span", { class: "role" }, t("bot"));
+}
+
 export function disabledBadge() {
   return h("span", { class: "role disabled" }, t("Disabled"));
 }
@@ -15,6 +19,7 @@ export function personLabel(user, store) {
     personAvatar(user, store, { size: "small", status }),
     h("bdi", { class: "person-name" }, name),
     ...(name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))]),
+    ...(store.profiles.get(user).bot ? [botBadge()] : []),
     ...(store.profiles.get(user).disabled ? [disabledBadge()] : []),
   ];
 }

@@ -45,16 +45,18 @@ export class Profiles {
     });
   }
 
-  /** Returns {name, about, avatar?, disabled?, removed?}. `name` and `about` are "" if unset or not loaded yet. */
+  /** Returns {name, about, avatar?, bot?, disabled?, removed?}. `name` and `about` are "" if unset or not loaded yet. */
   get(user) {
     this.#profiles.want(user);
     return this.#profiles.get(user) ?? { name: "", about: "" };
   }
 
-  /** The display name. Disabled accounts are labelled, so that other users do not expect a reply. */
+  /** The display name. Bots and disabled accounts are labelled, so that users do not expect a human to reply. */
   nameOf(user) {
     const name = this.#uniqueNameOf(user);
-    return this.get(user).disabled ? t("{name} (disabled)", { name }) : name;
+    const { bot, disabled } = this.get(user);
+    if (bot) return t("(bot) {name}", { name });
+    return disabled ? t("{name} (disabled)", { name }) : name;
   }
 
   /** Returns "Ann Lee", or "Ann Lee (@ann2)" if the name looks spoofed or matches another cached user's name or id. */

@@ -116,6 +116,9 @@ withNode("the admin console", scene => {
   it("creates an API key, and revokes what was created with the key", limit, async () => {
     await openTab("API keys");
     await page.getByLabel("Name").fill("billing");
+    const keyRole = page.getByRole("combobox", { name: "Role" });
+    assert.equal(await keyRole.inputValue(), "member");
+    await keyRole.selectOption("service");
     await press("Create key");
     const token = await page.getByLabel("Secret").inputValue();
     await checkScreen(page, "admin_secret");
