@@ -11,6 +11,7 @@ from websockets.asyncio.server import ServerConnection, serve
 from websockets.exceptions import ConnectionClosedError
 
 from caucus_chat import CaucusClient, CaucusError
+from caucus_chat.urls import http_url, socket_url
 
 
 class FakeNode:
@@ -20,6 +21,7 @@ class FakeNode:
         self.good = {"new"}
         self.heard: list[dict[str, Any]] = []
         self.silent: set[str] = set()  # commands whose response is dropped
+        self.throttled = False
         self.socket: ServerConnection | None = None
         self.close_code: int | None = None
 
@@ -39,6 +41,8 @@ class FakeNode:
             elif command["op"] == "hello" and command["token"] not in self.good:
                 await self.say(re=command["rid"], err={"code": "bad_token", "text": ""})
                 await socket.close(4101)
+            elif self.throttled:
+                await self.say(re=command["rid"], err={"code": "rate_limited", "retry": True, "retry_after_ms": 1})
             else:
                 await self.say(re=command["rid"], ok=self.answer(command["op"]))
 
@@ -82,7 +86,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
         server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
         host = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
         for url, cause in (
-            (host, "valid URI"),
+            (host, "must look like"),
             (f"ws://{host}/other", "404"),
             (f"wss://{host}/ws", "does not use TLS"),
         ):
@@ -122,6 +126,47 @@ class Client(unittest.IsolatedAsyncioTestCase):
             await self.node.socket.close(4101)  # the token has expired
             await client.send("g", {})
         self.assertEqual([one["token"] for one in self.node.ops("hello")], ["new", "newer"])
+
+    @mock.patch("caucus_chat.client.backoff", return_value=0)
+    async def test_a_pending_send_reports_why_it_waits(self, _: mock.Mock) -> None:
+        async def reason(code: str) -> None:
+            while not (client.waiting_reason and client.waiting_reason.code == code):
+                await reported.get()
+
+        reported: asyncio.Queue[CaucusError] = asyncio.Queue()
+        self.enterContext(mock.patch("caucus_chat.client.report_retry", reported.put_nowait))
+        token = mock.Mock(return_value="new")
+        async with asyncio.timeout(20), CaucusClient(self.url, token) as client:
+            self.node.throttled = True
+            sending = asyncio.create_task(client.send("g", {}))
+            await reason("rate_limited")
+            token.return_value = None
+            assert self.node.socket
+            await self.node.socket.close(4101)
+            await reason("no_token")
+            token.return_value, self.node.throttled = {"token": "new"}, False
+            self.assertEqual((await sending)["seq"], 6)
+            self.assertIsNone(client.waiting_reason)
+        self.assertEqual(len({one["cid"] for one in self.node.ops("msg.send")}), 1)
+
+    def test_a_url_keeps_its_path_prefix(self) -> None:
+        for base in ("ws", "[::1]:8443", "host/chat", "host/ws/news"):
+            for url in (f"https://{base}", f"HTTPS://{base}/", f"wss://{base}", f"wss://{base}/ws/"):
+                self.assertEqual((http_url(url), socket_url(url)), (f"https://{base}", f"wss://{base}/ws"))
+
+    async def test_a_proxy_may_rename_the_websocket_path(self) -> None:
+        def route(socket: ServerConnection, request: Any) -> Any:
+            return None if request.path == "/socket?a=1" else socket.respond(404, "")
+
+        proxy = await self.enterAsyncContext(serve(self.node.serve, "127.0.0.1", 0, process_request=route))
+        port = next(iter(proxy.sockets)).getsockname()[1]
+        async with CaucusClient(f"ws://127.0.0.1:{port}/socket?a=1", "new") as client:
+            self.assertEqual(client.me, "ann")
+
+    async def test_a_second_event_loop_is_an_error(self) -> None:
+        async with CaucusClient(self.url, "new") as client:
+            with self.assertRaisesRegex(RuntimeError, "another event loop"):
+                await asyncio.to_thread(asyncio.run, anext(client))
 
     async def test_a_lost_answer_repeats_only_what_is_safe(self) -> None:
         async with CaucusClient(self.url, "new") as client:

@@ -46,6 +46,13 @@ describe("the Python SDK", () => {
     );
   });
 
+  test("reports a wrong argument, token, URL or event name at every entry point", async t => {
+    const node = await Node.start({ args: ["--user-commands-per-second", "0"] });
+    t.after(() => node.remove());
+    const args = [join(home, "tests/mistakes.py"), node.http, await addKey(node, "shop")];
+    assert.match((await promisify(execFile)(python, args, { cwd: folder })).stderr, /^OK$/m);
+  });
+
   test("finishes a streamed reply after a restart, and waits for an approval", async t => {
     const node = await Node.start();
     t.after(() => node.remove());

@@ -8,8 +8,8 @@ or cannot be reached.
 from contextlib import aclosing
 from typing import Any, cast
 
-from .checks import given
-from .node_list import NodeList, Urls
+from .checks import Token, given
+from .node_list import NodeList
 from .transport import bearer, path_of, send_request
 from .types import (
     Account,
@@ -22,6 +22,7 @@ from .types import (
     SecondFactor,
     TotpSecret,
 )
+from .urls import Urls
 
 
 async def _ask(
@@ -97,27 +98,27 @@ async def login(url: Urls, user: str, password: str, *, otp: str | None = None) 
     return cast(Login, await _ask(url, "POST", "login", user=user, password=password, otp=otp))
 
 
-async def renew(url: Urls, token: str) -> Login:
+async def renew(url: Urls, token: Token) -> Login:
     """Exchanges a valid token for a new one."""
     return cast(Login, await _ask(url, "POST", "token", bearer(token)))
 
 
-async def change_password(url: Urls, token: str, password: str, new_password: str) -> Login:
+async def change_password(url: Urls, token: Token, password: str, new_password: str) -> Login:
     """Changes the password, and revokes all older tokens."""
     return cast(Login, await _ask(url, "POST", "password", bearer(token), password=password, new_password=new_password))
 
 
-async def logout(url: Urls, token: str, *, everywhere: bool = False) -> None:
+async def logout(url: Urls, token: Token, *, everywhere: bool = False) -> None:
     """Revokes this token's session, or all of the user's sessions if `everywhere` is set."""
     await _ask(url, "POST", "logout", bearer(token), everywhere=everywhere)
 
 
-async def logins(url: Urls, token: str) -> LoginList:
+async def logins(url: Urls, token: Token) -> LoginList:
     """Lists the user's sessions as {logins}, most recently renewed first. The caller's is marked `current`."""
     return cast(LoginList, await _ask(url, "GET", "logins", bearer(token)))
 
 
-async def end_login(url: Urls, token: str, id: str) -> None:
+async def end_login(url: Urls, token: Token, id: str) -> None:
     """Revokes a session, which closes its connections and stops its push notifications.
 
     The `id` "others" revokes all sessions except the current one.
@@ -125,7 +126,7 @@ async def end_login(url: Urls, token: str, id: str) -> None:
     await _ask(url, "DELETE", path_of("logins", id), bearer(token))
 
 
-async def second_factor(url: Urls, token: str) -> SecondFactor:
+async def second_factor(url: Urls, token: Token) -> SecondFactor:
     """Returns the user's 2FA status: {enabled, available, required, recovery_codes_left}."""
     return cast(SecondFactor, await _ask(url, "GET", "second-factor", bearer(token)))
 

@@ -15,7 +15,7 @@ class BatchCommands(Commands):
 
     async def get_messages(self, conv: str, seqs: Iterable[int]) -> list[Message]:
         """Returns the current state of these messages, for example to quote them."""
-        rest = list(dict.fromkeys(seqs))
+        rest = list(dict.fromkeys(checked_list(seqs, "seqs")))
         found: list[Message] = []
         while rest:
             page = await self._persist("msg.get", conv=conv, seqs=rest[:BATCH])

@@ -5,8 +5,9 @@ import contextlib
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from .checks import checked_message
 from .commands import Commands
-from .errors import CaucusError
+from .errors import CaucusError, report_retry
 from .types import Decision, Entered
 
 
@@ -25,8 +26,7 @@ class ButtonCommands(Commands):
         since been edited. In a poll, the action "" retracts the vote.
         """
         return await self.act(
-            message["conv"],
-            message["seq"],
+            *checked_message(message),
             action,
             cid=cid,
             edited=message.get("edited"),
@@ -42,7 +42,7 @@ class ButtonCommands(Commands):
         Waits indefinitely, even through server outages, so wrap the call in `asyncio.timeout`. Raises the
         CaucusError `message_not_found` if the message is deleted.
         """
-        conv, seq = message["conv"], message["seq"]
+        conv, seq = checked_message(message)
         with self._watch_message(conv, seq) as changed:
             while True:
                 changed.clear()  # before the read, so that an event during the read is not missed
@@ -60,6 +60,7 @@ class ButtonCommands(Commands):
             page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
         except CaucusError as error:
             if error.retry:
+                report_retry(error)
                 return None
             raise
         message = next(iter(page["messages"]), {})

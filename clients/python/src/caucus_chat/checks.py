@@ -1,15 +1,55 @@
-"""Validates arguments whose misuse could change the meaning of a request.
+"""Validates the arguments that the SDK itself uses, or whose misuse could change the meaning of a request. The server
+validates all other fields.
 
 An invalid argument is a bug in the caller, so these functions raise a TypeError or a ValueError.
 """
 
+import inspect
+import io
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from types import EllipsisType
 from typing import Any
 
 _ID = re.compile(r"(?!\.\.?\Z)[A-Za-z0-9_.@|+=~:-]+")
 """Valid user and conversation ids. "." and ".." are excluded: in a URL path they refer to another resource."""
+
+Token = str | Mapping[str, Any]
+"""A token or API key, or a response that has a `token` field, such as the result of `account.login`."""
+
+
+def checked_type(value: Any, kind: Any, name: str, expected: str) -> Any:
+    """Returns `value` if it is an instance of `kind`. The error omits the value, which may be a secret."""
+    if not isinstance(value, kind):
+        raise TypeError(f"{name} must be {expected}, not {type(value).__name__}")
+    return value
+
+
+def checked_token(token: object) -> str:
+    """Returns the string in a `Token`."""
+    value = token.get("token") if isinstance(token, Mapping) else token
+    if not isinstance(value, str):
+        raise ValueError(f"the token or key must be a str, not {type(token).__name__}")
+    if not value:
+        raise ValueError("the token or key is empty")
+    return value
+
+
+def checked_message(message: Mapping[str, Any]) -> tuple[str, int]:
+    """Returns the `conv` and `seq` of a message."""
+    try:
+        return message["conv"], message["seq"]
+    except (LookupError, TypeError):
+        raise TypeError("message must be a dict with `conv` and `seq`, such as the result of send()") from None
+
+
+def checked_file(file: Any, name: str, method: str) -> Any:
+    """Returns `file` if it is a binary file object that has this method."""
+    if isinstance(file, io.TextIOBase) or not hasattr(file, method):
+        raise TypeError(f"{name} must be a file opened in binary mode, not {type(file).__name__}")
+    if inspect.iscoroutinefunction(getattr(file, method)):
+        raise TypeError(f"{name} must be a synchronous file, such as the result of open()")
+    return file
 
 
 def checked_id(value: object, name: str = "an id") -> str:
@@ -23,7 +63,7 @@ def checked_id(value: object, name: str = "an id") -> str:
 
 def checked_list(values: Iterable[Any], name: str) -> list[Any]:
     """Returns the values as a list. Rejects a string, which would otherwise be split into characters."""
-    if isinstance(values, (str, bytes)):
+    if isinstance(values, (str, bytes)) or not isinstance(values, Iterable):
         raise TypeError(f"{name} must be a list, such as [{values!r}]")
     return list(values)
 

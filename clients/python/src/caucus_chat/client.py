@@ -4,21 +4,20 @@ import asyncio
 import contextlib
 import inspect
 import itertools
-import logging
 import random
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
 from typing import Any, Self, cast
 
-from websockets.asyncio.client import connect
+from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
 from .batches import BatchCommands
 from .buttons import ButtonCommands
-from .checks import checked_fields
+from .checks import Token, checked_fields, checked_token, checked_type
 from .connection import Connection
-from .errors import CaucusError, backoff, is_removed_already, retry_wait
+from .errors import CaucusError, backoff, is_removed_already, report_retry, retry_wait
 from .files import FileCommands
 from .inbox import Inbox
 from .marks import Marks
@@ -28,6 +27,7 @@ from .streams import StreamCommands
 from .transport import Access, bearer
 from .types import Event, Right
 from .typists import Typists
+from .urls import Urls, socket_url, url_list
 
 _RETRY_TIMEOUT_S = 30.0
 """The retry deadline for commands. After this long, the caller may no longer want the command to run."""
@@ -39,20 +39,37 @@ _TOKEN_S = 30.0
 _REFUSALS_MAX = 3
 """The client gives up after the server has rejected this many tokens in a row."""
 
-_log = logging.getLogger("caucus_chat")
 
-
-def _error_of(error: OSError | WebSocketException) -> CaucusError:
-    status = error.response.status_code if isinstance(error, InvalidStatus) else 500
-    return CaucusError.from_network(
-        error, lasting=(isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429)))
-    )
+async def _open_socket(url: str) -> ClientConnection:
+    """Opens a WebSocket to the server at `url`, or raises a CaucusError."""
+    try:
+        endpoint = socket_url(url)
+    except ValueError as error:
+        raise CaucusError("cannot_connect", str(error)) from None
+    errors = []
+    # A reverse proxy may expose the endpoint at a path other than /ws, so a WebSocket URL is also tried unchanged.
+    for candidate in dict.fromkeys([endpoint, url if url.startswith("ws") else endpoint]):
+        try:
+            return await connect(
+                candidate,
+                subprotocols=[Subprotocol("caucus.v1.json")],
+                compression=None,
+                max_size=_FRAME_BYTES_MAX,
+                close_timeout=1,
+            )
+        except (OSError, WebSocketException) as error:
+            status = error.response.status_code if isinstance(error, InvalidStatus) else 500
+            lasting = isinstance(error, InvalidURI) or (status < 500 and status not in (408, 429))
+            errors.append(CaucusError.from_network(error, candidate, lasting=lasting))
+            if isinstance(error, OSError):  # the path is not the cause
+                break
+    raise max(errors, key=lambda error: error.retry)
 
 
 class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     """A user's WebSocket connection to Caucus.
 
-        async with CaucusClient("ws://127.0.0.1:8080/ws", token) as client:
+        async with CaucusClient("http://127.0.0.1:8080", token) as client:
             async for event in client:
                 if event["ev"] == "message" and event["from"] != client.me:
                     await client.send(event["conv"], {"text": "pong"})
@@ -60,7 +77,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     Iterating yields protocol events. Each conversation's entries arrive exactly once and in order, even across
     reconnects. Messages fetched after a reconnect already include later edits.
 
-    `send` retries until the server accepts or rejects the message. Other methods give up after 30 s.
+    `send` retries until the server accepts or rejects the message. Other methods give up after 30 s. The reason for a
+    retry is logged as a warning, and is available as `waiting_reason`.
 
     For a message with `stream: "open"`, append the `text` of each `msg.appended` event. These events have no gaps or
     overlaps. If the stream started before this client did, the first event has all text so far, at `offset` 0.
@@ -84,8 +102,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     def __init__(
         self,
-        url: str | Iterable[str],
-        token: str | Callable[[], Awaitable[str] | str],
+        url: Urls,
+        token: Token | Callable[[], Awaitable[Token] | Token],
         *,
         since: str | Mapping[str, int] | None = None,
         device: str = "",
@@ -93,16 +111,13 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self.me = ""  # the user's own id, once connected
         self.hello: dict[str, Any] = {}  # the latest `hello` response: `role`, `may_invite`, ...
         self.rights: list[Right] = []  # the user's server-wide permissions, kept up to date
-        self._urls = [url] if isinstance(url, str) else list(url)
-        if not self._urls:
-            raise ValueError("the client needs a server URL")
-        if not (callable(token) or (isinstance(token, str) and token)):
-            raise ValueError("the client needs a token, or a callback that returns one")
+        self._urls = url_list(url)
         self._url = self._urls[0]  # the URL of the latest connection
         self._useless: set[str] = set()  # URLs that failed with a permanent error
         self._refusals = 0  # tokens rejected since the last successful `hello`
-        self._problem = CaucusError.disconnected()  # why the last connection ended
-        self._token = token
+        self._problem = CaucusError("disconnected", "not connected yet", retry=True)  # why there is no connection
+        self._retrying: dict[object, CaucusError] = {}  # the latest error of each command that is being retried
+        self._token = token if callable(token) else checked_token(token)
         self._device = device
         self._session: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
         self._begins_now = since is None
@@ -126,16 +141,34 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         """A checkpoint of the events received so far. Save it, and pass it as `since` to resume."""
         return self._inbox.position
 
+    @property
+    def waiting_reason(self) -> CaucusError | None:
+        """Why `connect` or a command is waiting: the latest connection error, or a temporary error such as
+        `rate_limited`. None if nothing is delayed, or if the client has stopped.
+        """
+        if self._online and not self._online.done():
+            return self._problem
+        return next(iter(self._retrying.values()), None)
+
     async def connect(self) -> None:
-        """Returns once connected. Raises a CaucusError if the token is wrong."""
-        if not self._tasks:
-            self._online = asyncio.get_running_loop().create_future()
+        """Returns once connected. Raises a CaucusError if the token is wrong or the URL can never work.
+
+        While the server is unreachable, logs a warning and retries. Use `asyncio.timeout` to set a deadline.
+        """
+        self._start()
+        await self._connection()
+
+    def _start(self) -> None:
+        loop = asyncio.get_running_loop()
+        if self._online is None:
+            self._online = loop.create_future()
             self._tasks = [
                 asyncio.create_task(self._stay_connected()),
                 asyncio.create_task(self._keep_watches()),
                 asyncio.create_task(self._inbox.run()),
             ]
-        await self._connection()
+        elif self._online.get_loop() is not loop:
+            raise RuntimeError("the client belongs to another event loop; use it within a single asyncio.run()")
 
     async def close(self) -> None:
         """Closes the connection and ends the iteration. The client cannot be reused."""
@@ -161,6 +194,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         return self
 
     async def __anext__(self) -> Event:
+        self._start()
         event = await self._inbox.next()
         if event["ev"] == "typing":
             self._typists.note(event)
@@ -183,7 +217,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
         The value survives reconnects. Bots do not need to call this.
         """
-        self._session["active"] = bool(active)
+        self._session["active"] = bool(checked_type(active, int | None, "active", "a bool"))
         if self._tasks:  # the dict is passed by reference, so a retry sends the latest value
             await self._ask("session.set", self._session, True, _RETRY_TIMEOUT_S)
 
@@ -226,7 +260,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         except TimeoutError:
             raise self._problem from None
         urls = [
-            "http" + url.partition("?")[0].removeprefix("ws").removesuffix("/ws")
+            socket_url(url)
             for url in dict.fromkeys([self._url, *self._urls])
             if url == self._url or url not in self._useless
         ]
@@ -248,7 +282,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     async def _ask(self, op: str, fields: dict[str, Any], repeat: bool, patience: float | None) -> dict[str, Any]:
         problem: CaucusError | None = None
         fields = self._preconditions.add(op, fields)
-        with contextlib.suppress(TimeoutError):
+        call = object()
+        try:
             async with asyncio.timeout(patience):
                 for tries in itertools.count(1):
                     try:
@@ -259,8 +294,13 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                             return {}
                         if not (repeat and error.retry):
                             raise
-                        problem = error
+                        problem = self._retrying[call] = error
+                    report_retry(problem)
                     await asyncio.sleep(retry_wait(problem, tries))
+        except TimeoutError:
+            pass
+        finally:
+            self._retrying.pop(call, None)
         raise problem or self._problem
 
     # -- the connection --------------------------------------------------------
@@ -284,14 +324,17 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             try:
                 await self._hold_session(url)
                 self._problem = CaucusError.disconnected()
+                if time.monotonic() - begin <= _STEADY_S:  # a later close is routine, for example at token expiry
+                    report_retry(self._problem)
             except Exception as error:
                 if isinstance(error, (OSError, WebSocketException)):
-                    error = _error_of(error)
+                    error = CaucusError.from_network(error, url)
                 if not (isinstance(error, CaucusError) and self._may_pass(error, url)):
                     self._refuse_commands(error)
                     self._inbox.end(error)
                     return
                 self._problem = error
+                report_retry(error)
             tries = 0 if time.monotonic() - begin > _STEADY_S else tries + 1
             await asyncio.sleep(backoff(tries))
 
@@ -309,13 +352,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     async def _hold_session(self, url: str) -> None:
         """Connects, and returns when the connection has ended."""
-        async with connect(
-            url,
-            subprotocols=[Subprotocol("caucus.v1.json")],
-            compression=None,
-            max_size=_FRAME_BYTES_MAX,
-            close_timeout=1,
-        ) as socket:
+        async with await _open_socket(url) as socket:
             connection = Connection(socket, self._take)
             reader = asyncio.create_task(connection.read())
             try:
@@ -367,13 +404,10 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             async with asyncio.timeout(_TOKEN_S):
                 answer = self._token()
                 token = await answer if inspect.isawaitable(answer) else answer
-            if not (isinstance(token, str) and token):
-                raise TypeError("the token callback must return a str")
-            return token
+            return checked_token(token)
         except Exception as error:
             if isinstance(error, CaucusError) and not error.retry:
                 raise
-            _log.warning("the token callback failed: %r", error)
             raise CaucusError("no_token", f"the token callback failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:

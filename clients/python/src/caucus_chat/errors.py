@@ -1,13 +1,21 @@
-"""The SDK's error type and retry delays."""
+"""The SDK's error type, retry delays and retry warnings."""
 
+import functools
+import logging
 import random
 import ssl
+import time
 from typing import Any, Self
+
+from .urls import printable_url
 
 REMOVALS = ("conv.delete", "conv.leave", "conv.remove")
 _FIRST_S = 0.4
 _LONGEST_S = 15.0
 _SPREAD_S = 0.19
+_WARNING_INTERVAL_S = 60
+_WARNINGS_MAX = 256
+"""The number of distinct warnings remembered for deduplication. An evicted warning may be logged again."""
 _NO_TLS = ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE")
 
 
@@ -53,7 +61,7 @@ class CaucusError(Exception):
         )
 
     @classmethod
-    def from_network(cls, error: BaseException, *, lasting: bool = False) -> Self:
+    def from_network(cls, error: BaseException, url: object = "the server", *, lasting: bool = False) -> Self:
         """Converts a network error. `lasting` marks it as permanent, which TLS handshake errors are anyway."""
         text = str(error) or type(error).__name__
         cause: BaseException | None = error
@@ -64,11 +72,8 @@ class CaucusError(Exception):
             lasting = True
             if getattr(cause, "reason", "") in _NO_TLS:
                 text = f"this port does not use TLS: {text}"
-        result = (
-            cls("cannot_connect", text)
-            if lasting
-            else cls("disconnected", f"the connection failed: {text}", retry=True)
-        )
+        text = f"the connection to {printable_url(url)} failed: {text}"
+        result = cls("cannot_connect" if lasting else "disconnected", text, retry=not lasting)
         result.__cause__ = error
         return result
 
@@ -81,6 +86,16 @@ class CaucusError(Exception):
 def is_removed_already(op: str | None, error: CaucusError, tries: int) -> bool:
     """Whether a retried deletion failed only because an earlier attempt, whose response was lost, succeeded."""
     return tries > 1 and op in REMOVALS and error.code in ("conv_not_found", "not_member")
+
+
+def report_retry(error: CaucusError) -> None:
+    """Logs the reason for a retry, once per minute for each reason. Every retry loop must call this function."""
+    _warn_once(str(error), time.monotonic() // _WARNING_INTERVAL_S)
+
+
+@functools.lru_cache(_WARNINGS_MAX)
+def _warn_once(reason: str, _interval: float) -> None:
+    logging.getLogger("caucus_chat").warning("Caucus is retrying after an error: %s", reason)
 
 
 def backoff(tries: int) -> float:

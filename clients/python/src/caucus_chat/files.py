@@ -10,9 +10,9 @@ from typing import BinaryIO
 
 import httpx
 
-from .checks import checked_id, given
+from .checks import checked_file, checked_id, checked_type, given
 from .commands import Commands
-from .errors import CaucusError, retry_wait
+from .errors import CaucusError, report_retry, retry_wait
 from .node_list import network_errors
 from .sender import cid_or_new
 from .transport import Access, error_of
@@ -87,8 +87,10 @@ class FileCommands(Commands):
         object must be seekable. `type` is guessed from `name` by default. Resumes after a lost connection, and gives
         up after ten failures.
         """
+        checked_type(name, str | None, "name", "a str")
+        checked_type(type, str | None, "type", "a str")
         upload = _Upload(
-            io.BytesIO(content) if isinstance(content, bytes) else content,
+            io.BytesIO(content) if isinstance(content, bytes) else checked_file(content, "content", "seek"),
             given(
                 conv=None if conv is None else checked_id(conv, "conv"),
                 cid=cid_or_new(),
@@ -105,11 +107,13 @@ class FileCommands(Commands):
             except CaucusError as error:
                 if not error.retry or tries == _FAILURES_MAX:
                     raise
+                report_retry(error)
                 await asyncio.sleep(retry_wait(error, tries))
 
     async def download(self, file_id: str, into: BinaryIO) -> None:
         """Downloads a file to `into`. Does not resume, so `into` may hold partial data after a CaucusError."""
-        links = (await self.file_links([file_id]))["links"]
+        checked_file(into, "into", "write")
+        links = (await self.file_links([checked_id(file_id, "file_id")]))["links"]
         if not links:
             raise CaucusError("message_not_found", "file not found")
         path = links[0]["path"].removeprefix("/api/v1/")

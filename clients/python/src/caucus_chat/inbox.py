@@ -1,6 +1,7 @@
 """Orders incoming events, so that each conversation's events are delivered exactly once and without gaps."""
 
 import asyncio
+import contextlib
 import json
 import math
 import random
@@ -41,6 +42,14 @@ def _text_of(body: dict[str, Any]) -> str:
     return text if isinstance(text, str) else ""
 
 
+def _parse_position(since: str | Mapping[str, int]) -> dict[str, Any]:
+    with contextlib.suppress(LookupError, TypeError, ValueError):
+        saved: dict[str, Any] = json.loads(since) if isinstance(since, str) else {"since": dict(since)}
+        if all(isinstance(conv, str) and isinstance(seq, int) for conv, seq in dict(saved["since"]).items()):
+            return saved
+    raise ValueError("since must be a saved `client.position`, or a dict that maps each conversation id to a seq")
+
+
 class Inbox:
     """Receives events from the server, and fetches any entries that are missing.
 
@@ -50,7 +59,7 @@ class Inbox:
     def __init__(
         self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]], since: str | Mapping[str, int]
     ) -> None:
-        saved: dict[str, Any] = json.loads(since) if isinstance(since, str) else {"since": since}
+        saved = _parse_position(since)
         self.since: dict[str, int] = dict(saved["since"])  # conv -> latest seq returned by `next`
         self._seen = dict(self.since)  # like `since`, but includes the events queued in `_ready`
         self._left: dict[str, int] = {}  # like `_seen`, for conversations that the user has left

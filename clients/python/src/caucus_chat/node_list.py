@@ -2,14 +2,14 @@
 
 import asyncio
 import contextlib
-import re
 import ssl
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from typing import Any
 
 import httpx
 
-from .errors import CaucusError
+from .errors import CaucusError, report_retry
+from .urls import Urls, http_url, url_list
 
 WAIT_S = 30
 """The long-poll duration of the event feed. This is the server's maximum."""
@@ -22,24 +22,14 @@ _PROBE_INTERVAL_S = 3.0
 _NODE_FAILURES = (502, 503, 504)
 """HTTP statuses that trigger a failover: the node is unavailable, or its reverse proxy cannot reach it."""
 
-Urls = str | Iterable[str]
-"""The URL of one node, or the URLs of several nodes in the same cluster."""
-
-
-def _checked_url(url: str) -> str:
-    """Validates a base URL and removes trailing slashes."""
-    if not re.fullmatch(r"https?://[^\s/?#@]+(/[^\s?#]*)?", url):
-        raise ValueError("url must look like http://127.0.0.1:8080 or https://host.example/chat")
-    return url.rstrip("/")
-
 
 @contextlib.contextmanager
-def network_errors() -> Iterator[None]:
+def network_errors(url: str = "the server") -> Iterator[None]:
     """Converts network errors to CaucusError."""
     try:
         yield
     except (httpx.TransportError, ssl.SSLError) as error:
-        raise CaucusError.from_network(error, lasting=isinstance(error, httpx.LocalProtocolError)) from error
+        raise CaucusError.from_network(error, url, lasting=isinstance(error, httpx.LocalProtocolError)) from error
 
 
 class NodeList:
@@ -47,9 +37,7 @@ class NodeList:
 
     def __init__(self, urls: Urls, headers: dict[str, str], transport: httpx.AsyncBaseTransport | None = None) -> None:
         # In failover order: requests try the first URL first.
-        self._urls = [_checked_url(url) for url in ([urls] if isinstance(urls, str) else urls)]
-        if not self._urls:
-            raise ValueError("the list of URLs is empty")
+        self._urls = [http_url(url) for url in url_list(urls)]
         self._http = httpx.AsyncClient(timeout=_ANSWER_S, transport=transport, headers=headers)
         # Health probes use a separate connection pool, because hung requests can exhaust the main one.
         self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(transport=transport)
@@ -85,13 +73,15 @@ class NodeList:
             self._urls.append(url)
         if response is None:
             raise max(errors, key=lambda error: error.retry)
+        for failure in errors:
+            report_retry(failure)
         return response
 
     async def _send_to(
         self, url: str, method: str, path: str, *, stream: bool = False, **options: Any
     ) -> httpx.Response:
         request = self._http.build_request(method, f"{url}/api/v1/{path}", **options)
-        with network_errors():
+        with network_errors(url):
             response = await self._http.send(request, stream=stream)
             if not response.is_success:
                 await response.aread()

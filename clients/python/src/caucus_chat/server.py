@@ -2,7 +2,7 @@
 
 Except for `command` and `put_webhook`, commands are retried for `patience` seconds after lost responses and
 temporary errors. After that, or on a permanent error, they raise a CaucusError. A malformed argument raises a
-ValueError or a TypeError before anything is sent.
+ValueError, a TypeError or the CaucusError `bad_request`.
 """
 
 import asyncio
@@ -19,14 +19,15 @@ import httpx
 
 from .batches import BatchCommands
 from .buttons import ButtonCommands
-from .checks import checked_fields, checked_id, checked_list, given
+from .checks import Token, checked_fields, checked_id, checked_list, checked_type, given
 from .encoding import batches_of
-from .errors import REMOVALS, CaucusError, is_removed_already, retry_wait
+from .errors import REMOVALS, CaucusError, is_removed_already, report_retry, retry_wait
 from .files import FileCommands
-from .node_list import WAIT_S, NodeList, Urls
+from .node_list import WAIT_S, NodeList
 from .streams import StreamCommands
 from .transport import Access, bearer, path_of, send_request
 from .types import CheckOptions, Event, ImportedMessage, Webhook
+from .urls import Urls
 
 _IMPORT_MESSAGES_MAX = 64
 _IMPORT_BYTES_MAX = 120 * 1024
@@ -46,10 +47,11 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     """
 
     def __init__(
-        self, url: Urls, key: str, *, patience: float = 30, transport: httpx.AsyncBaseTransport | None = None
+        self, url: Urls, key: Token, *, patience: float = 30, transport: httpx.AsyncBaseTransport | None = None
     ) -> None:
-        self._patience = patience
+        self._patience = checked_type(patience, (int, float), "patience", "a number of seconds")
         self._user: str | None = None
+        checked_type(transport, httpx.AsyncBaseTransport | None, "transport", "an asynchronous httpx transport")
         self._nodes = NodeList(url, bearer(key), transport)
 
     async def __aenter__(self) -> Self:
@@ -76,18 +78,23 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
         A large import is split into several requests. If one fails, it is safe to repeat the whole call.
         """
-        checked_id(conv)
+        checked_id(conv, "conv")
+        checked_type(messages, Iterable, "messages", "a list")
         added = 0
         for batch in batches_of(messages, _IMPORT_MESSAGES_MAX, _IMPORT_BYTES_MAX):
             added += (await self._persist("msg.import", conv=conv, messages=batch))["added"]
         return added
 
-    async def command(self, op: str, /, **fields: Any) -> dict[str, Any]:
-        """Sends any protocol command, without retries. Returns the response's `ok` field."""
+    async def command(self, op: str, /, *, repeat: bool = False, **fields: Any) -> dict[str, Any]:
+        """Sends any protocol command, and returns the response's `ok` field.
+
+        With `repeat`, retries lost responses and temporary errors for `patience` seconds.
+        """
         if self._user and fields.get("as", self._user) != self._user:
             raise ValueError("the `as` field differs from the user passed to as_user()")
         checked_fields(fields)
-        answer = await self._try("POST", "commands", {"op": op, "rid": 1, **fields})
+        send = self._ask if repeat else self._try
+        answer = await send("POST", "commands", {"op": op, "rid": 1, **fields})
         return cast(dict[str, Any], answer["ok"])
 
     # -- events ----------------------------------------------------------------
@@ -111,6 +118,8 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             if inspect.isawaitable(saving):
                 await saving
 
+        if save:
+            checked_type(save, Callable, "save", "a function, such as CursorFile.save")
         wanted = ",".join(checked_list(types, "types")) or None
         while True:
             # Without a cursor, do not long-poll: get the current position and save it immediately.
@@ -197,6 +206,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 wait = retry_wait(error, tries)
                 if not error.retry or time.monotonic() + wait > end:
                     raise
+                report_retry(error)
             await asyncio.sleep(wait)
         raise AssertionError  # unreachable
 

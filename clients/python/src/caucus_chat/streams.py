@@ -4,10 +4,10 @@ import asyncio
 import codecs
 import contextlib
 import functools
-from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterable
+from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterable, Mapping
 from typing import Any, Literal
 
-from .checks import checked_id, checked_list
+from .checks import checked_id, checked_list, checked_type
 from .commands import Commands
 from .errors import CaucusError
 from .types import Ack, Action, StreamClosed
@@ -143,7 +143,7 @@ class StreamCommands(Commands):
         - Cancelling the task leaves the stream open for the next call.
         """
         checked_id(conv, "conv")
-        body = {"text": "", **(body or {})}
+        body = {"text": "", **checked_type(body or {}, Mapping, "body", "a dict")}
         send = functools.partial(
             self.send,
             conv,
@@ -156,7 +156,7 @@ class StreamCommands(Commands):
             thread_only=thread_only,
             in_thread=in_thread,
             once=once,
-            actions=None if actions is None else list(actions),
+            actions=None if actions is None else checked_list(actions, "actions"),
             for_=None if for_ is None else checked_list(for_, "for_"),
         )
         if resume is None:

@@ -6,10 +6,12 @@ from urllib.parse import quote
 
 import httpx
 
-from .checks import checked_id
+from .checks import Token, checked_id, checked_token
 from .encoding import to_json
 from .errors import CaucusError
 from .node_list import NodeList
+
+_CHECK_URL = "check that the URL is the base URL of a Caucus server, without /api/v1"
 
 Access = tuple[NodeList, dict[str, str]]
 """The node list, and extra headers for each request."""
@@ -27,6 +29,10 @@ def error_of(response: httpx.Response) -> CaucusError:
     except (ValueError, TypeError, KeyError):
         problem = {}
         code, text = "unavailable", f"the server responded with HTTP {response.status_code}"
+    # An upload's HEAD request gets a 404 without an error code after a failover.
+    has_no_route = response.status_code in (404, 405) and response.request.method != "HEAD"
+    if response.is_redirect or (has_no_route and code in ("unavailable", "bad_request")):
+        text += f"; {_CHECK_URL}"
     wait = response.headers.get("Retry-After", "")
     return CaucusError(
         code,
@@ -38,10 +44,11 @@ def error_of(response: httpx.Response) -> CaucusError:
     )
 
 
-def bearer(token: str) -> dict[str, str]:
+def bearer(token: Token) -> dict[str, str]:
     """Returns the `Authorization` header for a token or API key."""
-    if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
-        raise ValueError("the token or key is empty or contains whitespace or another invalid character")
+    token = checked_token(token)
+    if not re.fullmatch("[!-~]+", token):
+        raise ValueError("the token or key contains whitespace or another invalid character")
     return {"Authorization": f"Bearer {token}"}
 
 
@@ -64,6 +71,4 @@ async def send_request(
     try:
         return cast(dict[str, Any], response.json())
     except ValueError:
-        raise CaucusError(
-            "cannot_connect", "the response is not JSON; check that the URL points to a Caucus server"
-        ) from None
+        raise CaucusError("cannot_connect", f"the response is not JSON; {_CHECK_URL}") from None

@@ -9,6 +9,7 @@ from base64 import b64decode, b64encode
 from collections.abc import Mapping
 from typing import Any
 
+from .checks import checked_type
 from .errors import CaucusError
 
 _AGE_MAX_S = 300
@@ -31,6 +32,7 @@ def _key_of(secret: str) -> bytes:
 def sign_webhook(secret: str, id: str, timestamp: int | str, body: str | bytes) -> str:
     """Computes the `webhook-signature` header, for testing your webhook receiver."""
     key = _key_of(secret)
+    checked_type(body, (str, bytes, bytearray, memoryview), "body", "the raw request body as str or bytes")
     text = body.encode() if isinstance(body, str) else body
     signed = f"{id}.{timestamp}.".encode(errors="replace") + text
     digest = hmac.digest(key, signed, hashlib.sha256)
@@ -43,6 +45,9 @@ def verify_webhook(secret: str, headers: Mapping[str, str], body: str | bytes, *
     `body` is the raw request body. Raises the CaucusError `bad_signature` if verification fails, and a ValueError if
     the secret is empty or malformed.
     """
+    if not hasattr(headers, "items"):
+        raise TypeError("headers must map header names to values")
+    checked_type(now, int | float | None, "now", "a Unix time in seconds")
     given = {name.lower(): value for name, value in headers.items()}
     timestamp = given.get("webhook-timestamp", "")
     expected = sign_webhook(secret, given.get("webhook-id", ""), timestamp, body)
