@@ -365,6 +365,8 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   out = {user_id{user},
          time_in(found, "exp"),
          {hash_of(token), 0, time_in(found, "iat"), issuer_hash(who->name)}};
+  out.issuer = who->name;
+  out.subject = fields.text("sub");
   return errc::none;
 }
 

@@ -62,6 +62,9 @@ struct claims {
   /// The API key or service account that created the token with `user.token`,
   /// if any.
   user_id created_by{};
+  /// The `iss` and `sub` claims of an external JWT. Empty for other tokens.
+  std::string issuer{};
+  std::string subject{};
 
   [[nodiscard]] bool is_key() const noexcept {
     return token.issuer == key_issuer();

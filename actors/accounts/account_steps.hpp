@@ -4,6 +4,7 @@
 
 #include "actors/accounts/password_queue.hpp"
 #include "actors/accounts/second_factor/gate.hpp"
+#include "actors/accounts/sign_on/identity_links.hpp"
 #include "actors/services/retries.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
@@ -41,6 +42,7 @@ public:
   [[nodiscard]] const node_services& services() const { return *services_; }
   [[nodiscard]] const auth::token_authority& tokens() const { return *tokens_; }
   [[nodiscard]] password_queue& passwords() { return passwords_; }
+  [[nodiscard]] link_context links() const { return {self_, services_}; }
 
   template <class Message>
   task<answer_t<router_actor, Message>>

@@ -235,6 +235,12 @@ private:
       co_return error_with(
         errc::forbidden,
         "An API key has no session. Only an operator can remove the key.");
+    if (needs_resolving(*services_, who)) {
+      const auto resolved = AWAIT_RESULT(resolve_jwt(steps_.links(), who));
+      if (!resolved)
+        co_return error_with(tokens.refuse(code_of(resolved)));
+      who = *resolved;
+    }
     const auto credentials = AWAIT_RESULT(steps_.require_credentials(who.user));
     if (!credentials)
       co_return error_with(tokens.refuse(code_of(credentials)));
@@ -299,7 +305,7 @@ private:
 
   account_task on(change_password request) {
     const auto who = AWAIT(authenticate(request.token));
-    if (who.token.issuer != 0)
+    if (!who.issuer.empty())
       co_return error_with(
         errc::forbidden,
         "your password is managed by the external issuer of this token");
@@ -323,6 +329,8 @@ private:
                     set_password{who.user, hash, who.credentials.tokens.epoch,
                                  services_->now()},
                     retry_kind::once));
+    if (changed.password_hash.empty()) // an operator has just removed it
+      co_return error_with(errc::conflict);
     const auto check = second_factor_check::of_token(who.credentials, who);
     co_return AWAIT(steps_.issue_token(changed, check, request.from));
   }

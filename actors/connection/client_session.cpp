@@ -1,6 +1,7 @@
 // Authenticates a connection, and renews and revalidates its token.
 #include "actors/connection/client_session.hpp"
 
+#include "actors/accounts/sign_on/identity_links.hpp"
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
@@ -74,6 +75,28 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
   if (claims.token.issuer != 0 && client_.node().settings.map_lease_end == 0)
     return commands_.fail(ref, {errc::unavailable, {}});
   set_expiry(claims.expires_ms); // replaces `limits::hello_timeout`
+  hello_ = std::make_unique<pending_hello>(
+    pending_hello{.ref = ref,
+                  .user = {},
+                  .expires_ms = claims.expires_ms,
+                  .quiet = hello.quiet,
+                  .status = hello.status,
+                  .is_active = hello.is_active,
+                  .api_key = claims.is_key() ? hello.token : std::string{}});
+  if (!needs_resolving(client_.node(), claims))
+    return check_account(std::move(claims));
+  resolve_jwt({client_.self, client_.services->node_services}, claims)
+    .then([this](caf::expected<auth::claims> resolved) {
+      if (resolved)
+        check_account(std::move(*resolved));
+      else
+        on_hello_check_failed(code_of(resolved));
+      client_.request_dispatch();
+    });
+}
+
+/// Continues `hello` once the token's account is known.
+void client_session::check_account(auth::claims claims) {
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
   client_.key_id = claims.key_id;
@@ -91,14 +114,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello) {
     client_.command_bytes.move_to(client_.out->charge_user(claims.user));
     client_.page_bytes.move_to(client_.command_bytes.account());
   }
-  hello_ = std::make_unique<pending_hello>(
-    pending_hello{.ref = ref,
-                  .user = std::move(claims.user),
-                  .expires_ms = claims.expires_ms,
-                  .quiet = hello.quiet,
-                  .status = hello.status,
-                  .is_active = hello.is_active,
-                  .api_key = claims.is_key() ? hello.token : std::string{}});
+  hello_->user = std::move(claims.user);
   // Subscribe to the user's events before verifying the token, so that this
   // node cannot miss a revocation or a new group membership that happens in
   // between.
@@ -385,15 +401,31 @@ void client_session::renew_key(command_ref ref, auth::claims key) {
 void client_session::on_renew(command_ref ref,
                               const frame::token_renew& request) {
   auth::claims claims;
-  auto code = renewal_ ? errc::too_many_in_flight
-                       : client_.services->tokens->verify(
-                         request.token, client_.node().now(), claims);
-  const bool is_key = claims.is_key();
-  if (code == errc::none
-      && (claims.user != client_.user || is_key != client_.has_key))
-    code = errc::forbidden;
+  const auto code = renewal_ ? errc::too_many_in_flight
+                             : client_.services->tokens->verify(
+                               request.token, client_.node().now(), claims);
   if (code != errc::none)
     return commands_.fail(ref, {code, {}});
+  if (!needs_resolving(client_.node(), claims))
+    return renew_with(ref, std::move(claims));
+  // The current token is a placeholder, which blocks concurrent renewals.
+  renewal_ = std::make_unique<token_facts>(client_.token);
+  resolve_jwt({client_.self, client_.services->node_services}, claims)
+    .then([this, ref](caf::expected<auth::claims> resolved) {
+      renewal_.reset();
+      if (resolved)
+        renew_with(ref, std::move(*resolved));
+      else
+        commands_.fail(
+          ref, {client_.services->tokens->refuse(code_of(resolved)), {}});
+      client_.request_dispatch();
+    });
+}
+
+void client_session::renew_with(command_ref ref, auth::claims claims) {
+  const bool is_key = claims.is_key();
+  if (claims.user != client_.user || is_key != client_.has_key)
+    return commands_.fail(ref, {errc::forbidden, {}});
   if (is_key)
     return renew_key(ref, std::move(claims));
   renewal_ = std::make_unique<token_facts>(claims.token);

@@ -56,6 +56,8 @@ private:
   struct pending_hello;
 
   [[nodiscard]] bool wants_events() const;
+  void check_account(auth::claims claims);
+  void renew_with(command_ref ref, auth::claims claims);
   void renew_key(command_ref ref, auth::claims key);
   [[nodiscard]] caf::message make_token_check(const user_id& user) const;
   void subscribe(expect_session request, void (client_session::*next)());

@@ -416,14 +416,16 @@ struct login_account {
 
 /// Logs in a user whom the SSO provider has authenticated.
 struct sign_on_account {
-  std::string identity{};
-  // Details for a new account. Used only if `identity` has no account yet.
+  std::string issuer{};
+  std::string subject{};
+  // Details for a new account. Used only if the user has no account yet.
   auth::oidc::newcomer newcomer{};
   std::string name{}; // as reported by the provider
   std::string invite{};
   std::string activation{};
   std::optional<user_role> role{};
   net::caller from{};
+  std::string identity{}; // set by the accounts actor
 };
 
 /// Ends the token's session, or with `everywhere` revokes all the user's

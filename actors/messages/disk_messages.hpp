@@ -132,6 +132,12 @@ struct read_users {
 /// Returns the user's credentials, or errc::user_not_found.
 struct read_credentials {
   user_id user;
+  /// `user` is an SSO identity. The result contains only the id of the account
+  /// that the identity is mapped to, because that account is in another shard.
+  bool is_identity = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_credentials::is_identity, 4}};
 };
 
 /// Returns the user's login sessions. The list is empty for an unknown user.

@@ -200,6 +200,8 @@ caf::result<frame::reply> validate_token(storage::state_store& store,
 
 caf::result<storage::credentials_row>
 load_credentials(storage::state_store& store, const read_credentials& query) {
+  if (query.is_identity)
+    return storage::credentials_row{store.user_of_identity(query.user.value())};
   auto row = store.credentials(query.user);
   if (!row)
     return caf::make_error(errc::user_not_found);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
+#include "model/accounts/issuer_settings.hpp"
 #include "model/settings/server_settings.hpp"
 #include "model/version.hpp"
 #include "support/synchronized.hpp"
@@ -44,6 +45,7 @@ struct live_settings : synchronized<server_settings> {
   /// restored. Constant.
   version_number folder_version = UINT8_MAX;
   synchronized<welcome_settings> welcome;
+  synchronized<issuer_settings> issuers;
   published_map map;
   /// When the cluster map becomes stale (see limits::map_lease). 0 if the node
   /// has had no contact with the leading controller since startup.

@@ -531,6 +531,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
     std::make_shared<outbound::request_maker>(std::move(accounts)));
   services_->settings.set(values);
   services_->settings.welcome.set(values.welcome);
+  services_->settings.issuers.set(values.make_issuer_settings());
   server_->set_rules(values.clients, values.origins);
   user_quotas_->set_limits(user_quota_of(values.clients));
   issuers_->set(values.issuers);

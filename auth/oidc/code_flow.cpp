@@ -232,9 +232,12 @@ expected<person> add_userinfo(const options& settings, person known,
   return known;
 }
 
-std::string identity_of(const options& settings, const person& known) {
-  return to_hex(
-    sha256(settings.issuer + ' ' + known.subject)); // URLs contain no spaces
+std::string identity_of(const std::string& issuer, const std::string& subject) {
+  // The first space must end the issuer. URLs contain no spaces, but the name
+  // of a JWT issuer can.
+  auto name = issuer;
+  std::ranges::replace(name, ' ', '\n');
+  return to_hex(sha256(name + ' ' + subject));
 }
 
 newcomer describe_newcomer(const options& settings, const person& known) {
@@ -259,7 +262,8 @@ newcomer describe_newcomer(const options& settings, const person& known) {
     plain = "user";
   result.ids
     = {user_id{plain}, user_id{plain + '2'}, user_id{plain + '3'},
-       user_id{plain + '-' + identity_of(settings, known).substr(0, 8)}};
+       user_id{plain + '-'
+               + identity_of(settings.issuer, known.subject).substr(0, 8)}};
   return result;
 }
 

@@ -97,8 +97,8 @@ add_userinfo(const options& settings, person known, std::string_view text);
 
 /// Returns the user's permanent SSO identity: a hash of the issuer and `sub`.
 /// Any other claim may change or be reassigned to another user.
-[[nodiscard]] std::string identity_of(const options& settings,
-                                      const person& known);
+[[nodiscard]] std::string identity_of(const std::string& issuer,
+                                      const std::string& subject);
 
 /// Derives candidate user ids and aliases from the claims, for a first login.
 [[nodiscard]] newcomer describe_newcomer(const options& settings,

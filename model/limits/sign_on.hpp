@@ -32,5 +32,11 @@ inline constexpr auto oidc_fetch_pause = 1s;
 /// Maximum size of the OAuth parameters `code`, `state` and `redirect_uri`.
 /// Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t oidc_field_bytes_max = 4096;
+/// Maximum size of `sub` and `issuer` in `sso.link`. Longer values are
+/// rejected.
+inline constexpr std::size_t identity_claim_bytes_max = 512;
+/// Maximum number of entries in `issuer-moves`. A longer list is rejected. Each
+/// move adds a read to the logins of that provider's newer users.
+inline constexpr std::size_t issuer_moves_max = 8;
 
 } // namespace caucus::limits

@@ -561,10 +561,14 @@ struct sign_on {
   bool restricted = false;    // applies only to a new account
   key_list provenance{};      // the API keys behind the invite that was used
   notify_level group_level{}; // applies only to a new account
+  /// If set, an existing account of this JWT issuer gains the identity, and a
+  /// new account records the issuer.
+  std::uint64_t jwt_issuer = 0;
+  unix_ms invited_ms = 0; // creation time of the activation link, or 0
 
   static constexpr std::tuple added_fields{
-    added_field{&sign_on::provenance, 3},
-    added_field{&sign_on::group_level, 4}};
+    added_field{&sign_on::provenance, 3}, added_field{&sign_on::group_level, 4},
+    added_field{&sign_on::jwt_issuer, 4}, added_field{&sign_on::invited_ms, 4}};
 };
 
 /// Links an SSO identity to an account, unless it is already linked. With an
@@ -575,10 +579,25 @@ struct bind_identity {
 
   std::string identity{};
   user_id user{};
-  user_id replaces{}; // a deleted account whose link may be overwritten
+  user_id replaces{}; // an account whose mapping may be overwritten
 
   static constexpr std::tuple added_fields{
     added_field{&bind_identity::replaces, 3}};
+};
+
+/// Replaces an account's login method with the SSO identity `after`, or with
+/// none, on behalf of an operator. Removes the password and 2FA, and revokes
+/// all tokens. Fails with `conflict` unless the current identity is `before`,
+/// and with `forbidden` for operators and bots.
+struct set_identity {
+  static constexpr unsigned wire_id = 201;
+  static constexpr version_number added_in = 4;
+
+  user_id user{};
+  std::string before{};
+  std::string after{};
+  bool disables = false;
+  unix_ms now_ms = 0;
 };
 
 /// Replaces the hash `before` with a new hash of the same password. Tokens stay
@@ -965,7 +984,7 @@ using commands_of_accounts
               set_password, rehash_password, log_out_user, start_reset,
               finish_reset, sign_on, bind_identity, register_device,
               unregister_device, fence_key, revoke_grants, reserve_names,
-              try_code, set_second_factor, remove_second_factor>;
+              try_code, set_second_factor, remove_second_factor, set_identity>;
 using commands_of_control
   = type_list<admit_node, set_node_state, set_node_address, place_shards,
               set_setting, raise_version, forget_node>;

@@ -103,6 +103,9 @@ struct full_disk_rules {
     return true;
   }
   bool operator()(const sign_on& command) const { return !command.creates; }
+  bool operator()(const set_identity& command) const {
+    return command.after.empty();
+  }
   bool operator()(const bind_identity& command) const {
     return command.user.value().empty();
   }

@@ -31,6 +31,8 @@ struct account_rows {
   bool has_new_epoch = true;
   /// True if the account had already been activated before this command.
   bool was_claimed = false;
+  /// True if external JWTs can access the account through its SSO identity.
+  bool accepts_jwts = false;
 
   /// Revokes all tokens issued so far. With an external issuer, individually
   /// revoked tokens stay on the deny list, because clock skew can give a token
@@ -43,7 +45,7 @@ struct account_rows {
     tokens.only_listed = false;
     has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
-    if (tokens.issuer == 0)
+    if (tokens.issuer == 0 && !accepts_jwts)
       tokens.ended.clear(); // all tokens are revoked: no deny list is needed
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
@@ -175,6 +177,8 @@ struct account_commands : state_machine {
         && view_.read(keys_.credentials(user), account.credentials);
     account.has_new_epoch = !exists;
     account.was_claimed = exists && !account.row.unclaimed;
+    account.accepts_jwts
+      = version_ >= version_1_1 && !account.credentials.identity.empty();
     return exists;
   }
 
@@ -643,11 +647,22 @@ struct account_commands : state_machine {
     const bool exists = load(command.user, account);
     const bool is_own
       = exists && account.credentials.identity == command.identity;
-    if (!is_own)
+    const bool adopts
+      = exists && command.jwt_issuer != 0
+        && command.jwt_issuer == account.credentials.tokens.issuer;
+    if (!is_own && !adopts)
       return command.creates ? create_for_identity(command)
                              : apply_result{.error = errc::user_not_found};
     if (account.row.disabled)
       return refused(errc::forbidden, "This account is disabled.");
+    if (adopts) {
+      auto& login = account.credentials;
+      login.identity = command.identity;
+      login.jwt_issuer = std::exchange(login.tokens.issuer, 0);
+      login.lists_all_logins = true; // the account has never had a session
+      store(command.user, account);
+      return {.fresh = true};
+    }
     if (command.role.value_or(account.row.role) == account.row.role)
       return {};
     account.set_role(*command.role);
@@ -664,6 +679,7 @@ struct account_commands : state_machine {
                     .claims = command.claims,
                     .restricted = command.restricted};
     row.group_level = command.group_level;
+    row.invited_ms = command.invited_ms;
     row.provenance = command.provenance;
     auto result = on(row);
     if (account_rows account; result.fresh && load(user, account)) {
@@ -673,9 +689,50 @@ struct account_commands : state_machine {
                       grant_kind::enabled, command.now_ms))
         account.set_disabled(true);
       account.credentials.identity = command.identity;
+      account.credentials.jwt_issuer = command.jwt_issuer;
       store(user, account);
     }
     return result;
+  }
+
+  apply_result on(const set_identity& command) {
+    account_rows account;
+    if (!load(command.user, account) || account.row.removal)
+      return {.error = errc::user_not_found};
+    auto& login = account.credentials;
+    if (account.row.is_operator)
+      return refused(
+        errc::forbidden,
+        "operators must log in with a password: make another account an "
+        "operator, and use it to revoke this user's operator status");
+    if (login.tokens.issuer == key_issuer())
+      return refused(errc::forbidden,
+                     "this user is a bot, and authenticates with an API key");
+    if (login.identity == command.after && login.password_hash.empty()
+        && login.tokens.issuer == 0)
+      return {};
+    if (login.identity != command.before)
+      return refused(errc::conflict,
+                     "this user's identity has changed in the meantime");
+    // `iat` has whole seconds, and a JWT issued just after linking must be
+    // valid. The previous login method's JWTs are rejected regardless of `iat`.
+    account.end_all_tokens(command.after.empty() ? command.now_ms
+                                                 : command.now_ms - 1000);
+    account.replace_password({}, command.now_ms);
+    login.second_factor.reset();
+    login.identity = command.after;
+    login.tokens.issuer = login.jwt_issuer = 0;
+    if (!command.after.empty())
+      login.reset_ms = 0;
+    // An equal username could claim an unclaimed account, so the account must
+    // not become unclaimed again, even if an API key is revoked.
+    account.row.unclaimed = false;
+    erase_grants(account.row.grants, grant_kind::claim);
+    if (command.disables)
+      account.set_disabled(true);
+    const auto outbox_rows = store(command.user, account);
+    put_user_event(command.user, command.now_ms);
+    return {.fresh = true, .outbox_rows = outbox_rows, .feed_only = true};
   }
 
   apply_result on(const bind_identity& command) {

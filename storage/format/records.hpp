@@ -47,7 +47,7 @@ struct credentials_row {
   /// admin's account by demoting it, resetting its password and promoting it.
   bool was_admin = false;
   bool used_setup = false; // the setup link created this account
-  /// If not empty, the account can only be accessed by SSO, with this identity.
+  /// If not empty, the user logs in with this identity, by SSO or with a JWT.
   std::string identity{};
   /// True if a non-operator created the link that reset the password, and so
   /// may know the password. `set_password` does not clear the flag, because
@@ -62,11 +62,15 @@ struct credentials_row {
   bool lists_all_logins = false;
   /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<second_factor_row> second_factor{};
+  /// Set if an external JWT created this SSO account: the hash of the issuer,
+  /// whose JWTs can also access the account by username.
+  std::uint64_t jwt_issuer = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
     added_field{&credentials_row::lists_all_logins, 3},
-    added_field{&credentials_row::second_factor, 3}};
+    added_field{&credentials_row::second_factor, 3},
+    added_field{&credentials_row::jwt_issuer, 4}};
 };
 
 struct logins_row {

@@ -370,6 +370,12 @@ std::optional<credentials_row> state_store::credentials(const user_id& user) {
                  &credentials_row::user, user);
 }
 
+user_id state_store::user_of_identity(const std::string& identity) {
+  const auto row
+    = find<data_table::identity>(shard_of_identity(identity), identity);
+  return row ? row->user : user_id{};
+}
+
 user_logins state_store::logins_of(const user_id& user) {
   const auto shard = shard_of(user);
   const auto row = find<data_table::logins>(shard, user).value_or(logins_row{});

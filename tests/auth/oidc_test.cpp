@@ -154,7 +154,8 @@ TEST_CASE_FIXTURE(with_provider, "an id loses accents, but not their letters") {
 }
 
 TEST_CASE_FIXTURE(with_provider, "two providers never share an identity") {
-  CHECK(identity_of(settings, {"7"}) != identity_of({"https://b"}, {"7"}));
+  CHECK(identity_of(settings.issuer, "7") != identity_of("https://b", "7"));
+  CHECK(identity_of("a", "b 7") != identity_of("a b", "7"));
 }
 
 } // namespace oidc_test

@@ -23,6 +23,7 @@ std::vector<command> commands_about_people(const user_id& ann,
   return {
     sign_on{ann, "1f", "Ann", user_role::admin, true, true, 5},
     bind_identity{"1f", ann},
+    set_identity{ann, "1f", "2e", true, 5},
     rehash_password{ann, "old", "new"},
     try_code{ann, "box", 7, "hash", true, 9, 5},
     set_second_factor{ann, 2, "old", "new", {"hash"}, 7, 5},

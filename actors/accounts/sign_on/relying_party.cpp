@@ -124,9 +124,9 @@ private:
     if (!known.refusal.empty())
       co_return refuse_sign_on(*deps_.services, known.refusal);
     const auto& settings = deps_.settings;
-    sign_on_account account{oidc::identity_of(settings, known),
-                            oidc::describe_newcomer(settings, known),
-                            known.name, request.invite, request.activation};
+    sign_on_account account{
+      settings.issuer, known.subject,  oidc::describe_newcomer(settings, known),
+      known.name,      request.invite, request.activation};
     account.from = request.from;
     if (!settings.admin_value.empty())
       account.role

@@ -48,7 +48,8 @@ task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
 /// first available candidate user id. Consumes one use of the invite link
 /// `invite`.
 task<user_id> take_free_id(account_steps& steps, sign_on_account person,
-                           std::optional<found_invite> invite) {
+                           std::optional<found_invite> invite,
+                           unix_ms invited_ms = 0) {
   const auto& services = steps.services();
   const auto row = invite ? invite->invite : invite_row{};
   for (const auto& user : person.newcomer.ids) {
@@ -66,7 +67,9 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
       .restricted = (invite && passes_on_restriction(invite->creator))
                     || services.settings.get().restricts_provider_users,
       .provenance = row.provenance,
-      .group_level = services.settings.group_level()};
+      .group_level = services.settings.group_level(),
+      .invited_ms
+      = services.settings.cluster_version() < version_1_1 ? 0 : invited_ms};
     const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));
     if (!created && code_of(created) != errc::user_exists)
       co_return created.error();
@@ -80,11 +83,12 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
     if (created)
       co_return user;
   }
-  co_return error_with(errc::forbidden,
-                       "The account " + person.newcomer.ids.front().value()
-                         + " uses a different login method, or is disabled or "
-                           "deleted. To create a new account, ask the operator "
-                           "for an activation link with a new username.");
+  co_return error_with(
+    errc::forbidden,
+    "The account " + person.newcomer.ids.front().value()
+      + " uses a different login method, or is disabled or "
+        "deleted. Ask the operator to link the account if it is yours, or for "
+        "an activation link with a new username.");
 }
 
 /// Takes the username from an operator's account activation link instead of the
@@ -93,16 +97,21 @@ task<user_id> admit_by_activation(account_steps& steps,
                                   sign_on_account person) {
   const auto unchecked = auth::decode_jwt(person.activation, {});
   const user_id user{unchecked ? auth::text_in(unchecked, "sub") : ""};
+  unix_ms invited_ms = 0;
   if (steps.tokens().verify_activation(person.activation, user,
-                                       steps.services().now())
+                                       steps.services().now(), &invited_ms)
       != errc::none)
     co_return error_with(errc::forbidden,
                          "This activation link is not valid, or has expired.");
   person.newcomer = {.ids = {user}, .is_vouched = true};
-  co_return AWAIT(take_free_id(steps, person, {}));
+  co_return AWAIT(take_free_id(steps, person, {}, invited_ms));
 }
 
 task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
+  const auto adopted
+    = AWAIT(adopt_jwt_account(steps.links(), person.identity, person.subject));
+  if (!adopted.value().empty())
+    co_return adopted;
   const auto similar = AWAIT(find_similar_accounts(steps, person));
   person.newcomer = auth::oidc::choose_account(person.newcomer, similar);
   if (!person.newcomer.refusal.empty())
@@ -124,45 +133,39 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
 
 // -- steps common to all SSO logins -------------------------------------------
 
-/// Returns the account bound to the SSO identity. Binds a new account if there
-/// is none, or to replace the deleted account `removed`. If two first logins
-/// race, the first binding wins.
-task<user_id> find_bound_account(account_steps& steps, sign_on_account person,
-                                 user_id removed) {
+/// Gives the SSO identity an account, in place of the deleted or unlinked
+/// account `replaced`, if any. If two first logins race, the first binding
+/// wins.
+task<user_id> bind_new_account(account_steps& steps, sign_on_account person,
+                               user_id replaced) {
   const auto shard = shard_of_identity(person.identity);
-  // With an empty user id, `bind_identity` is just a lookup.
-  if (removed.value().empty()) {
-    const auto known
-      = AWAIT(steps.commit(shard, bind_identity{person.identity, {}, {}}));
-    if (const auto* account = known.as<identity_result>())
-      co_return account->user;
-  }
   const auto user
     = AWAIT(person.activation.empty() ? admit_by_claims(steps, person)
                                       : admit_by_activation(steps, person));
-  const auto linked
-    = AWAIT(steps.commit(shard, bind_identity{person.identity, user, removed}));
+  const auto linked = AWAIT(
+    steps.commit(shard, bind_identity{person.identity, user, replaced}));
   co_return get<identity_result>(linked.content).user;
 }
 
 /// Returns the SSO user's account id, after updating the account's role from
 /// the provider's claims.
 task<user_id> enter_account(account_steps& steps, sign_on_account person,
-                            user_id removed) {
-  const auto user = AWAIT(find_bound_account(steps, person, removed));
+                            identity_link link) {
+  auto user = link.mapped;
+  if (!link.account
+      || (link.account->identity != link.identity
+          && !person.activation.empty()))
+    user = AWAIT(bind_new_account(steps, person, link.mapped));
   const sign_on credentials{.user = user,
                             .identity = person.identity,
                             .role = person.role,
                             .now_ms = steps.services().now()};
   const auto result = AWAIT_RESULT(steps.commit(shard_of(user), credentials));
-  if (code_of(result) == errc::user_not_found) {
-    if (person.activation.empty() || user == removed)
-      co_return error_with(
-        errc::forbidden,
-        "Your account was deleted, and its username cannot be reused. Ask the "
-        "operator for an activation link with a new username.");
-    co_return AWAIT(enter_account(steps, person, user));
-  }
+  if (code_of(result) == errc::user_not_found)
+    co_return error_with(
+      errc::forbidden,
+      "Your account was deleted, and its username cannot be reused. Ask the "
+      "operator for an activation link with a new username.");
   if (!result)
     co_return result.error();
   if (result->fresh && person.role)
@@ -185,13 +188,17 @@ caf::error refuse_sign_on(const node_services& services,
 
 account_task open_sign_on_account(account_steps& steps,
                                   sign_on_account person) {
-  const auto user = AWAIT_RESULT(enter_account(steps, person, {}));
+  const auto link
+    = AWAIT(find_link(steps.links(), person.issuer, person.subject));
+  person.identity = link.identity;
+  const auto user = AWAIT_RESULT(enter_account(steps, person, link));
   if (code_of(user) == errc::forbidden)
     co_return refuse_sign_on(steps.services(), text_of(user.error()));
   if (!user)
     co_return user.error();
   const auto credentials = AWAIT(steps.check_sessions(*user));
-  if (credentials.tokens.disabled)
+  // An operator may have unlinked the account in the meantime.
+  if (credentials.tokens.disabled || credentials.identity != person.identity)
     co_return account_refusal(errc::forbidden);
   const auto check = AWAIT(second_factor_check::of_code(
     steps, credentials, {}, first_factor::provider));

@@ -10,6 +10,7 @@
 #include "apps/caucus/admin/recover.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/admin/settings.hpp"
+#include "apps/caucus/admin/sso.hpp"
 #include "apps/caucus/admin/verify.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucus/http_client.hpp"
@@ -129,13 +130,6 @@ int print_setup_link(const admin_options& options) {
             << std::endl;
   std::cerr << "  whoever opens this link within a day becomes the operator\n";
   return 0;
-}
-
-std::string user_path(const admin_options& options) {
-  if (!valid_user_id(options.user))
-    throw wrong_options{
-      "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
-  return "/api/v1/admin/users/" + options.user;
 }
 
 int print_reset_link(const admin_options& options) {
@@ -624,6 +618,45 @@ void add_token_key(CLI::App& admin, admin_options& into) {
               "this after a leak");
 }
 
+void add_sso(CLI::App& admin, admin_options& into) {
+  auto& verbs = *admin.add_subcommand(
+    "sso", "Link existing accounts to single sign-on (SSO) identities");
+  verbs.require_subcommand(1);
+  verbs.footer("If the provider's issuer URL changes, run:\n  caucus admin "
+               "settings issuer-moves from=OLD_URL,to=NEW_URL");
+  auto& link
+    = add_request(verbs, into, "link", link_sso,
+                  "Make SSO an account's login method. Removes its password "
+                  "and 2FA, and logs the user out. Safe to repeat");
+  auto* user = link.add_option("user", into.user, "Username");
+  auto* subject = link.add_option("--sub", into.subject,
+                                  "The user's `sub` claim at the provider");
+  auto* issuer = link.add_option(
+    "--issuer", into.issuer,
+    "Exact issuer URL (default: the issuer in the oidc setting)");
+  auto* from = link
+                 .add_option("--from", into.from_user,
+                             "Take the identity of this duplicate account, and "
+                             "disable the duplicate")
+                 ->type_name("USER")
+                 ->excludes(subject, issuer);
+  link
+    .add_option("--file", into.links_file,
+                "CSV file with one USERNAME,SUB line per account")
+    ->type_name("FILE")
+    ->excludes(user, subject, from);
+  link.add_flag("--replace", into.replaces_link,
+                "Replace the account's current identity, and disable any other "
+                "account that has the new identity");
+  auto& unlink = add_request(
+    verbs, into, "unlink", unlink_sso,
+    "Remove an account's SSO identity or JWT issuer, and log the user out");
+  unlink.add_option("user", into.user, "Username")->required();
+  unlink.add_flag("--remove-password", into.removes_password,
+                  "Remove the password and 2FA of a password account, so that "
+                  "an activation link can move the account to SSO");
+}
+
 void add_diagnosis(CLI::App& admin, admin_options& into) {
   add_query(admin, into, "status", print_status,
             "Show cluster health, nodes and background jobs. Exit codes: 0 ok, "
@@ -874,6 +907,7 @@ runner add_admin(CLI::App& app) {
   admin.require_subcommand(1);
   add_tokens(admin, into);
   add_token_key(admin, into);
+  add_sso(admin, into);
   add_diagnosis(admin, into);
   add_settings(admin, into);
   add_node_verbs(admin, into);

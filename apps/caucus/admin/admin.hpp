@@ -33,6 +33,13 @@ struct admin_options {
   long minutes = limits::admin_token_default.count();
   std::string user{};
   long days = limits::activation_default.count();
+  // -- options of `sso`, which also uses `user`
+  std::string subject{};
+  std::string issuer{};
+  std::string from_user{};
+  std::string links_file{};
+  bool replaces_link = false;
+  bool removes_password = false;
   // -- options of `token-key`
   bool ends_older_keys = false;
   // -- options of `key` and `webhook`

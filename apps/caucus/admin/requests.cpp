@@ -29,7 +29,8 @@ bool is_safe_to_repeat(std::string_view method, std::string_view path) {
   return method == "GET"
          || (method == "POST"
              && (verb == "drain" || verb == "undrain" || verb == "finish"
-                 || verb == "revoke" || verb == "retire" || verb == "rewind"));
+                 || verb == "revoke" || verb == "retire" || verb == "rewind"
+                 || verb == "link" || verb == "unlink"));
 }
 
 http_reply send_to_node(http_client& node, std::string_view method,
@@ -62,6 +63,13 @@ bool runs_without_key(const std::string& data) {
 std::string make_token(const std::string& data, std::chrono::minutes life) {
   const auto now = node::now_ms();
   return authority_of(data).issue_admin(now + in_ms(life), now);
+}
+
+std::string user_path(const admin_options& options) {
+  if (!valid_user_id(options.user))
+    throw wrong_options{
+      "a username must be 1 to 64 characters: letters, digits and ._@|+=~-"};
+  return "/api/v1/admin/users/" + options.user;
 }
 
 target node_to_ask(const admin_options& options) {

@@ -47,6 +47,9 @@ struct refused_request : std::runtime_error {
 [[nodiscard]] std::string make_token(const std::string& data,
                                      std::chrono::minutes life);
 
+/// Returns the admin API path of `options.user`.
+[[nodiscard]] std::string user_path(const admin_options& options);
+
 /// Selects the target: `url` if set, else the node that uses the data directory
 /// `data`, else the default port on this machine.
 target node_to_ask(const admin_options& options);

@@ -96,6 +96,10 @@ activity_curves serve(const api_context&, const cluster_activity&);
 task<explained_delivery> serve(api_context, msg_explain);
 dead_pushes serve(const api_context&, const push_list&);
 
+// Defined in identity_handlers.cpp.
+task<changed_link> serve(api_context, sso_link);
+task<changed_link> serve(api_context, sso_unlink);
+
 // Defined in second_factor_handlers.cpp.
 task<net::account_answer> serve(const api_context&, const second_factor_info&);
 task<second_factor_page> serve(api_context, second_factor_list);

@@ -4,6 +4,7 @@
 #include "apps/caucusd/settings/setting_fields.hpp"
 #include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
+#include "model/limits/sign_on.hpp"
 #include "support/suggestion.hpp"
 #include "support/text.hpp"
 
@@ -336,6 +337,25 @@ void read_oidc(const setting_input& input, parsed_settings& into) {
   into.oidc = std::move(options);
 }
 
+void read_issuer_moves(const setting_input& input, parsed_settings& into) {
+  std::size_t count = 0;
+  for (std::string_view rest = input.text; !rest.empty();) {
+    if (++count > limits::issuer_moves_max)
+      throw bad_setting{"has too many values"};
+    auto line = take_part(rest, '\n');
+    auto from = take_part(line, ',');
+    auto to = take_part(line, ',');
+    if (from.starts_with("to="))
+      std::swap(from, to);
+    if (take_part(from, '=') != "from" || take_part(to, '=') != "to"
+        || from.empty() || to.empty() || !line.empty())
+      throw bad_setting{"requires from=OLD_URL,to=NEW_URL"};
+    if (!into.moves.add(std::string{from}, std::string{to}))
+      throw bad_setting{"the moves must form a chain without branches or "
+                        "cycles, such as from=A,to=B and from=B,to=C"};
+  }
+}
+
 void read_contact(const setting_input& input, parsed_settings& into) {
   if (!input.text.starts_with("mailto:") && !input.text.starts_with("https://"))
     throw bad_setting{input.text + " is not a mailto: or https: URL"};
@@ -467,6 +487,18 @@ const std::vector<setting> setting_table = {
    tr("Identity providers whose JWTs are also accepted"),
    record_type(read_issuers, issuer_fields(), limits::jwt_issuers_max),
    "Format of each: issuer=NAME,key=FILE. See docs/guides/accounts.md"},
+  {.name = "issuer-moves",
+   .section = section::sso,
+   .label = tr("Changed issuer URLs"),
+   .description = tr("Lets users keep their accounts when the issuer URL of "
+                     "their identity provider changes"),
+   .type = record_type(read_issuer_moves,
+                       {{"from", tr("Old issuer URL"), field_use::required},
+                        {"to", tr("New issuer URL"), field_use::required}},
+                       limits::issuer_moves_max),
+   .usage = "Format of each: from=OLD_URL,to=NEW_URL. See "
+            "docs/guides/single_sign_on.md",
+   .added_in = version_1_1},
   {"provider-users", section::sso, tr("Access for new users"),
    tr("Access level for new users who log in through an identity provider. "
       "Restricted users can access only the conversations that they are added "
@@ -689,6 +721,15 @@ std::chrono::seconds parse_time(const std::string& text,
       return time;
   throw bad_setting{text + " is not a duration from " + time_text(min) + " to "
                     + time_text(max) + "; the units are s, m, h and d"};
+}
+
+issuer_settings parsed_settings::make_issuer_settings() const {
+  issuer_settings made{moves, oidc ? oidc->issuer : ""};
+  for (const auto& issuer : issuers)
+    made.has_subject_usernames
+      |= issuer.user_claim == "sub"
+         && moves.are_same(issuer.name, made.sso_issuer);
+  return made;
 }
 
 } // namespace caucus::node

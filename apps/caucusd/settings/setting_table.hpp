@@ -6,6 +6,7 @@
 #include "apps/caucusd/settings/setting_input.hpp"
 #include "auth/issuer.hpp"
 #include "auth/oidc/options.hpp"
+#include "model/accounts/issuer_settings.hpp"
 #include "model/settings/server_settings.hpp"
 #include "net/http/allowed_origins.hpp"
 #include "net/outbound/request_maker.hpp"
@@ -22,6 +23,9 @@ struct parsed_settings : server_settings {
   std::vector<auth::issuer> issuers{};
   std::optional<auth::oidc::options> oidc{};
   outbound::accounts push_accounts{}; // `secret` is not set
+  issuer_moves moves{};
+
+  [[nodiscard]] issuer_settings make_issuer_settings() const;
 };
 
 /// The value that stands for an empty list or a disabled provider.

@@ -5,6 +5,7 @@
 #include "net/http/operations/access.hpp"
 #include "net/http/operations/accounts.hpp"
 #include "net/http/operations/cluster.hpp"
+#include "net/http/operations/identities.hpp"
 #include "net/http/operations/logins.hpp"
 #include "net/http/operations/second_factor.hpp"
 #include "support/large_variant.hpp"
@@ -22,7 +23,8 @@ using operation = large_variant<type_list<
   token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
   webhook_rotate, webhook_retire, webhook_rewind, second_factor_info,
   second_factor_start, second_factor_enable, second_factor_disable,
-  second_factor_renew, second_factor_list, second_factor_remove>>;
+  second_factor_renew, second_factor_list, second_factor_remove, sso_link,
+  sso_unlink>>;
 
 struct call {
   operation op;

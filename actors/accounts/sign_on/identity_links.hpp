@@ -1,0 +1,69 @@
+// Maps the users of identity providers to accounts, for SSO and external JWTs.
+#pragma once
+
+#include "actors/services/retries.hpp"
+#include "actors/services/services.hpp"
+#include "auth/token.hpp"
+
+namespace caucus {
+
+/// An SSO identity and its account.
+struct identity_link {
+  std::string identity{};
+  user_id mapped{}; // the user in the identity's mapping, even if that is stale
+  /// Empty if the identity is free. Otherwise the account that stores the
+  /// identity, or a disabled or deleted account, which blocks the identity.
+  std::optional<storage::credentials_row> account{};
+};
+
+/// An operator's request to link an account to an identity.
+struct link_request {
+  user_id user{};
+  std::string issuer{}; // empty: the SSO provider
+  std::string subject{};
+  user_id from{}; // if set, this account's identity replaces `subject`
+  bool replaces = false;
+};
+
+struct link_outcome {
+  bool has_changed = false;
+  user_id disabled{}; // the account that lost the identity, if any
+};
+
+/// The calling actor, and its node.
+struct link_context {
+  caf::scheduled_actor* self;
+  services_ptr services;
+};
+
+/// Looks up the identity under each of the issuer's names, oldest first.
+task<identity_link> find_link(link_context at, std::string issuer,
+                              std::string subject);
+
+/// Links the SSO identity to the account that a JWT with the same issuer and
+/// `sub` has created under the username `sub`. Returns an empty id if there is
+/// no such account. The caller must write the mapping.
+task<user_id> adopt_jwt_account(link_context at, std::string identity,
+                                std::string subject);
+
+/// Whether the verified claims must pass through `resolve_jwt` before the
+/// user's shard checks them.
+[[nodiscard]] bool needs_resolving(const node_services& services,
+                                   const auth::claims& who);
+
+/// Finds the account of an external JWT, or creates it if the issuer is the SSO
+/// provider. If the account has an SSO identity, the result describes a token
+/// of this cluster in the account's current epoch, so that any later revocation
+/// or unlinking invalidates it. Fails with `bad_token` for a revoked JWT.
+task<auth::claims> resolve_jwt(link_context at, auth::claims who);
+
+/// Makes the identity the account's only login method. Repeating an interrupted
+/// request completes it.
+task<link_outcome> link_account(link_context at, link_request request);
+
+/// Removes the account's SSO identity or JWT issuer, or with `removes_password`
+/// its password. Idempotent.
+task<link_outcome> unlink_account(link_context at, user_id user,
+                                  bool removes_password);
+
+} // namespace caucus

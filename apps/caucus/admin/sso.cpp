@@ -1,0 +1,126 @@
+// `caucus admin sso`: links existing accounts to SSO identities.
+#include "apps/caucus/admin/sso.hpp"
+
+#include "apps/caucus/admin/requests.hpp"
+#include "apps/caucus/commands.hpp"
+#include "support/text.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <fstream>
+#include <iostream>
+#include <map>
+#include <set>
+#include <thread>
+
+namespace caucus::cli {
+
+namespace {
+
+/// Removes the next CSV field from `line`, and strips whitespace and quotes.
+std::string take_link_field(std::string_view& line) {
+  constexpr auto padding = " \t\r\"";
+  std::string field{take_part(line, ',')};
+  field.erase(field.find_last_not_of(padding) + 1);
+  return field.erase(0, field.find_first_not_of(padding));
+}
+
+/// Returns each user's `sub`. Throws if any line is invalid.
+std::map<std::string, std::string> read_links(const std::string& path) {
+  std::ifstream file{path};
+  std::map<std::string, std::string> links;
+  std::set<std::string> subjects;
+  std::string line;
+  for (std::size_t number = 1; std::getline(file, line); ++number) {
+    std::string_view rest = line;
+    const auto user = take_link_field(rest);
+    const auto subject = take_link_field(rest);
+    if (user.empty() && subject.empty() && rest.empty())
+      continue;
+    const auto where = path + ", line " + std::to_string(number);
+    if (!valid_user_id(user) || subject.empty() || !rest.empty())
+      throw std::runtime_error{where + ": expected USERNAME,SUB"};
+    if (!links.emplace(user, subject).second
+        || !subjects.insert(subject).second)
+      throw std::runtime_error{where + ": the username or sub is listed twice"};
+  }
+  if (!file.eof())
+    throw std::runtime_error{"cannot read " + path};
+  return links;
+}
+
+/// Waits while the node throttles requests.
+nlohmann::json ask_about_link(const admin_options& options, const char* verb,
+                              const nlohmann::json& request) {
+  for (;;) {
+    try {
+      return nlohmann::json::parse(
+        ask(options, "POST", user_path(options) + "/sso/" + verb, request));
+    } catch (const refused_request& why) {
+      if (why.body.find("\"rate_limited\"") == std::string::npos)
+        throw;
+      std::this_thread::sleep_for(limits::admin_poll);
+    }
+  }
+}
+
+void link_one_account(const admin_options& options) {
+  nlohmann::json request{{"replace", options.replaces_link}};
+  if (!options.subject.empty())
+    request["sub"] = options.subject;
+  if (!options.issuer.empty())
+    request["issuer"] = options.issuer;
+  if (!options.from_user.empty())
+    request["from"] = options.from_user;
+  const auto answer = ask_about_link(options, "link", request);
+  std::cout << options.user
+            << (answer.at("changed").get<bool>() ? " is linked and logged out"
+                                                 : " is already linked");
+  if (const auto other = answer.value("disabled", ""); !other.empty())
+    std::cout << "; " << other << " is disabled";
+  std::cout << std::endl;
+}
+
+int link_listed_accounts(admin_options options) {
+  const auto links = read_links(options.links_file);
+  std::size_t rejected = 0;
+  for (const auto& [user, subject] : links) {
+    options.user = user;
+    options.subject = subject;
+    try {
+      link_one_account(options);
+    } catch (const refused_request& why) {
+      ++rejected;
+      std::cerr << user << " is not linked: " << why.what() << '\n';
+    }
+  }
+  std::cout << links.size() - rejected << " of " << links.size()
+            << " accounts are linked\n";
+  return rejected == 0 ? 0 : 1;
+}
+
+} // namespace
+
+int link_sso(const admin_options& options) {
+  if (!options.links_file.empty())
+    return link_listed_accounts(options);
+  if (options.user.empty()
+      || (options.subject.empty() && options.from_user.empty()))
+    throw wrong_options{"pass a username with --sub or --from, or pass --file"};
+  link_one_account(options);
+  return 0;
+}
+
+int unlink_sso(const admin_options& options) {
+  const auto answer = ask_about_link(
+    options, "unlink", {{"remove_password", options.removes_password}});
+  std::cout << options.user
+            << (answer.at("changed").get<bool>() ? " is unlinked and logged out"
+                                                 : " is not linked")
+            << std::endl;
+  std::cerr << "  to restore access, run `caucus admin sso link`, `caucus "
+               "admin invite` or `caucus admin reset-link`\n";
+  return 0;
+}
+
+} // namespace caucus::cli
