@@ -197,7 +197,10 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
       || (is_jwt_only && !(is_sso && named.tokens.allows(who.token))))
     co_return who;
   auto link = AWAIT(find_link(at, who.issuer, who.subject));
-  if (!link.account && is_sso) {
+  // Saves a Raft command that the user's shard would reject.
+  const bool is_name_taken
+    = !named.password_hash.empty() || named.tokens.disabled;
+  if (!link.account && is_sso && !is_name_taken) {
     const auto made = AWAIT_RESULT(link_named_account(at, who, link));
     if (made)
       link = *made;

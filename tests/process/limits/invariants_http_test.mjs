@@ -114,6 +114,8 @@ const cases = {
     "files.move": { to: "nowhere", status: 400 },
     "msg.explain": { conv: "a:room", seq: 1 },
     "reset.create": withUser(),
+    "sso.link": async () => ({ ...(await withUser()()), issuer: "https://id.example", sub: newName() }),
+    "sso.unlink": async () => ({ ...(await withUser()()), remove_password: true }),
     "second_factor.remove": async () => ({ user: (await withSecondFactor()).user }),
   },
 };
