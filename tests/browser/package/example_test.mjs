@@ -1,10 +1,9 @@
-// Runs the example bot from clients/javascript/README.md, unmodified, in its own process against a
-// real node.
+// Runs the example bot of release 1.0.0 with the current SDK, in its own process against a real node.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -25,9 +24,7 @@ const here = path => fileURLToPath(new URL(path, import.meta.url));
  * add. */
 async function install() {
   const folder = await mkdtemp(join(tmpdir(), "caucus-example-"));
-  const page = await readFile(here("../../../clients/javascript/README.md"), "utf8");
-  const [, example] = /```js\n(\/\/ bot\.mjs\n.*?)```/s.exec(page);
-  await writeFile(join(folder, "bot.mjs"), example);
+  await copyFile(here("bot_1_0.mjs"), join(folder, "bot.mjs"));
   await mkdir(join(folder, "node_modules"));
   await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
@@ -63,7 +60,7 @@ class Bot {
   }
 }
 
-describe("the bot of clients/javascript/README.md", { timeout: LIMIT_MS }, () => {
+describe("the example bot of release 1.0.0", { timeout: LIMIT_MS }, () => {
   let node;
   let folder;
   let bot;

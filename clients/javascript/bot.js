@@ -1,0 +1,308 @@
+// A bot that runs handlers for messages and button clicks. See docs/guides/bots.md, and bot.d.ts for the API.
+//
+// Live events only schedule a conversation. The bot then reads the conversation's log from its read position on the
+// server, so live traffic, reconnects and restarts all use the same code. bot.py in the Python SDK has the same design.
+
+import { CaucusClient } from "./caucus.js";
+import { retryWaitMs } from "./client/backoff.js";
+import { bearer, checkedOptions } from "./client/checks.js";
+import { bodyTextOf } from "./client/entries.js";
+import { CaucusError } from "./client/errors.js";
+
+/** After this many entries, a conversation goes to the end of the queue, so that a backlog cannot starve the others. */
+const PAGE = 20;
+/** An entry is skipped after its handlers have failed this often with a temporary CaucusError. */
+const ATTEMPTS_MAX = 5;
+/** How long `stop` waits for running handlers. Unfinished handlers run again at the next start. */
+const STOP_MS = 5000;
+
+function checkedHandler(handler) {
+  if (typeof handler === "function") return handler;
+  throw new TypeError("the handler must be a function, and the only argument");
+}
+
+function logError(error, entry) {
+  if (entry) console.error(`caucus-chat: a handler failed in ${entry.conv} at seq ${entry.seq}:`, error);
+  else console.error(`caucus-chat: the bot will retry after an error: ${error.message}`);
+}
+
+/** The replies of one handler call. They are numbered, so that a repeated call uses the same idempotency keys. */
+class Replies {
+  pending = new Set();
+  #client;
+  #message;
+  #prefix;
+  #count = 0;
+
+  constructor(client, message, prefix) {
+    this.#client = client;
+    this.#message = message;
+    this.#prefix = prefix;
+  }
+
+  reply = (body, options) => {
+    if (typeof body !== "string" && (typeof body !== "object" || body === null))
+      throw new TypeError("reply needs a string or a message body");
+    return this.#track(this.#send(typeof body === "string" ? { text: body } : body, this.#withDefaults(options)));
+  };
+
+  stream = (source, options) => {
+    const { resume = "replace", ...others } = this.#withDefaults(options);
+    const resumable = typeof source !== "function" && resume === "replace" ? () => source : source;
+    return this.#track(this.#client.stream(this.#message.conv, resumable, { ...others, resume }));
+  };
+
+  #withDefaults(options = {}) {
+    const { seq, thread_only } = this.#message;
+    const cid = options.cid ?? `${this.#prefix}-${this.#count++}`;
+    return { ...(thread_only && { reply_to: seq, thread_only }), ...options, cid };
+  }
+
+  #track(promise) {
+    const forget = () => this.pending.delete(promise);
+    this.pending.add(promise);
+    promise.then(forget, forget);
+    return promise;
+  }
+
+  async #send(body, { mentions, ...options }) {
+    const { conv } = this.#message;
+    try {
+      return await this.#client.send(conv, body, mentions, options);
+    } catch (error) {
+      if (this.#client.outbox.get(options.cid, conv)) this.#client.discard(options.cid, conv);
+      const earlier = error.code === "conflict" && (await this.#findSent(options.cid));
+      if (!earlier) throw error;
+      return { conv, seq: earlier.seq, id: earlier.id, ts: earlier.ts };
+    }
+  }
+
+  /** Finds the reply that an earlier call of the handler sent with different content. */
+  async #findSent(cid) {
+    const { conv, seq } = this.#message;
+    for (let page = { to_seq: seq, more: true }; page.more; ) {
+      page = await this.#client.persist("msg.history", { conv, after: page.to_seq, limit: 100, linearizable: true });
+      const found = page.messages.find(message => message.cid === cid && message.from === this.#client.me);
+      if (found) return found;
+    }
+  }
+}
+
+export class Bot {
+  client;
+  #concurrency;
+  #handlers = { message: [], click: [] };
+  #onError = logError;
+  /** conv -> {seq, id} of the last handled entry, until the server has stored that position. */
+  #unsaved = new Map();
+  /** conv -> the number of temporary handler failures for the conversation's next entry. */
+  #attempts = new Map();
+  /** The conversations that may have unhandled entries, in round-robin order. */
+  #due = new Set();
+  /** Each maps a conversation to its running task, or to its retry timer. */
+  #serving = new Map();
+  #saving = new Map();
+  #paused = new Map();
+  #isRunning = false;
+  #finish = null;
+
+  constructor(options) {
+    const { key, concurrency = 32, ...others } = checkedOptions(options, "url", "key", "WebSocket", "concurrency");
+    bearer(key, "the bot's API key (`key`)");
+    if (!Number.isInteger(concurrency) || concurrency < 1)
+      throw new TypeError("concurrency must be a positive integer");
+    this.#concurrency = concurrency;
+    this.client = new CaucusClient({ ...others, token: key });
+  }
+
+  onMessage(handler) {
+    this.#handlers.message.push(checkedHandler(handler));
+  }
+
+  onClick(handler) {
+    this.#handlers.click.push(checkedHandler(handler));
+  }
+
+  onError(handler) {
+    this.#onError = checkedHandler(handler);
+  }
+
+  async run() {
+    if (this.#finish) throw new TypeError("a Bot can run only once");
+    if (Object.values(this.#handlers).flat().length === 0) throw new TypeError("call onMessage or onClick before run");
+    try {
+      await new Promise((resolve, reject) => {
+        this.#finish = resolve;
+        this.#isRunning = true;
+        this.#connect(reject);
+      });
+      await this.#drain();
+    } finally {
+      this.#isRunning = false;
+      this.#paused.forEach(timer => clearTimeout(timer));
+      this.client.close();
+    }
+  }
+
+  stop() {
+    this.#isRunning = false;
+    this.#finish?.();
+  }
+
+  #connect(fail) {
+    const { client } = this;
+    const check = ({ conv, log, read }) => log.head > read && this.#schedule(conv);
+    client.on("conversation", check);
+    client.on("entries", ({ conversation }) => check(conversation));
+    client.on("ready", () => {
+      client.loadAllConversations().catch(() => {}); // rejects only if the client stops
+      this.#startDue();
+    });
+    client.on("unauthorized", () => fail(new CaucusError("bad_token", "The server rejected the bot's API key.")));
+    client.on("state", ({ state, error }) => {
+      // The `unauthorized` event follows the state "stopped", and has the more specific error.
+      if (state === "stopped") queueMicrotask(() => fail(error ?? CaucusError.disconnected()));
+      else if (error) this.#report(error);
+    });
+    client.connect();
+  }
+
+  async #drain() {
+    let timer;
+    await new Promise(resolve => {
+      timer = setTimeout(resolve, STOP_MS);
+      Promise.all(this.#serving.values())
+        .then(() => Promise.all(this.#saving.values()))
+        .then(resolve);
+    });
+    clearTimeout(timer);
+  }
+
+  async #report(error, entry) {
+    try {
+      await this.#onError(error, entry);
+    } catch (failure) {
+      console.error("caucus-chat: the onError handler failed:", failure, error);
+    }
+  }
+
+  // -- scheduling -------------------------------------------------------------
+
+  #schedule(conv) {
+    this.#due.add(conv);
+    this.#startDue();
+  }
+
+  #startDue() {
+    for (const conv of this.#due) {
+      if (!this.#isRunning || this.client.state !== "online" || this.#serving.size >= this.#concurrency) return;
+      if (this.#serving.has(conv) || this.#paused.has(conv)) continue;
+      this.#due.delete(conv);
+      const task = this.#servePage(conv)
+        .catch(error => this.#retryLater(conv, error))
+        .then(() => {
+          this.#serving.delete(conv);
+          if (this.#due.delete(conv)) this.#due.add(conv);
+          this.#startDue();
+        });
+      this.#serving.set(conv, task);
+    }
+  }
+
+  #retryLater(conv, error) {
+    if (error.code === "conv_not_found") {
+      this.#unsaved.delete(conv); // the bot is no longer a member
+      this.#attempts.delete(conv);
+    } else if (this.#isRunning && !this.#paused.has(conv)) {
+      if (!error.retry) this.#report(error);
+      const resume = () => this.#paused.delete(conv) && this.#schedule(conv);
+      this.#paused.set(conv, setTimeout(resume, retryWaitMs(error, error.retry ? 1 : Infinity, Math.random)));
+    }
+  }
+
+  // -- one conversation -------------------------------------------------------
+
+  async #servePage(conv) {
+    const { hello } = this.client;
+    const { entries, more } = await this.#readPage(conv);
+    for (const entry of entries) {
+      if (!this.#isRunning) return;
+      await this.#handle(entry);
+      this.#attempts.delete(conv);
+      this.#unsaved.set(conv, { seq: entry.seq, id: entry.id });
+      // After a reconnect, the server may have been restored from a backup, so `#readPage` must verify the position.
+      if (this.client.hello !== hello) return this.#schedule(conv);
+      this.#saveSoon(conv);
+    }
+    if (more) this.#schedule(conv);
+  }
+
+  /** Reads the next unhandled entries. */
+  async #readPage(conv) {
+    const readAfter = after => this.client.history(conv, { after, limit: PAGE, entries: true, linearizable: true });
+    const last = this.#unsaved.get(conv);
+    const { read } = await this.client.request("conv.info", { conv });
+    if (last?.seq > read) {
+      const { messages, more } = await readAfter(last.seq - 1);
+      if (messages[0]?.id === last.id) {
+        this.#saveSoon(conv);
+        return { entries: messages.slice(1), more };
+      }
+    }
+    this.#unsaved.delete(conv);
+    const { messages, more } = await readAfter(read);
+    return { entries: messages, more };
+  }
+
+  /** Saves the position in the background, because the server delays the receipts of a busy group for up to 2 s. */
+  #saveSoon(conv) {
+    const position = this.#unsaved.get(conv);
+    if (!position || this.#saving.has(conv)) return;
+    const task = this.client.request("mark.read", { conv, seq: position.seq }).then(
+      () => {
+        this.#saving.delete(conv);
+        return this.#unsaved.get(conv) !== position && this.#saveSoon(conv);
+      },
+      error => {
+        this.#saving.delete(conv);
+        this.#retryLater(conv, error);
+      },
+    );
+    this.#saving.set(conv, task);
+    return task;
+  }
+
+  /** Returns the message that the handlers of an entry receive, or nothing if the entry is skipped. */
+  async #findMessage(entry) {
+    const { conv, seq, ev, target, from } = entry;
+    const { me } = this.client;
+    const isNew = message => message?.body && message.from !== me && !message.imported;
+    if (!ev) return !entry.stream && isNew(entry) && entry;
+    if (ev !== "message.closed" && ev !== "message.acted") return;
+    const [message] = (await this.client.getMessages(conv, [target], { seen: seq })).messages;
+    // Any member could post buttons with the bot's button ids, so only clicks on the bot's own messages count.
+    return (ev === "message.acted" ? message?.from === me && from !== me : isNew(message)) && message;
+  }
+
+  /** Runs an entry's handlers. Throws if they must run again. */
+  async #handle(entry) {
+    const message = await this.#findMessage(entry);
+    if (!message) return;
+    const click = entry.ev === "message.acted" ? entry : undefined;
+    const text = bodyTextOf(click && message.decided?.body ? message.decided : message);
+    for (const [index, handler] of this.#handlers[click ? "click" : "message"].entries()) {
+      const { reply, stream, pending } = new Replies(this.client, message, `bot-${entry.id}-${index}`);
+      try {
+        await handler({ message, text, reply, stream, ...(click && { click }) });
+        await Promise.all(pending); // replies that the handler did not await
+      } catch (error) {
+        this.#report(error, entry);
+        await Promise.allSettled(pending);
+        if (!(error instanceof CaucusError && error.retry)) continue;
+        const attempts = (this.#attempts.get(entry.conv) ?? 0) + 1;
+        this.#attempts.set(entry.conv, attempts);
+        if (attempts < ATTEMPTS_MAX) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+// The bot of bots_test.mjs. Each message's text selects a behaviour. scripted_bot.py does the same in Python.
+import assert from "node:assert/strict";
+import { CaucusError } from "caucus-chat";
+import { Bot } from "caucus-chat/bot";
+import WebSocket from "ws";
+
+const { CAUCUS_URL: url, CAUCUS_KEY: key, RUN } = process.env;
+const bot = new Bot({ url, key, WebSocket, concurrency: 3 });
+for (const wrong of [{ key: undefined }, { url: undefined }, { concurrency: 0 }, { token: key }])
+  assert.throws(() => new Bot({ url, key, WebSocket, ...wrong }), TypeError);
+assert.throws(() => bot.onMessage("ping", () => {}), TypeError);
+await assert.rejects(bot.run(), /onMessage/);
+
+const hangInFirstRun = () => RUN === "1" && new Promise(() => {});
+
+async function* words(written) {
+  yield `${written ? " then" : "begun in"} ${RUN}`;
+  await hangInFirstRun();
+}
+
+bot.onMessage(async ({ text, reply, stream }) => {
+  console.log(`handling ${text}`);
+  if (text === "throw") throw new Error("permanent");
+  if (text === "retry") throw new CaucusError("unavailable", "temporary", { retry: true, retry_after_ms: 1 });
+  if (text === "stop") bot.stop();
+  if (text === "ask") await reply("sure?", { actions: [{ id: "yes", label: "Yes" }], once: true });
+  else if (text === "stream") await stream(words, { resume: "continue" });
+  else if (text === "twice") {
+    const { seq } = await reply(`first in ${RUN}`);
+    await hangInFirstRun();
+    await reply(`second in ${RUN}`, { reply_to: seq });
+  } else await reply(`re ${text}`);
+});
+bot.onClick(({ click, text, reply }) => reply(`${text} ${click.action}`));
+bot.onError((error, entry) => entry && console.log(`reported ${error.message}`));
+await bot.run().catch(({ code }) => console.log(`ended ${code}`));

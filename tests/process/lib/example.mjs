@@ -1,0 +1,70 @@
+// Runs a JavaScript or Python program that uses an SDK.
+import assert from "node:assert/strict";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { freePort, tempDir } from "./node.mjs";
+import { until } from "./wait.mjs";
+
+export const inRepository = path => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
+const python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: "utf8" }).trim();
+
+/// Runs an example in its own directory. `source` is the example's file, or the document that
+/// contains the listing `name`.
+export class Example {
+  folder = tempDir();
+  output = "";
+  #child;
+
+  static async install(t, node, env, source, name = basename(source)) {
+    const example = Object.assign(new Example(), {
+      name,
+      env: { CAUCUS_URL: node.http, ...env },
+      port: await freePort(),
+    });
+    const { folder, port } = example;
+    let code = readFileSync(inRepository(source), "utf8");
+    if (source.endsWith(".md")) [code] = new RegExp(`^(//|#) ${name}\n.*?(?=\`\`\`)`, "ms").exec(code);
+    example.lines = code.trimEnd().split("\n").length;
+    writeFileSync(
+      join(folder, name),
+      code.replace(/\b(8080|300\d)\b/g, old => (old === "8080" ? node.port : port)),
+    );
+    mkdirSync(join(folder, "node_modules"));
+    symlinkSync(inRepository("clients/javascript"), join(folder, "node_modules/caucus-chat"));
+    symlinkSync(inRepository("tests/process/node_modules/ws"), join(folder, "node_modules/ws"));
+    t.after(() => example.kill().finally(() => rmSync(folder, { recursive: true })));
+    return example;
+  }
+
+  start(env) {
+    this.#child = spawn(this.name.endsWith(".py") ? python : process.execPath, [this.name], {
+      cwd: this.folder,
+      stdio: ["ignore", "pipe", "inherit"],
+      env: { ...process.env, ...Object.assign(this.env, env) },
+    });
+    this.#child.stdout.on("data", bytes => {
+      this.output += bytes;
+    });
+  }
+
+  async kill() {
+    if (!this.#child) return;
+    assert(this.#child.kill("SIGKILL"), `${this.name} has ended by itself`);
+    await once(this.#child, "close");
+  }
+
+  creates(file) {
+    return until(file, () => existsSync(join(this.folder, file)));
+  }
+
+  /// Waits until the program ends by itself, and returns its exit code.
+  async ends() {
+    await until(`${this.name} to end`, () => this.#child.exitCode !== null && this.#child.stdout.closed);
+    const { exitCode } = this.#child;
+    this.#child = null;
+    return exitCode;
+  }
+}
