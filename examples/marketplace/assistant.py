@@ -2,14 +2,12 @@
 
 import asyncio
 import json
-import logging
 import os
 from collections.abc import AsyncIterator
 
 import httpx
 
-from caucus_chat import CaucusServer, CursorFile
-from caucus_chat.types import MessageEvent
+from caucus_chat import Bot, MessageContext
 
 MODEL_URL = os.environ.get("OPENAI_BASE_URL")
 FIXED_ANSWER = (
@@ -49,30 +47,9 @@ async def recite() -> AsyncIterator[str]:
         await asyncio.sleep(0.15)
 
 
-async def answer(assistant: CaucusServer, question: MessageEvent) -> None:
-    def words(_: str) -> AsyncIterator[str]:
-        return ask_model(question["body"]["text"]) if MODEL_URL else recite()
-
-    try:  # after a crash, the idempotency key (cid) identifies the unfinished answer
-        await assistant.stream(question["conv"], words, cid=f"answer-{question['seq']}", resume="replace")
-    except Exception:  # one failure must not cancel the other answers
-        logging.exception("the assistant could not answer")
+bot = Bot(os.environ["CAUCUS_URL"], os.environ["ASSISTANT_KEY"])
 
 
-async def answer_questions(caucus: CaucusServer, cursor: CursorFile) -> None:
-    """Answers questions concurrently. Saves a feed cursor only once all earlier answers have finished."""
-    steps: asyncio.Queue[asyncio.Task[None] | str] = asyncio.Queue(1000)
-
-    async def save_cursors() -> None:
-        while step := await steps.get():
-            await (asyncio.to_thread(cursor.save, step) if isinstance(step, str) else step)
-
-    async with asyncio.TaskGroup() as tasks:
-        tasks.create_task(save_cursors())
-        async for event in caucus.events(after=cursor.load() or "@0", types=["message"], save=steps.put):
-            if (
-                event["ev"] == "message"
-                and "body" in event  # deleted messages have no body
-                and event["conv"] == f"a:help-{event['from']}"
-            ):
-                await steps.put(tasks.create_task(answer(caucus.as_user("assistant"), event)))
+@bot.on_message
+async def answer(ctx: MessageContext) -> None:
+    await ctx.stream(ask_model(ctx.text) if MODEL_URL else recite())

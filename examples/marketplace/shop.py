@@ -1,6 +1,6 @@
 """The marketplace backend: users, orders, permissions, a moderation webhook and tokens.
 
-start.sh sets CAUCUS_URL, CAUCUS_KEY, CURSOR_FILE and PORT.
+start.sh sets CAUCUS_URL, CAUCUS_KEY, ASSISTANT_KEY and PORT.
 """
 
 import asyncio
@@ -10,9 +10,9 @@ import pathlib
 import re
 
 from aiohttp import web
-from assistant import answer_questions
+from assistant import bot
 
-from caucus_chat import CaucusError, CaucusServer, CursorFile, verify_webhook
+from caucus_chat import CaucusError, CaucusServer, verify_webhook
 
 PAGE = pathlib.Path(__file__).parent / "dist"
 PORT = int(os.environ["PORT"])
@@ -26,7 +26,7 @@ caucus = CaucusServer(os.environ["CAUCUS_URL"], os.environ["CAUCUS_KEY"])
 
 async def create_people() -> None:
     await caucus.put_user("shop", name="Marketplace")  # the user that the API key posts as
-    await caucus.put_user("assistant", name="Assistant", rights={"stream": True, "delete": True})
+    await caucus.put_user("assistant", name="Assistant")  # the user of ASSISTANT_KEY, a member key
     for user, name in PEOPLE.items():
         await caucus.put_user(user, name=name)  # by default, these users may only send text
         await caucus.put_conversation(
@@ -99,7 +99,7 @@ async def main() -> None:
         await runner.setup()
         await web.TCPSite(runner, "127.0.0.1", PORT).start()
         print(f"The marketplace is at http://127.0.0.1:{PORT} (Ctrl-C stops it)", flush=True)
-        await answer_questions(caucus, CursorFile(os.environ["CURSOR_FILE"]))
+        await bot.run()
 
 
 with contextlib.suppress(KeyboardInterrupt):

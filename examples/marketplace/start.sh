@@ -15,7 +15,7 @@ python="$("$root/scripts/deps/python.sh")"
 data="$(mktemp -d)"
 trap 'kill $(jobs -p) 2>/dev/null || true; wait; rm -rf "$data"' EXIT
 address="127.0.0.1:$(free_ports 1)"
-export PORT="${PORT:-3000}" CAUCUS_URL="http://$address" CAUCUS_KEY
+export PORT="${PORT:-3000}" CAUCUS_URL="http://$address" CAUCUS_KEY ASSISTANT_KEY
 "$programs/caucusd" --data "$data/node" --listen "$address" \
   --registration closed --allow-origin "http://127.0.0.1:$PORT" \
   --allow-origin "http://localhost:$PORT" --webhook-private 2>"$data/log" &
@@ -25,5 +25,6 @@ until curl --silent --fail --noproxy '*' --output /dev/null "$CAUCUS_URL/readyz"
 done
 say "the node's log is $data/log"
 CAUCUS_KEY="$("$programs/caucus" admin key add shop --data "$data/node" --url "$CAUCUS_URL")"
-CURSOR_FILE="$data/cursor.txt" "$python" shop.py &
+ASSISTANT_KEY="$("$programs/caucus" admin key add assistant --role member --data "$data/node" --url "$CAUCUS_URL")"
+"$python" shop.py &
 wait -n

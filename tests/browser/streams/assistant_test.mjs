@@ -30,7 +30,7 @@ async function startAssistant(t, { base, node }, user = "assistant") {
   await copyFile(here("../../../examples/assistant/assistant.mjs"), join(folder, "assistant.mjs"));
   await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
   await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
-  const key = await addKey(node, user);
+  const key = await addKey(node, user, "member");
   const start = env =>
     spawn(process.execPath, ["assistant.mjs"], {
       cwd: folder,

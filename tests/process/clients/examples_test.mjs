@@ -1,25 +1,23 @@
 // Each long-running example, exactly as the documents print it, serves three users at
 // once, and loses nothing when it is killed at random moments.
 import assert from "node:assert/strict";
-import { execFileSync, spawn } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { fileURLToPath } from "node:url";
 import { CursorFile } from "../../../clients/javascript/node.js";
 import { CaucusServer, click } from "../../../clients/javascript/server.js";
 import { addKey } from "../lib/back_end.mjs";
-import { freePort, Node, password, tempDir } from "../lib/node.mjs";
+import { Example, inRepository } from "../lib/example.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
-const inRepository = path => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const GUIDE = "docs/guides/embed.md";
 const USERS = ["ann", "cyd", "sam"];
 const ROUNDS = 3;
-let node, key, caucus, python;
+let node, key, caucus;
 
 const model = createServer(async (_, response) => {
   for (const content of ["One ", "two ", "three."]) {
@@ -30,7 +28,6 @@ const model = createServer(async (_, response) => {
 });
 
 before(async () => {
-  python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   await once(model.listen(0, "127.0.0.1"), "listening");
   node = await Node.start({ args: ["--webhook-private", "--user-commands-per-second", "0"] });
   key = await addKey(node, "shop");
@@ -44,64 +41,24 @@ after(async () => {
   await node?.remove();
 });
 
-/// Runs an example in its own directory. `source` is the example's file, or the document that
-/// contains the listing `name`.
-class Example {
-  folder = tempDir();
-  output = "";
-  env = { CAUCUS_KEY: key, CAUCUS_URL: node.http, OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}` };
-  #child;
+function install(t, source, name) {
+  const env = { CAUCUS_KEY: key, OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}` };
+  return Example.install(t, node, env, source, name);
+}
 
-  static async install(t, source, name = basename(source)) {
-    const example = Object.assign(new Example(), { name, port: await freePort() });
-    const { folder, port } = example;
-    let code = readFileSync(inRepository(source), "utf8");
-    if (source.endsWith(".md")) [code] = new RegExp(`^(//|#) ${name}\n.*?(?=\`\`\`)`, "ms").exec(code);
-    writeFileSync(
-      join(folder, name),
-      code.replace(/\b(8080|300\d)\b/g, old => (old === "8080" ? node.port : port)),
-    );
-    mkdirSync(join(folder, "node_modules"));
-    symlinkSync(inRepository("clients/javascript"), join(folder, "node_modules/caucus-chat"));
-    symlinkSync(inRepository("tests/process/node_modules/ws"), join(folder, "node_modules/ws"));
-    t.after(() => example.kill().finally(() => rmSync(folder, { recursive: true })));
-    return example;
+/// In each round, `addWork(round)` runs while the program is down. The program is killed at a
+/// random moment soon after `progress()` has changed. The program is left running at the end.
+async function crashRepeatedly(example, addWork, progress) {
+  for (let round = 0; round < ROUNDS; ++round) {
+    await example.kill();
+    const before = await progress();
+    await addWork(round);
+    example.start();
+    await until(`${example.name} to work`, async () => (await progress()) !== before, { pause: 2 });
+    await rest(randomInt(10) ** 2);
   }
-
-  start(env) {
-    this.#child = spawn(this.name.endsWith(".py") ? python : process.execPath, [this.name], {
-      cwd: this.folder,
-      stdio: ["ignore", "pipe", "inherit"],
-      env: { ...process.env, ...Object.assign(this.env, env) },
-    });
-    this.#child.stdout.on("data", bytes => {
-      this.output += bytes;
-    });
-  }
-
-  async kill() {
-    assert(this.#child.kill("SIGKILL"), `${this.name} has ended by itself`);
-    await once(this.#child, "close");
-  }
-
-  creates(file) {
-    return until(file, () => existsSync(join(this.folder, file)));
-  }
-
-  /// In each round, `addWork(round)` runs while the program is down. The program is killed at a
-  /// random moment soon after `progress()` has changed. The program is left running at the end.
-  async crashRepeatedly(addWork, progress) {
-    for (let round = 0; round < ROUNDS; ++round) {
-      await this.kill();
-      const before = await progress();
-      await addWork(round);
-      this.start();
-      await until(`${this.name} to work`, async () => (await progress()) !== before, { pause: 2 });
-      await rest(randomInt(10) ** 2);
-    }
-    await this.kill();
-    this.start();
-  }
+  await example.kill();
+  example.start();
 }
 
 const forAll = work => Promise.all(USERS.map(user => work(caucus.asUser(user), user)));
@@ -117,7 +74,8 @@ async function repliesOf(bot, convs) {
 /// Checks that each question gets exactly one complete reply.
 async function checkReplies(example, bot, convs, pattern, perRound) {
   const replies = () => repliesOf(bot, convs);
-  await example.crashRepeatedly(
+  await crashRepeatedly(
+    example,
     async () => {
       for (let i = 0; i < perRound; ++i) await allSay(convs, "ping");
     },
@@ -130,14 +88,15 @@ async function checkReplies(example, bot, convs, pattern, perRound) {
     async () =>
       (found = await replies()).length === USERS.length * (ROUNDS * perRound + 1) &&
       found.every(({ stream = "done", body }) => stream === "done" && pattern.test(body.text)) &&
-      last.every(({ conv, seq }) => found.some(reply => reply.conv === conv && reply.cid.endsWith(`-${seq}`))),
+      last.every(({ conv, id }) => found.some(reply => reply.conv === conv && reply.cid.includes(id))),
   );
 }
 
 /// Checks that the program prints each message at least once.
 async function checkPrinted(example, perRound) {
   const texts = [];
-  await example.crashRepeatedly(
+  await crashRepeatedly(
+    example,
     round =>
       forAll(async (_, from) => {
         for (let i = 0; i < perRound; ++i) {
@@ -169,14 +128,14 @@ test("a reader of a CursorFile never sees a partial cursor", async t => {
 
 for (const name of ["events.mjs", "events.py"])
   test(`the feed reader ${name}, with 500 messages`, async t => {
-    const reader = await Example.install(t, GUIDE, name);
+    const reader = await install(t, GUIDE, name);
     reader.start();
     await reader.creates("cursor.txt");
     await checkPrinted(reader, 56);
   });
 
 test("the webhook receiver", async t => {
-  const hook = await Example.install(t, GUIDE, "hook.mjs");
+  const hook = await install(t, GUIDE, "hook.mjs");
   const { secret } = await caucus.putWebhook("hook", { url: `http://localhost:${hook.port}/` });
   hook.start({ HOOK_SECRET: secret });
   await checkPrinted(hook, 3);
@@ -185,7 +144,7 @@ test("the webhook receiver", async t => {
 
 for (const name of ["shop.mjs", "shop.py"])
   test(`the backend ${name}`, async t => {
-    const shop = await Example.install(t, GUIDE, name);
+    const shop = await install(t, GUIDE, name);
     const fetchTokens = () =>
       forAll(() =>
         until("a token", () =>
@@ -207,7 +166,7 @@ for (const name of ["shop.mjs", "shop.py"])
   });
 
 test("the moderation webhook", async t => {
-  const check = await Example.install(t, GUIDE, "check.mjs");
+  const check = await install(t, GUIDE, "check.mjs");
   const { secret } = await caucus.putWebhook("orders", {
     url: `http://localhost:${check.port}/`,
     check: { timeout_ms: 5000 },
@@ -236,24 +195,21 @@ test("the moderation webhook", async t => {
 });
 
 test("the bot of the JavaScript README", async t => {
-  const bot = await Example.install(t, "clients/javascript/README.md", "bot.mjs");
-  await node.register("bot");
-  bot.start({ BOT_PASSWORD: password });
-  await checkReplies(bot, "bot", await openDirect("bot"), /pong$/, 5);
+  const bot = await install(t, "clients/javascript/README.md", "bot.mjs");
+  bot.start({ CAUCUS_KEY: await addKey(node, "bot", "member") });
+  await checkReplies(bot, "bot", await openDirect("bot"), /^pong$/, 5);
 });
 
 test("the bot of the Python README", async t => {
-  const bot = await Example.install(t, "clients/python/README.md", "bot.py");
-  bot.start({ CAUCUS_KEY: await addKey(node, "pybot") });
-  await bot.creates("position.json");
+  const bot = await install(t, "clients/python/README.md", "bot.py");
+  bot.start({ CAUCUS_KEY: await addKey(node, "pybot", "member") });
   await checkReplies(bot, "pybot", await openDirect("pybot"), /^pong$/, 5);
 });
 
 test("the assistant, with its approvals", async t => {
-  const assistant = await Example.install(t, "examples/assistant/assistant.mjs");
-  assistant.start({ CAUCUS_KEY: await addKey(node, "helper") });
+  const assistant = await install(t, "examples/assistant/assistant.mjs");
+  assistant.start({ CAUCUS_KEY: await addKey(node, "helper", "member") });
   const convs = await openDirect("helper");
-  // This message has the same seq in each conversation, so the bot's replies share one idempotency key (`cid`).
   await allSay(convs, "clean up");
   const replies = () => repliesOf("helper", convs);
   await until("buttons for all", async () => (await replies()).length === USERS.length);
@@ -265,11 +221,10 @@ test("the assistant, with its approvals", async t => {
 });
 
 test("the marketplace", async t => {
-  const shop = await Example.install(t, "examples/marketplace/shop.py");
+  const shop = await install(t, "examples/marketplace/shop.py");
   mkdirSync(join(shop.folder, "dist"));
   symlinkSync(inRepository("examples/marketplace/assistant.py"), join(shop.folder, "assistant.py"));
-  await new CursorFile(join(shop.folder, "cursor.txt")).save(`@${Date.now()}`); // skips earlier tests' events
-  shop.start({ PORT: shop.port, CURSOR_FILE: "cursor.txt" });
+  shop.start({ PORT: shop.port, ASSISTANT_KEY: await addKey(node, "assistant", "member") });
   await until("the marketplace", () => shop.output);
   await checkReplies(
     shop,
