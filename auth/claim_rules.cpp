@@ -12,7 +12,7 @@ std::string refusal_of_domain(const claim_rules& rules,
   const auto& name = rules.domain_claim;
   const auto value = ascii_lowercase(claims.text(name));
   if (value.empty())
-    return describe_missing_claim(name);
+    return describe_missing_claim(claims, name);
   std::string_view domain = value;
   if (name != "hd") { // `hd` is Google's claim for the account's domain
     if (auto why = refusal_of_address(rules, claims, name); !why.empty())
@@ -62,7 +62,20 @@ std::string read_option_fields(std::string_view text, option_fields fields,
   return {};
 }
 
-std::string describe_missing_claim(const std::string& name) {
+bool has_overage(const claim_set& claims, const std::string& name) {
+  return claims.has("_claim_names." + name)
+         || (name == "groups" && claims.has_value("hasgroups", "true"));
+}
+
+std::string describe_missing_claim(const claim_set& claims,
+                                   const std::string& name) {
+  if (has_overage(claims, name))
+    return "The identity provider sent `_claim_names` or `hasgroups` instead "
+           "of the claim `"
+           + name
+           + "`, usually because the user has too many groups (group overage). "
+             "The operator can use roles instead, or configure the provider to "
+             "send fewer groups.";
   return "The identity provider did not send the claim `" + name + "`.";
 }
 
@@ -86,7 +99,7 @@ std::string refusal_of_claims(const claim_rules& rules,
                               const claim_set& claims) {
   if (!rules.group.empty() && !claims.has_value(rules.group_claim, rules.group))
     return !claims.has(rules.group_claim)
-             ? describe_missing_claim(rules.group_claim)
+             ? describe_missing_claim(claims, rules.group_claim)
              : "The claim `" + rules.group_claim
                  + "` does not contain the group that this server requires.";
   return rules.domains.empty() ? "" : refusal_of_domain(rules, claims);

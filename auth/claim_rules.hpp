@@ -31,10 +31,17 @@ struct claim_rules {
                                              option_fields fields,
                                              claim_rules& rules);
 
+/// Whether the provider replaced the claim `name` with a reference to another
+/// service, as Entra ID does for users with many groups. Caucus does not follow
+/// such references (OpenID Connect Core 1.0, section 5.6.2).
+[[nodiscard]] bool has_overage(const claim_set& claims,
+                               const std::string& name);
+
 // The functions below return a rejection reason, or an empty string if the
 // claims are accepted. Reasons are logged, so they never quote a claim's value.
 
-[[nodiscard]] std::string describe_missing_claim(const std::string& name);
+[[nodiscard]] std::string describe_missing_claim(const claim_set& claims,
+                                                 const std::string& name);
 
 /// Rejects the email address in the claim `name` if it is unverified.
 [[nodiscard]] std::string refusal_of_address(const claim_rules& rules,

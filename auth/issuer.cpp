@@ -3,9 +3,12 @@
 #include "auth/issuer.hpp"
 
 #include "auth/jwt.hpp"
+#include "auth/oidc/options.hpp"
 #include "model/limits.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/freed_by.hpp"
+#include "support/invariant.hpp"
+#include "support/parsed_url.hpp"
 
 #include <nlohmann/json.hpp>
 #include <openssl/core_names.h>
@@ -79,6 +82,8 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
     refusal.why = "the key of issuer " + who.name
                   + " does not match the token's signature";
   }
+  if (kind && kind != signature_kind::hs256) // a JWKS URL has only public keys
+    refusal.jwks_url = who.jwks_url;
   return nullptr;
 }
 
@@ -396,11 +401,44 @@ std::vector<issuer_key> read_jwks(std::string_view text) {
 
 expected<issuer> load_issuer(const issuer_options& options,
                              const std::string& file) {
-  issuer out{
-    options.issuer, options.audience, options.user_claim, {}, options.rules};
+  issuer out{options.issuer, options.audience, options.user_claim, {},
+             options.rules,  options.jwks_url};
+  if (!out.jwks_url.empty())
+    return out;
   if (auto error = read_keys(options, file, out.keys); !error.empty())
     return unexpected{"the key file for " + options.issuer + ' ' + error};
   return out;
+}
+
+// -- the registry -------------------------------------------------------------
+
+void issuer_registry::set(std::vector<issuer> issuers) {
+  std::lock_guard guard{mutex_};
+  for (auto& next : issuers)
+    for (const auto& old : *issuers_)
+      if (!next.jwks_url.empty() && next.jwks_url == old.jwks_url)
+        next.keys = old.keys;
+  issuers_ = std::make_shared<const std::vector<issuer>>(std::move(issuers));
+}
+
+void issuer_registry::set_keys(const std::string& jwks_url,
+                               const std::vector<issuer_key>& keys) {
+  check_invariant(!jwks_url.empty(), "fetched keys never replace a key file");
+  std::lock_guard guard{mutex_};
+  auto issuers = *issuers_;
+  for (auto& one : issuers)
+    if (one.jwks_url == jwks_url)
+      one.keys = keys;
+  issuers_ = std::make_shared<const std::vector<issuer>>(std::move(issuers));
+}
+
+std::set<std::string> issuer_registry::jwks_urls() const {
+  std::lock_guard guard{mutex_};
+  std::set<std::string> urls;
+  for (const auto& one : *issuers_)
+    if (!one.jwks_url.empty())
+      urls.insert(one.jwks_url);
+  return urls;
 }
 
 // -- the option --jwt-issuer --------------------------------------------------
@@ -413,20 +451,27 @@ expected<issuer_options> parse_issuer(std::string_view text) {
                                    {"user", &to.user_claim},
                                    {"key", &to.key},
                                    {"jwks", &to.jwks},
+                                   {"jwks_url", &to.jwks_url},
                                    {"secret", &to.secret},
                                    {"secret64", &to.secret64}},
                                   to.rules);
   if (!error.empty())
     return unexpected{std::move(error)};
-  const auto files = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
-                     + !to.secret64.empty();
+  const auto sources = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
+                       + !to.secret64.empty() + !to.jwks_url.empty();
   if (to.issuer.empty() || to.issuer == own_issuer)
     return unexpected{
       "requires issuer=, which must match the tokens' `iss` claim "
       "and must not be caucus"};
-  if (files != 1)
-    return unexpected{
-      "requires exactly one key file: key=, jwks=, secret= or secret64="};
+  if (sources != 1)
+    return unexpected{"requires either jwks_url= or exactly one key file: "
+                      "key=, jwks=, secret= or secret64="};
+  // Credentials in the URL would leak into logs and the settings list.
+  if (const auto& url = to.jwks_url;
+      !url.empty()
+      && (!oidc::is_secure_url(url) || parse_url(url)->has_credentials))
+    return unexpected{"jwks_url= must be a valid URL without credentials, with "
+                      "https:// unless it is on loopback"};
   return to;
 }
 

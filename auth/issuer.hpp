@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,12 +23,13 @@ struct issuer_options {
   std::string issuer;             // the expected `iss` claim
   std::string audience;           // required in `aud`; empty: not checked
   std::string user_claim = "sub"; // the claim that holds the user id
-  /// Key file paths. Exactly one of the four must be set.
+  /// Key file paths. Exactly one of the four, or `jwks_url`, must be set.
   std::string key;      // a public key in PEM: RSA or EC P-256
   std::string jwks;     // several keys, a JWK set (RFC 7517)
   std::string secret;   // raw bytes; a final newline is ignored
   std::string secret64; // like `secret`, but base64-encoded
   claim_rules rules{};
+  std::string jwks_url{};
 };
 
 /// The algorithms that we accept (RFC 7518, section 3.1).
@@ -48,15 +50,17 @@ struct issuer {
   std::string user_claim;
   std::vector<issuer_key> keys;
   claim_rules rules{};
+  std::string jwks_url{}; // the source of `keys`; empty: a key file
 };
 
 /// Parses `issuer=...,audience=...,user=...,key=FILE`, in any order. `jwks`,
-/// `secret` or `secret64` can replace `key`.
+/// `jwks_url`, `secret` or `secret64` can replace `key`.
 [[nodiscard]] expected<issuer_options> parse_issuer(std::string_view text);
 
 /// Parses the issuer's keys from `file`, the contents of its key file. Rejects
 /// RSA keys below 2048 bits, curves other than P-256, and secrets shorter than
 /// 32 bytes. Skips unsuitable keys in a JWK set, but fails if none remains.
+/// An issuer with a `jwks_url` has no key file, and starts without keys.
 [[nodiscard]] expected<issuer> load_issuer(const issuer_options& options,
                                            const std::string& file);
 
@@ -81,14 +85,15 @@ class issuer_registry {
 public:
   using list = std::shared_ptr<const std::vector<issuer>>;
 
-  void set(std::vector<issuer> issuers) {
-    auto fresh
-      = std::make_shared<const std::vector<issuer>>(std::move(issuers));
-    std::lock_guard guard{mutex_};
-    issuers_ = std::move(fresh);
-  }
+  /// Keeps the fetched keys of each `jwks_url` that stays in use.
+  void set(std::vector<issuer> issuers);
 
-  /// Null before the first `set`.
+  /// Replaces the keys of all issuers with this `jwks_url`.
+  void set_keys(const std::string& jwks_url,
+                const std::vector<issuer_key>& keys);
+
+  [[nodiscard]] std::set<std::string> jwks_urls() const;
+
   [[nodiscard]] list get() const {
     std::lock_guard guard{mutex_};
     return issuers_;
@@ -96,7 +101,8 @@ public:
 
 private:
   mutable std::mutex mutex_;
-  list issuers_; // guarded by mutex_
+  /// Guarded by mutex_. Never null.
+  list issuers_ = std::make_shared<const std::vector<issuer>>();
 };
 
 } // namespace caucus::auth

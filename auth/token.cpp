@@ -158,8 +158,8 @@ std::string token_authority::issue_activation(const user_id& user,
   return sign({user.value(), activation_role, expires_ms}, now);
 }
 
-errc token_authority::verify(std::string_view token, unix_ms now,
-                             claims& out) const {
+errc token_authority::verify(std::string_view token, unix_ms now, claims& out,
+                             issuer_keys keys) const {
   if (token.starts_with(key_prefix))
     return verify_key(token, now, out);
   grants found;
@@ -167,7 +167,7 @@ errc token_authority::verify(std::string_view token, unix_ms now,
   if (code == errc::unavailable)
     return code;
   if (code == errc::bad_token)
-    return verify_other(token, now, out);
+    return verify_other(token, now, out, keys);
   if (code != errc::none)
     return note(code, token_fault::expired,
                 "a token issued by this cluster has expired");
@@ -186,12 +186,16 @@ errc token_authority::verify(std::string_view token, unix_ms now,
 }
 
 errc token_authority::verify_other(std::string_view token, unix_ms now,
-                                   claims& out) const {
+                                   claims& out, issuer_keys keys) const {
   static const std::vector<issuer> nobody;
   const auto others = others_ ? others_->get() : nullptr;
   token_refusal refusal;
   const auto code
     = verify_external(others ? *others : nobody, token, now, out, refusal);
+  if (keys == issuer_keys::cached && !refusal.jwks_url.empty()) {
+    out.stale_jwks_url = std::move(refusal.jwks_url);
+    return errc::unavailable;
+  }
   return code == errc::none ? code
                             : note(code, refusal.fault, std::move(refusal.why));
 }

@@ -65,11 +65,17 @@ struct claims {
   /// The `iss` and `sub` claims of an external JWT. Empty for other tokens.
   std::string issuer{};
   std::string subject{};
+  /// Set only with errc::unavailable, if no cached key of the token's issuer
+  /// matches. Call `refresh_jwks`, then verify with `issuer_keys::refreshed`.
+  std::string stale_jwks_url{};
 
   [[nodiscard]] bool is_key() const noexcept {
     return token.issuer == key_issuer();
   }
 };
+
+/// Whether the issuer's keys were fetched after the token arrived.
+enum class issuer_keys : std::uint8_t { cached, refreshed };
 
 /// Whether the user authenticated within limits::admin_login_age_max. Token
 /// renewal does not count. Users whose tokens come from an application backend
@@ -116,8 +122,8 @@ public:
   /// checked separately, in the user's shard (model/accounts/token_rule.hpp).
   /// Also accepts API keys, which need no such check. Returns errc::none and
   /// fills `out`, or returns bad_token, token_expired or unavailable.
-  [[nodiscard]] errc verify(std::string_view token, unix_ms now,
-                            claims& out) const;
+  [[nodiscard]] errc verify(std::string_view token, unix_ms now, claims& out,
+                            issuer_keys keys = issuer_keys::cached) const;
 
   /// Creates an operator token that expires at `expires_ms`. It has no user, so
   /// it cannot authenticate a WebSocket. `issue` never creates such a token.
@@ -174,7 +180,8 @@ private:
   [[nodiscard]] errc open(std::string_view token, unix_ms now,
                           grants& out) const;
   [[nodiscard]] bool may_await_key(unix_ms id, unix_ms now) const;
-  errc verify_other(std::string_view token, unix_ms now, claims& out) const;
+  errc verify_other(std::string_view token, unix_ms now, claims& out,
+                    issuer_keys keys) const;
   errc verify_key(std::string_view text, unix_ms now, claims& out) const;
   /// Records why a token was rejected, and returns `code`.
   errc note(errc code, token_fault fault, std::string why) const;

@@ -38,6 +38,8 @@ struct token_refusal {
   /// The log message. It may quote configuration options, but never the token,
   /// whose contents an attacker controls.
   std::string why{};
+  /// Set if the token may be signed with a key that is new at this URL.
+  std::string jwks_url{};
 };
 
 /// Counts rejected tokens and passes each reason to a listener. Thread safe.

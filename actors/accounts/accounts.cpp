@@ -6,6 +6,7 @@
 #include "actors/accounts/reset_link.hpp"
 #include "actors/accounts/second_factor/enrollment.hpp"
 #include "actors/accounts/setup_link.hpp"
+#include "actors/accounts/sign_on/jwks_fetcher.hpp"
 #include "actors/accounts/sign_on/sign_on_account.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -228,8 +229,13 @@ private:
   task<token_holder> authenticate(std::string token) {
     const auto& tokens = steps_.tokens();
     auth::claims who;
-    if (const auto code = tokens.verify(token, services_->now(), who);
-        code != errc::none)
+    auto code = tokens.verify(token, services_->now(), who);
+    if (!who.stale_jwks_url.empty()) {
+      AWAIT(refresh_jwks(self_, services_->actors, who.stale_jwks_url));
+      code = tokens.verify(token, services_->now(), who,
+                           auth::issuer_keys::refreshed);
+    }
+    if (code != errc::none)
       co_return error_with(code);
     if (who.is_key())
       co_return error_with(

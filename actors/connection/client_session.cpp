@@ -2,6 +2,7 @@
 #include "actors/connection/client_session.hpp"
 
 #include "actors/accounts/sign_on/identity_links.hpp"
+#include "actors/accounts/sign_on/jwks_fetcher.hpp"
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
@@ -60,12 +61,15 @@ std::size_t client_session::held_bytes() const noexcept {
 
 // -- authentication -----------------------------------------------------------
 
-void client_session::on_hello(command_ref ref, const frame::hello& hello) {
+void client_session::on_hello(command_ref ref, const frame::hello& hello,
+                              auth::issuer_keys keys) {
   if (hello_)
     return commands_.fail(ref, {errc::already_hello, {}});
   auth::claims claims;
   const auto code = client_.services->tokens->verify(
-    hello.token, client_.node().now(), claims);
+    hello.token, client_.node().now(), claims, keys);
+  if (!claims.stale_jwks_url.empty())
+    return retry_with_new_keys(ref, hello, claims.stale_jwks_url);
   if (code == errc::unavailable)
     return commands_.fail(ref, {code, {}});
   if (code != errc::none)
@@ -380,6 +384,45 @@ void client_session::reject_hello(command_ref ref, errc why, std::string text) {
   client_.close(net::close_code::unauthorized);
 }
 
+// -- key rotation at an external issuer ---------------------------------------
+
+void client_session::retry_with_new_keys(command_ref ref,
+                                         const frame::hello& hello,
+                                         const std::string& jwks_url) {
+  hello_ = std::make_unique<pending_hello>(); // queues later commands
+  refresh_jwks(client_.self, client_.node().actors, jwks_url)
+    .then([this, ref, hello](const caf::expected<void>& fetched) {
+      const auto waited = std::exchange(hello_, nullptr);
+      if (!fetched)
+        commands_.fail(ref, {errc::unavailable, text_of(fetched.error())});
+      else if (!client_.closing)
+        on_hello(ref, hello, auth::issuer_keys::refreshed);
+      if (hello_) {
+        hello_->behind = std::move(waited->behind);
+        hello_->behind_bytes = waited->behind_bytes;
+      } else {
+        released_ = std::move(waited->behind);
+      }
+      client_.request_dispatch();
+    });
+}
+
+void client_session::retry_with_new_keys(command_ref ref,
+                                         const frame::token_renew& request,
+                                         const std::string& jwks_url) {
+  // Rejects concurrent renewals. The new token is not verified yet.
+  renewal_ = std::make_unique<token_facts>(client_.token);
+  refresh_jwks(client_.self, client_.node().actors, jwks_url)
+    .then([this, ref, request](const caf::expected<void>& fetched) {
+      renewal_ = nullptr;
+      if (fetched)
+        on_renew(ref, request, auth::issuer_keys::refreshed);
+      else
+        commands_.fail(ref, {errc::unavailable, text_of(fetched.error())});
+      client_.request_dispatch();
+    });
+}
+
 // -- token expiry, renewal and revocation -------------------------------------
 
 /// Schedules the connection to close at `expires_ms`. Returns the seconds left.
@@ -399,11 +442,15 @@ void client_session::renew_key(command_ref ref, auth::claims key) {
 }
 
 void client_session::on_renew(command_ref ref,
-                              const frame::token_renew& request) {
+                              const frame::token_renew& request,
+                              auth::issuer_keys keys) {
   auth::claims claims;
-  const auto code = renewal_ ? errc::too_many_in_flight
-                             : client_.services->tokens->verify(
-                               request.token, client_.node().now(), claims);
+  const auto code = renewal_
+                      ? errc::too_many_in_flight
+                      : client_.services->tokens->verify(
+                        request.token, client_.node().now(), claims, keys);
+  if (!claims.stale_jwks_url.empty())
+    return retry_with_new_keys(ref, request, claims.stale_jwks_url);
   if (code != errc::none)
     return commands_.fail(ref, {code, {}});
   if (!needs_resolving(client_.node(), claims))

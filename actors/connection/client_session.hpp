@@ -18,10 +18,12 @@ public:
   ~client_session();
 
   /// Verifies the token, and authenticates the connection if it is valid.
-  void on_hello(command_ref ref, const frame::hello& hello);
+  void on_hello(command_ref ref, const frame::hello& hello,
+                auth::issuer_keys keys = auth::issuer_keys::cached);
 
   /// Replaces the connection's token with a newer token for the same user.
-  void on_renew(command_ref ref, const frame::token_renew& request);
+  void on_renew(command_ref ref, const frame::token_renew& request,
+                auth::issuer_keys keys = auth::issuer_keys::cached);
 
   /// Closes the connection if its token was revoked. Otherwise reloads the
   /// user's role and permissions.
@@ -52,6 +54,10 @@ public:
   }
 
 private:
+  void retry_with_new_keys(command_ref ref, const frame::hello& hello,
+                           const std::string& jwks_url);
+  void retry_with_new_keys(command_ref ref, const frame::token_renew& request,
+                           const std::string& jwks_url);
   void close_if_key_ended();
   struct pending_hello;
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/interfaces/checker.hpp"
+#include "actors/messages/interfaces/jwks_fetcher.hpp"
 #include "actors/messages/interfaces/link.hpp"
 #include "actors/messages/interfaces/previewer.hpp"
 #include "actors/messages/interfaces/relay.hpp"
@@ -118,6 +119,7 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::push_done))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_call))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_verdict))
+  CAF_ADD_TYPE_ID(caucus, (caucus::fetch_jwks))
   CAF_ADD_TYPE_ID(caucus, (caucus::fetch_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::fetched_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::upload_step))

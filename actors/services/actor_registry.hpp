@@ -5,6 +5,7 @@
 #include "actors/messages/interfaces/checker.hpp"
 #include "actors/messages/interfaces/control.hpp"
 #include "actors/messages/interfaces/conversation.hpp"
+#include "actors/messages/interfaces/jwks_fetcher.hpp"
 #include "actors/messages/interfaces/maintenance.hpp"
 #include "actors/messages/interfaces/outbox.hpp"
 #include "actors/messages/interfaces/previewer.hpp"
@@ -37,6 +38,7 @@ struct actor_handles {
   webhooks_actor webhooks;
   checker_actor checker;
   previewer_actor previewer;
+  jwks_fetcher_actor jwks_fetcher;
   snapshot_source_actor snapshot_source;
   snapshot_fetch_actor snapshot_fetch;
   controller_actor controller;

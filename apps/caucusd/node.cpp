@@ -8,6 +8,7 @@
 #include "apps/caucusd/node.hpp"
 
 #include "actors/accounts/accounts.hpp"
+#include "actors/accounts/sign_on/jwks_fetcher.hpp"
 #include "actors/accounts/sign_on/relying_party.hpp"
 #include "actors/backup/backup.hpp"
 #include "actors/backup/backup_source.hpp"
@@ -171,6 +172,14 @@ start_filtered_sender(outbound::sender_options sender, const config& options,
   return outbound::start_sender(std::move(sender));
 }
 
+/// The operator configures an identity provider's URL, so private addresses are
+/// allowed.
+std::unique_ptr<outbound::sender> start_provider_sender(const config& options) {
+  return outbound::start_sender({.private_addresses = [] { return true; },
+                                 .proxy = options.proxy,
+                                 .has_operator_urls = true});
+}
+
 /// Logs connections to other nodes. Only state changes are logged, because a
 /// dead peer is redialled continuously.
 class link_log {
@@ -314,6 +323,8 @@ void node::start_all(found_on_disk found) {
   start_jobs();
   services_->actors.transfers
     = keep(spawn_transfers(*system_, services_, options_.data / "uploads"));
+  services_->actors.jwks_fetcher = keep(spawn_jwks_fetcher(
+    *system_, {services_, issuers_, start_provider_sender(options_)}));
   start_sockets();
   start_cluster();
   start_store_monitor();
@@ -535,6 +546,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   server_->set_rules(values.clients, values.origins);
   user_quotas_->set_limits(user_quota_of(values.clients));
   issuers_->set(values.issuers);
+  caf::anon_send(services_->actors.jwks_fetcher, caf::update_atom_v);
   if (find_row(changed, "oidc"))
     replace_relying_party(values.oidc);
   if (find_row(changed, "user-bytes-per-day"))
@@ -558,15 +570,8 @@ void node::replace_relying_party(
   const std::optional<auth::oidc::options>& oidc) {
   const auto old = std::exchange(relying_party_, nullptr);
   if (oidc) {
-    // The operator configures the provider's URL, so private addresses are
-    // allowed.
     relying_party_ = spawn_relying_party(
-      *system_,
-      {services_, *oidc,
-       outbound::start_sender({.private_addresses = [] { return true; },
-                               .proxy = options_.proxy,
-                               .has_operator_urls = true}),
-       accounts_});
+      *system_, {services_, *oidc, start_provider_sender(options_), accounts_});
     caf::anon_send(supervisor_, caf::monitor_atom_v,
                    caf::actor_cast<caf::strong_actor_ptr>(relying_party_),
                    name_of(relying_party_));

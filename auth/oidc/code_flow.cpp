@@ -57,7 +57,7 @@ expected<std::string> read_trusted_id(const options& settings,
   const auto& name = settings.user_claim;
   auto id = claims.text(name);
   if (id.empty())
-    return unexpected{describe_missing_claim(name)};
+    return unexpected{describe_missing_claim(claims, name)};
   if (const auto at = id.find('@'); at != id.npos || name == "email") {
     if (auto why = refusal_of_address(settings.rules, claims, name);
         !why.empty())

@@ -1,4 +1,5 @@
-// Limits for SSO with OpenID Connect (`--oidc`).
+// Limits for SSO with OpenID Connect (`--oidc`), and for fetching the keys of
+// JWT issuers.
 #pragma once
 
 #include <chrono>
@@ -29,6 +30,12 @@ inline constexpr auto oidc_keys_age_max = 10min;
 /// Minimum interval between fetches of the provider's endpoints and keys. A
 /// login that needs an earlier refresh waits.
 inline constexpr auto oidc_fetch_pause = 1s;
+/// How long the keys from a JWT issuer's `jwks_url` are cached. The node then
+/// refetches them, and keeps using the cached keys until that succeeds.
+inline constexpr auto jwks_age_max = 1min;
+/// Maximum tokens per node that wait for the keys from one `jwks_url`.
+/// Exceeding the limit returns `unavailable`.
+inline constexpr std::size_t jwks_waiting_max = 4096;
 /// Maximum size of the OAuth parameters `code`, `state` and `redirect_uri`.
 /// Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t oidc_field_bytes_max = 4096;

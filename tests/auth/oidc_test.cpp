@@ -54,6 +54,17 @@ TEST_CASE("--oidc refuses mistakes, and a provider without TLS") {
     CHECK_MESSAGE(!parse_options(start + bad), bad);
 }
 
+TEST_CASE_FIXTURE(with_provider, "a rejection names a group overage") {
+  settings.rules.group = "chat";
+  const auto names_overage = [this](const std::string& fields) {
+    return userinfo(fields).refusal.find("overage") != std::string::npos;
+  };
+  CHECK(names_overage(R"("_claim_names":{"groups":"src1"})"));
+  CHECK(names_overage(R"("hasgroups":true)"));
+  CHECK(!names_overage(R"("_claim_names":{"address":"src1"})"));
+  CHECK(userinfo(R"("hasgroups":true,"groups":["chat"])").refusal.empty());
+}
+
 TEST_CASE_FIXTURE(with_provider, "the login URL has RFC 7636's challenge") {
   CHECK(url.starts_with("https://a/?p=1&response_type=code&"));
   CHECK(url.find("&state=a%26b&") != url.npos);

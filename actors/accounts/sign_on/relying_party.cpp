@@ -3,6 +3,7 @@
 // callback, so different nodes can handle the two requests.
 #include "actors/accounts/sign_on/relying_party.hpp"
 
+#include "actors/accounts/sign_on/provider_client.hpp"
 #include "actors/accounts/sign_on/sign_on_account.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -10,10 +11,7 @@
 #include "auth/oidc/code_flow.hpp"
 #include "model/limits/sign_on.hpp"
 
-#include <algorithm>
-#include <map>
 #include <utility>
-#include <vector>
 
 namespace caucus {
 
@@ -37,12 +35,8 @@ public:
                                      ? make_login_url(request)
                                      : finish_login(request));
       },
-      [this](caf::get_atom) { return respond_with(self_, probe()); },
-      [this](const push_done& done) {
-        if (const auto call = calls_.extract(done.job))
-          call.mapped().succeed(done.answer);
-      },
-      [this](caf::tick_atom) { fetch_provider().detach(); },
+      [this](caf::get_atom) { return respond_with(self_, fetches_.join()); },
+      [this](const push_done& done) { http_.on_response(done); },
     };
   }
 
@@ -57,7 +51,7 @@ private:
       AWAIT(failed_task(
         refuse(errc::unavailable,
                "this node has lost contact with the cluster controller")));
-    if (calls_.size() + waiting_.size() >= limits::sign_ons_max)
+    if (http_.in_flight() + fetches_.waiting() >= limits::sign_ons_max)
       AWAIT(
         failed_task(refuse(errc::unavailable, "too many concurrent logins")));
     if (provider_.keys.empty() || mono_now(self_) >= stale_at_)
@@ -79,10 +73,11 @@ private:
     const oidc::attempt attempt{request.redirect_uri, request.verifier};
     const auto post
       = oidc::make_token_request(settings, provider_, attempt, request.code);
-    auto answer = AWAIT(send({provider_.token_url, post.headers, post.body}));
+    auto answer
+      = AWAIT(http_.send({provider_.token_url, post.headers, post.body}));
     if (answer.status == 0 || answer.status >= 500)
       co_return refuse(errc::unavailable,
-                       describe_failure("token_endpoint", answer));
+                       describe_http_failure("token_endpoint", answer));
     const auto tokens = oidc::read_tokens(answer.text);
     if (!tokens)
       co_return refuse(errc::forbidden, tokens.error());
@@ -107,12 +102,12 @@ private:
   /// without the claims could remove the user's admin role.
   task<oidc::person> fetch_userinfo(oidc::person known, std::string token) {
     const auto answer
-      = AWAIT(send({.url = provider_.userinfo_url,
-                    .headers = {"Authorization: Bearer " + token},
-                    .is_get = true}));
+      = AWAIT(http_.send({.url = provider_.userinfo_url,
+                          .headers = {"Authorization: Bearer " + token},
+                          .is_get = true}));
     if (answer.status != 200)
       co_return refuse(errc::unavailable,
-                       describe_failure("userinfo_endpoint", answer));
+                       describe_http_failure("userinfo_endpoint", answer));
     const auto more = oidc::add_userinfo(deps_.settings, known, answer.text);
     if (!more)
       co_return refuse(errc::forbidden, more.error());
@@ -131,7 +126,25 @@ private:
     if (!settings.admin_value.empty())
       account.role
         = known.is_admin.value_or(false) ? user_role::admin : user_role::member;
-    co_return AWAIT(ask(self_, deps_.accounts, std::move(account)));
+    auto answer = AWAIT(ask(self_, deps_.accounts, std::move(account)));
+    if (answer.error == errc::none && !settings.admin_value.empty()
+        && !known.is_admin.has_value())
+      log_missing_admin_claim(answer.user, known.claims);
+    co_return answer;
+  }
+
+  /// Some providers omit the claim for every user without groups. A group
+  /// overage has its own log event, so that those logins cannot hide it.
+  void log_missing_admin_claim(const user_id& user,
+                               const auth::claim_set& claims) const {
+    const auto& claim = deps_.settings.admin_claim;
+    deps_.services->events.add(
+      log_level::warning,
+      auth::has_overage(claims, claim) ? "oidc_group_overage"
+                                       : "oidc_claim_missing",
+      {},
+      "SSO did not grant " + user.value() + " the admin role. "
+        + auth::describe_missing_claim(claims, claim));
   }
 
   /// Logs `reason` and returns a generic error, because the reason may reveal
@@ -158,48 +171,40 @@ private:
   /// Waits for a fresh copy of the identity provider's endpoints and keys.
   /// Concurrent logins share one fetch.
   task<> wait_for_provider() {
-    const std::chrono::milliseconds pause{
-      std::max<mono_ms>(next_fetch_at_ - mono_now(self_), 0)};
-    if (waiting_.empty())
-      self_->delayed_send(self_, pause, caf::tick_atom_v);
-    return waiting_.emplace_back().get_task();
+    const auto error = AWAIT(fetches_.join());
+    if (!error.empty())
+      AWAIT(failed_task(login_error(errc::unavailable)));
   }
 
   task<expected<oidc::provider>> discover() {
     const auto url = oidc::discovery_url(deps_.settings);
-    auto answer = AWAIT(send({.url = url, .is_get = true}));
+    auto answer = AWAIT(http_.send({.url = url, .is_get = true}));
     if (answer.status != 200)
-      co_return unexpected{describe_failure(url, answer)};
+      co_return unexpected{describe_http_failure(url, answer)};
     auto found = oidc::read_discovery(deps_.settings, answer.text);
     if (!found)
       co_return found;
-    answer = AWAIT(send({.url = found->keys_url, .is_get = true}));
+    answer = AWAIT(http_.send({.url = found->keys_url, .is_get = true}));
     if (answer.status != 200)
-      co_return unexpected{describe_failure("jwks_uri", answer)};
+      co_return unexpected{describe_http_failure("jwks_uri", answer)};
     found->keys = oidc::read_public_keys(answer.text);
     if (found->keys.empty())
       co_return unexpected{"jwks_uri has no key for RS256 or ES256"};
     co_return found;
   }
 
-  task<> fetch_provider() {
+  /// Returns the error message, or "".
+  task<std::string> fetch_provider() {
     auto found = AWAIT(discover());
-    discovery_error_ = found.error_or("");
-    next_fetch_at_ = mono_now(self_) + in_ms(limits::oidc_fetch_pause);
-    if (found) {
-      provider_ = std::move(*found);
-      stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
-      failures_.clear_all();
-    } else {
+    if (!found) {
       failures_.record({"", found.error(), failure_evidence::certain},
                        mono_now(self_));
+      co_return printable_cause(found.error());
     }
-    for (const auto& login : std::exchange(waiting_, {})) {
-      if (found)
-        login.succeed();
-      else
-        login.fail(login_error(errc::unavailable));
-    }
+    provider_ = std::move(*found);
+    stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
+    failures_.clear_all();
+    co_return std::string{};
   }
 
   // -- monitoring -------------------------------------------------------------
@@ -209,37 +214,9 @@ private:
   task<> monitor_provider() {
     for (;;) {
       if (failures_.has_warnings() || mono_now(self_) >= stale_at_)
-        AWAIT(probe());
+        AWAIT(fetches_.join());
       AWAIT(delay(self_, limits::failure_recheck));
     }
-  }
-
-  /// Refetches the provider's configuration. Returns the error message, or "".
-  task<std::string> probe() {
-    const auto fetched = AWAIT_RESULT(wait_for_provider());
-    co_return fetched ? std::string{} : printable_cause(discovery_error_);
-  }
-
-  // -- HTTP -------------------------------------------------------------------
-
-  task<outbound::answer> send(outbound::request request) {
-    request.headers.emplace_back("Accept: application/json");
-    request.timeout = limits::oidc_timeout;
-    request.answer_bytes_max = limits::oidc_answer_bytes_max;
-    auto answer = calls_[++last_call_].get_task();
-    deps_.sender->send(std::move(request),
-                       [number = last_call_,
-                        me = relying_party_actor{self_}](outbound::answer got) {
-                         caf::anon_send(me, push_done{number, std::move(got)});
-                       });
-    return answer;
-  }
-
-  static std::string describe_failure(const std::string& endpoint,
-                                      const outbound::answer& answer) {
-    return endpoint + ": "
-           + (answer.status == 0 ? answer.text
-                                 : "status " + std::to_string(answer.status));
   }
 
   relying_party_actor::pointer self_;
@@ -249,13 +226,10 @@ private:
                             {"oidc_unavailable", "single sign-on (SSO)",
                              "check the identity provider, and the issuer in "
                              "`caucus admin settings oidc`"}};
-  std::string discovery_error_; // from the most recent fetch
-  oidc::provider provider_;     // has no keys until the first fetch
+  provider_client http_{self_, deps_.sender};
+  shared_fetch fetches_{self_, [this] { return fetch_provider(); }};
+  oidc::provider provider_; // has no keys until the first fetch
   mono_ms stale_at_ = 0;
-  mono_ms next_fetch_at_ = 0;
-  std::vector<task_source<>> waiting_; // logins awaiting the next fetch
-  std::map<std::uint64_t, task_source<outbound::answer>> calls_;
-  std::uint64_t last_call_ = 0;
 };
 
 } // namespace

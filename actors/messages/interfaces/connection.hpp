@@ -73,9 +73,7 @@ using relying_party_actor = caf::typed_actor<
   // Runs OIDC discovery now. Returns the error message, or "" on success.
   caf::result<std::string>(caf::get_atom),
   // INTERNAL: an HTTP response from the provider.
-  caf::result<void>(push_done),
-  // INTERNAL: timer to fetch the identity provider's endpoints and keys.
-  caf::result<void>(caf::tick_atom)>;
+  caf::result<void>(push_done)>;
 
 /// HASHER: runs the deliberately slow argon2id hash on a dedicated thread.
 using hasher_actor = caf::typed_actor<

@@ -83,6 +83,7 @@ struct checked_change {
   setting_row row;
   std::string text_before;
   std::optional<count_expired> removal;
+  version_number required_version;
 };
 
 caf::expected<checked_change> check_change(const node_settings& settings,
@@ -106,7 +107,7 @@ caf::expected<checked_change> check_change(const node_settings& settings,
     declared.type.read({old.text}, before);
   return checked_change{
     row, is_undecided(stored, row.name) ? "undecided" : quote_setting(old.text),
-    find_removal(before, after)};
+    find_removal(before, after), after.required_version};
 } catch (const bad_setting& why) {
   return error_with(errc::bad_request, op.name + ": " + why.what());
 }
@@ -121,6 +122,24 @@ task<shown_settings> add_discovery_error(api_context at, shown_settings shown) {
   for (auto& item : shown.settings)
     if (item.name == "oidc" && error && !error->empty())
       item.problem = "OIDC discovery failed: " + *error;
+  co_return shown;
+}
+
+/// Like `add_discovery_error`, for each `jwks_url` in `jwt-issuer`.
+task<shown_settings> add_jwks_error(api_context at, shown_settings shown) {
+  const auto issuers = at.parts->settings->get().values.issuers;
+  std::string problem;
+  for (std::size_t i = 0; i < issuers.size() && problem.empty(); ++i) {
+    if (issuers[i].jwks_url.empty())
+      continue;
+    const auto error = AWAIT_RESULT(
+      ask(at.self, at.actors().jwks_fetcher, fetch_jwks{issuers[i].jwks_url}));
+    if (error && !error->empty())
+      problem = "cannot fetch the keys of " + issuers[i].name + ": " + *error;
+  }
+  for (auto& item : shown.settings)
+    if (item.name == "jwt-issuer" && !problem.empty())
+      item.problem = problem;
   co_return shown;
 }
 
@@ -174,6 +193,8 @@ task<shown_settings> serve(api_context at, setting_put op) {
     at.audit("op=setting.put name=" + op.name);
     co_return change.error();
   }
+  if (cluster.format.version < change->required_version)
+    co_return error_with(errc::upgrade_pending);
   if (change->removal && !op.is_confirmed) {
     const auto found
       = AWAIT(count_expired_everywhere(at.self, at.actors(), *change->removal));
@@ -200,6 +221,8 @@ task<shown_settings> serve(api_context at, setting_put op) {
   auto shown = AWAIT(serve(at, setting_list{}));
   if (op.name == "oidc")
     shown = AWAIT(add_discovery_error(at, shown));
+  if (op.name == "jwt-issuer")
+    shown = AWAIT(add_jwks_error(at, shown));
   co_return shown;
 }
 

@@ -88,6 +88,7 @@ std::vector<setting_field> issuer_fields() {
   return with_claim_rules({
     {"issuer", tr("Issuer"), field_use::required},
     {"audience", tr("Audience"), field_use::optional},
+    {"jwks_url", tr("JWKS URL"), alternative},
     {"jwks", tr("JWK set"), alternative, control_kind::file},
     {"key", tr("Public key (PEM)"), alternative, control_kind::file},
     {"secret", tr("Shared secret"), alternative, control_kind::secret},

@@ -43,6 +43,9 @@ std::vector<file_field> find_file_fields(std::string_view text) {
     while (!line.empty()) {
       auto value = take_part(line, ',');
       const auto name = take_part(value, '=');
+      if (name == "jwks"
+          && (value.starts_with("https://") || value.starts_with("http://")))
+        throw bad_setting{"jwks= must name a file; for a URL, use jwks_url="};
       if (name == "key" || name == "jwks" || name == "secret"
           || name == "secret64")
         fields.push_back({name, value, issuer, url});

@@ -313,15 +313,19 @@ setting_type record_type(setting_reader read, std::vector<setting_field> fields,
 }
 
 void read_issuers(const setting_input& input, parsed_settings& into) {
-  if (input.files.size() > limits::jwt_issuers_max)
-    throw bad_setting{"has too many values"};
+  std::size_t next_file = 0;
   for (std::string_view rest = input.text; !rest.empty();) {
+    if (into.issuers.size() == limits::jwt_issuers_max)
+      throw bad_setting{"has too many values"};
     const auto options
       = value_or_refuse(auth::parse_issuer(take_part(rest, '\n')));
     if (std::ranges::count(into.issuers, options.issuer, &auth::issuer::name))
       throw bad_setting{options.issuer + " is listed twice"};
+    const bool has_url = !options.jwks_url.empty();
+    if (has_url)
+      into.required_version = version_1_1;
     into.issuers.push_back(value_or_refuse(
-      auth::load_issuer(options, input.files.at(into.issuers.size()))));
+      auth::load_issuer(options, has_url ? "" : input.files.at(next_file++))));
   }
   into.has_issuers = true;
 }
@@ -486,7 +490,8 @@ const std::vector<setting> setting_table = {
   {"jwt-issuer", section::sso, tr("JWT issuers"),
    tr("Identity providers whose JWTs are also accepted"),
    record_type(read_issuers, issuer_fields(), limits::jwt_issuers_max),
-   "Format of each: issuer=NAME,key=FILE. See docs/guides/accounts.md"},
+   "Format of each: issuer=NAME,jwks_url=URL or issuer=NAME,key=FILE. See "
+   "docs/guides/accounts.md"},
   {.name = "issuer-moves",
    .section = section::sso,
    .label = tr("Changed issuer URLs"),

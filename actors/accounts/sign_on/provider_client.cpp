@@ -1,0 +1,64 @@
+// HTTP requests to identity providers.
+#include "actors/accounts/sign_on/provider_client.hpp"
+
+#include "actors/messages/type_ids.hpp"
+#include "model/limits/sign_on.hpp"
+
+#include <utility>
+
+namespace caucus {
+
+task<outbound::answer> provider_client::send(outbound::request request) {
+  request.headers.emplace_back("Accept: application/json");
+  request.timeout = limits::oidc_timeout;
+  request.answer_bytes_max = limits::oidc_answer_bytes_max;
+  auto answer = calls_[++last_call_].get_task();
+  sender_->send(std::move(request),
+                [number = last_call_, owner = caf::actor_cast<caf::actor>(
+                                        self_)](outbound::answer got) {
+                  caf::anon_send(owner, push_done{number, std::move(got)});
+                });
+  return answer;
+}
+
+void provider_client::on_response(const push_done& done) {
+  if (const auto call = calls_.extract(done.job))
+    call.mapped().succeed(done.answer);
+}
+
+std::string describe_http_failure(const std::string& endpoint,
+                                  const outbound::answer& answer) {
+  return endpoint + ": "
+         + (answer.status == 0 ? answer.text
+                               : "status " + std::to_string(answer.status));
+}
+
+task<std::string> shared_fetch::join() {
+  auto result = waiting_.emplace_back().get_task();
+  if (is_idle())
+    run().detach();
+  return result;
+}
+
+task<std::string> shared_fetch::join_next() {
+  if (phase_ == phase::fetching) {
+    const auto error = AWAIT(join());
+    if (!error.empty())
+      co_return error;
+  }
+  co_return AWAIT(join());
+}
+
+task<> shared_fetch::run() {
+  while (!waiting_.empty()) {
+    phase_ = phase::fetching;
+    const auto error = AWAIT(fetch_());
+    phase_ = phase::pausing;
+    for (const auto& caller : std::exchange(waiting_, {}))
+      caller.succeed(error);
+    AWAIT(delay(self_, limits::oidc_fetch_pause));
+  }
+  phase_ = phase::idle;
+}
+
+} // namespace caucus
