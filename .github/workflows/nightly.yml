@@ -1,4 +1,4 @@
-# Runs the sanitizers, fuzzers and cross-browser tests, which are too slow for every change.
+# Runs the sanitizers, fuzzers, cross-browser and Keycloak tests, which are too slow for every change.
 name: Nightly
 
 on:
@@ -20,6 +20,7 @@ jobs:
           - { name: tsan, command: check tsan }
           - { name: fuzz, command: check fuzz 300 }
           - { name: browsers, command: check browsers }
+          - { name: keycloak, command: check keycloak }
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:

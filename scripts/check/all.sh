@@ -22,6 +22,7 @@ step check package
 step check upgrade
 step check browsers
 step check s3
+step check keycloak
 step check openapi
 step check monitoring
 step check helm

@@ -63,6 +63,9 @@ packages_of() {
     webkit) echo 'webkitgtk-webdriver|webkit2gtk-driver' ;;
     openapi)
       command -v go >/dev/null || echo golang-go
+      packages_of java
+      ;;
+    java)
       command -v javac >/dev/null || echo default-jdk-headless
       command -v mvn >/dev/null || echo maven
       ;;

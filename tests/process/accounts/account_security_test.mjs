@@ -136,6 +136,7 @@ test("at the cluster version of 1.0.0, tokens last 7 days and the new features m
   assert.equal(daysUntil((await enroll(old, { user: "ann", password })).expires_ms), 7);
   for (const request of [
     ["PUT", "admin/settings/session-lifetime", { value: "90d" }],
+    ["PUT", "admin/settings/jwt-issuer", { value: "issuer=id,jwks_url=http://127.0.0.1:1/keys" }],
     ["GET", "admin/second-factors"],
     ["POST", "admin/keys", { name: "helper", role: "member" }],
   ])

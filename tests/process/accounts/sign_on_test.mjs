@@ -115,3 +115,13 @@ test("the search for an imported account reads more than one page", async t => {
   await Promise.all(Array.from({ length: 101 }, (_, i) => shop.ask("user.put", { user: `a${i}`, name: "Zoe" })));
   await expect("zoe", { sub: "1", preferred_username: "Zoe" });
 });
+
+test("an absent admin claim and a group overage are logged", async t => {
+  const { node, expect } = await start(t, "admin=admins,admin_claim=roles,group=chat");
+  await expect("ida.berg", { ...entra, groups: ["chat"], _claim_names: { roles: "src1" } });
+  await expect("ida.berg", { ...entra, groups: ["chat"] });
+  await expect(/group overage/, { ...entra, hasgroups: true });
+  await node.prints(/oidc_group_overage.*ida.berg.*_claim_names.*`roles`/);
+  await node.prints(/oidc_claim_missing.*ida.berg.*`roles`/);
+  await node.prints(/oidc_refused.*hasgroups.*`groups`/);
+});

@@ -1,0 +1,83 @@
+// Runs the Keycloak that scripts/deps/keycloak.sh has installed.
+import assert from "node:assert/strict";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { cpSync } from "node:fs";
+import { join } from "node:path";
+import { freePort, password } from "../../lib/node.mjs";
+import { longMs, until } from "../../lib/wait.mjs";
+
+const home = process.env.KEYCLOAK_HOME ?? assert.fail("run ./dev check keycloak");
+
+/// Keycloak listens only on IPv4, but Node.js 18 may resolve localhost to ::1.
+const browse = (url, options) => fetch(url.replace("//localhost", "//127.0.0.1"), { redirect: "manual", ...options });
+
+export class Keycloak {
+  bin = join(home, "bin");
+  #child;
+  #closed;
+
+  /// Starts the server on a copy of the installed database in `folder`.
+  async start(folder) {
+    const port = await freePort();
+    this.url = `http://127.0.0.1:${port}`;
+    cpSync(join(home, "data/h2"), folder, { recursive: true });
+    this.#child = spawn(join(this.bin, "kc.sh"), [
+      "start",
+      "--optimized",
+      "--cache=local",
+      "--hostname-strict=false",
+      "--http-enabled=true",
+      "--http-host=127.0.0.1",
+      `--http-port=${port}`,
+      `--db-url=jdbc:h2:file:${folder}/keycloakdb`,
+    ]);
+    this.#closed = once(this.#child, "close");
+    let output = "";
+    for (const stream of [this.#child.stdout, this.#child.stderr]) stream.on("data", bytes => (output += bytes));
+    await until(
+      () => `Keycloak to start:\n${output}`,
+      () => (this.#child.exitCode === null ? output.includes("Listening on") : assert.fail(output)),
+      { ms: 5 * longMs },
+    );
+  }
+
+  async stop() {
+    this.#child?.kill();
+    await this.#closed;
+  }
+
+  /// Returns an access token that `client` has obtained for the user.
+  async accessToken(username, { client = "shop", realm = "acme", secret = password } = {}) {
+    const body = new URLSearchParams({ grant_type: "password", client_id: client, username, password: secret });
+    const response = await fetch(`${this.url}/realms/${realm}/protocol/openid-connect/token`, { method: "POST", body });
+    const tokens = await response.json();
+    return tokens.access_token ?? assert.fail(JSON.stringify(tokens));
+  }
+
+  /// Calls the admin REST API, for the steps that are not in a guide.
+  async admin(method, path, body) {
+    const token = await this.accessToken("admin", { client: "admin-cli", realm: "master", secret: "admin" });
+    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
+    const response = await fetch(`${this.url}/admin/${path}`, { method, headers, body: JSON.stringify(body) });
+    assert(response.ok, await response.text());
+  }
+
+  /// Logs in to `node` through Keycloak's login form. Returns { user, token }, or an error.
+  async signOn(node, username) {
+    const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
+    const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });
+    const page = await browse(body.url ?? assert.fail(body.detail));
+    const html = await page.text();
+    const [, action] = /<form[^>]* action="([^"]+)"/.exec(html) ?? assert.fail(html);
+    const cookies = page.headers.getSetCookie().map(cookie => cookie.split(";")[0]);
+    const redirect = await browse(action.replaceAll("&amp;", "&"), {
+      method: "POST",
+      headers: { cookie: cookies.join("; ") },
+      body: new URLSearchParams({ username, password }),
+    });
+    assert.equal(redirect.status, 302, await redirect.text());
+    const code = new URL(redirect.headers.get("location")).searchParams.get("code");
+    return (await node.post("/api/v1/oidc/finish", { ...attempt, code })).body;
+  }
+}
