@@ -171,7 +171,8 @@ function showConversations(remembered) {
   followDevice(store, written, ended.signal, alerts);
   if (isAtAdminPage()) {
     show(...adminPage(store, operate, ended.signal));
-    return client.connect();
+    client.connect();
+    return;
   }
   renewDevice(client, notifications);
   welcomeNewcomer(store, ({ conv }) => {

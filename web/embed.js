@@ -11,6 +11,7 @@
 //   {caucus: "ready"}                           to the host: requests the first token
 //   {caucus: "token_needed"}                    to the host: the token is about to expire
 //   {caucus: "unread", conv, count}             to the host, whenever either value changes
+//   {caucus: "error", code, message}            to the host: for example, the server rejected the token
 //   {caucus: "token", token}                    from the host: the requested token, or a switch to another user
 //   {caucus: "logout"}                          from the host: the user has logged out
 //   {caucus: "options", hasFocus, ...options}   from the host: replaces the options
@@ -156,6 +157,25 @@ function reportUnread(count) {
   parent.postMessage(reported, PAGE_ORIGIN);
 }
 
+function reportToHost({ code, message }) {
+  parent.postMessage({ caucus: "error", code, message }, PAGE_ORIGIN);
+}
+
+function reportMissingConversations(store) {
+  const { client } = store;
+  let last = null;
+  store.on("change", () => {
+    if (client.state !== "online" || !client.hasAllConversations) return;
+    const missing = store.current ? null : store.openConv;
+    if (missing !== null && missing !== last)
+      reportToHost({
+        code: "conv_not_found",
+        message: `Conversation ${missing} does not exist, or ${client.me} is not a member.`,
+      });
+    last = missing;
+  });
+}
+
 function makeClient(token, written, signal) {
   const client = new CaucusClient({
     url: `${BASE.replace(/^http/, "ws")}/ws`,
@@ -165,8 +185,9 @@ function makeClient(token, written, signal) {
     longestHole: LONGEST_HOLE,
     // Ignore the redirect from a node that is shutting down, because other nodes reject this page's origin.
     roams: false,
-    renewToken: async () => ({ token: await question.ask("token_needed") }),
+    renewToken: () => question.ask("token_needed"),
   });
+  client.on("error", reportToHost);
   // The server rejected several tokens in a row, so pause before trying again.
   client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
   signal.addEventListener("abort", () => client.close());
@@ -191,6 +212,7 @@ function showChat(token) {
     }),
   );
   store.on("change", () => signal.aborted || reportUnread(countUnread(store)));
+  if (IS_ALONE) reportMissingConversations(store);
   followDevice(store, written, signal);
   followLinks(store, signal);
   store.watchView(app, signal);

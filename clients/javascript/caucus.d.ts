@@ -36,6 +36,7 @@ import type {
   ResumableSource,
   ResumeOptions,
   Right,
+  SendOptions,
   StreamOptions,
   StreamResult,
   TextSource,
@@ -122,7 +123,7 @@ export interface ClientCache {
 }
 
 export interface ClientOptions<B = Body> {
-  /** The WebSocket URL, or a list of URLs for failover. */
+  /** The server's URL, such as "https://host.example/chat" or "wss://host.example/chat/ws", or a list for failover. */
   url: string | string[];
   /** The access token. If omitted, the client calls `renewToken` before it connects. */
   token?: string;
@@ -160,7 +161,7 @@ export interface ClientOptions<B = Body> {
    * Fetches a new token. Use it when your backend or identity provider issues the tokens. If it throws, the client
    * retries, unless the error has `retry: false`.
    */
-  renewToken?(token: string): Promise<{ token: string }>;
+  renewToken?(token: string): string | { token: string } | Promise<string | { token: string }>;
 }
 
 export interface Conversation<B = Body> {
@@ -240,13 +241,31 @@ export interface Conversation<B = Body> {
 export interface ClientEvents<B = Body>
   extends Pick<
     Events,
-    "mark" | "presence" | "presence.batch" | "typing" | "profile" | "block" | "thread.followed" | "heads" | "goaway"
+    | "mark"
+    | "presence"
+    | "presence.batch"
+    | "typing"
+    | "profile"
+    | "block"
+    | "thread.followed"
+    | "rights.changed"
+    | "user.changed"
+    | "notifications.changed"
+    | "heads"
+    | "goaway"
   > {
   state: { state: "connecting" | "online" | "waiting" | "stopped"; retryMs?: number; error?: CaucusError };
+  /**
+   * Background work failed, such as a connection attempt, a token renewal or an attempt to send a queued message.
+   * Without a listener, the client logs each distinct error once per connection.
+   */
+  error: CaucusError;
   ready: { resumed: boolean };
   /** The client may have missed other members' read or delivery receipts. Call `members` to reload them. */
   "marks.changed": { conv: string };
   conversation: Conversation<B>;
+  /** Each new message, including the user's own. */
+  message: Message<B>;
   messages: { conversation: Conversation<B>; messages: Message<B>[] };
   entries: {
     conversation: Conversation<B>;
@@ -283,6 +302,8 @@ export class CaucusClient<B extends object = Body> {
   /** Creates a client without connecting. Throws a TypeError for an unknown option. */
   constructor(options: ClientOptions<B>);
   readonly state: ClientEvents["state"]["state"];
+  /** Why the client is not online, or null if nothing has failed. */
+  readonly error: CaucusError | null;
   /** The URL of the current connection, or of the next connection attempt. */
   readonly url: string;
   readonly status: OwnStatus;
@@ -301,15 +322,21 @@ export class CaucusClient<B extends object = Body> {
   readonly conversations: Map<string, Conversation<B>>;
   readonly hasAllConversations: boolean;
 
-  /** Registers an event handler. Returns a function that removes it. */
+  /** Registers an event handler. Returns a function that removes it. An unknown `name` logs a warning. */
   on<Name extends keyof ClientEvents>(name: Name, handler: (detail: ClientEvents<B>[Name]) => void): () => void;
   /**
    * Converts the device time `localMs` (default: now) to server time, in milliseconds. Always compare a `ts` with
    * server time, because a device's clock may be wrong by days.
    */
   nodeTime(localMs?: number): number;
-  /** Connects, and reconnects automatically until `close()`. Emits `ready` after each successful connection. */
-  connect(): void;
+  /**
+   * Connects, and reconnects automatically until `close()`. Emits `ready` after each successful connection.
+   *
+   * Resolves once the client is online. Rejects if the client stops, for example with `bad_token`. Also rejects if
+   * attempts keep failing for about 10 s, in which case the client continues to reconnect. Awaiting is optional: the
+   * promise never causes an unhandled rejection, and the `error` event reports the same errors.
+   */
+  connect(): Promise<void>;
   /** Closes the connection. It stays closed until `connect()` is called. */
   close(): void;
   /** Call this when the device woke up or the network changed. The client
@@ -317,7 +344,7 @@ export class CaucusClient<B extends object = Body> {
   wake(): void;
   /** Sets the token for the next connection, for example after a login or a password change. */
   setToken(token: string): void;
-  /** Replaces the `url` option. Takes effect at the next failover. */
+  /** Replaces the `url` option. Takes effect at the next failover, or immediately if the client is stopped. */
   setUrl(url: string | string[]): void;
 
   /**
@@ -325,25 +352,12 @@ export class CaucusClient<B extends object = Body> {
    * if the server refuses the message or repeatedly fails to process it.
    *
    * `reply_to` is the seq of the message being replied to. `files` takes up to 10 results of `upload`, to which you may
-   * add `width`, `height`, `preview` and `thumbnail`.
+   * add `width`, `height`, `preview` and `thumbnail`. A message with `from` or `stream` bypasses the outbox, and is
+   * retried for 30 s like other writes.
    */
-  send(
-    conv: string,
-    body: B,
-    mentions?: string[],
-    options?: ButtonOptions & {
-      cid?: string;
-      reply_to?: number;
-      reply_to_id?: string;
-      thread_only?: boolean;
-      /** Notifies the thread's followers, and does not mention the author of `reply_to`. Requires server 1.1. */
-      in_thread?: boolean;
-      mentions_all?: "here" | "everyone";
-      files?: FileRef[];
-      /** The result of `previewLink`, its `code`, or its promise, for which the message waits up to 3 s. */
-      link_preview?: string | Answer<"link.preview"> | Promise<Answer<"link.preview"> | undefined>;
-    },
-  ): Promise<Ack>;
+  send(conv: string, body: B, options?: SendOptions): Promise<Ack>;
+  /** Sends a message, with `mentions` as a separate argument. */
+  send(conv: string, body: B, mentions?: string[], options?: SendOptions): Promise<Ack>;
   /**
    * Streams the chunks of an async iterable (strings or UTF-8 bytes) into one message. Resolves with {conv, seq,
    * status, length} once the stream is closed. `status` is "cancelled" if a reader stopped it. If the iterator throws
@@ -453,7 +467,7 @@ export class CaucusClient<B extends object = Body> {
   persist<Name extends Op>(op: Name, ...fields: FieldsArgument<Name, B>): Promise<Answer<Name, B>>;
 }
 
-// -- password accounts; `base` is the server's HTTP URL --
+// -- password accounts; `base` is the server's URL --
 
 /** The URL of one node, or the URLs of several nodes in the same cluster. */
 export type Addresses = string | readonly string[];

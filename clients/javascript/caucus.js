@@ -2,15 +2,17 @@
 // entries in order without gaps or duplicates, and retries messages until the server accepts or rejects them. See
 // README.md for a guide, and caucus.d.ts for the API documentation.
 //
-//   const client = new CaucusClient({ url: "ws://127.0.0.1:8080/ws", token });
-//   client.on("messages", ({ conversation, messages }) => ...);
-//   client.connect();
+//   const client = new CaucusClient({ url: "http://127.0.0.1:8080", token });
+//   client.on("message", message => ...);
+//   await client.connect();
 //   await client.send(conv, { text: "hello" });  // resolves once stored durably
 //
 // Events (`on(name, handler)`):
 //   state         {state, retryMs, error?}: connecting, online, waiting or stopped. `error` is the cause, if known
 //   ready         {resumed}: the client is connected and up to date. `resumed` is true after an incremental sync
+//   error         a CaucusError from background work, such as connecting. Without a listener, it is logged once
 //   conversation  a Conversation is new or has changed
+//   message       each new message, including the user's own
 //   messages      {conversation, messages}: new messages, in ascending seq order
 //   entries       {conversation, entries, changed}: new log entries of any kind, such as messages, edits and joins.
 //                 Missed edits, reactions, pins and clicks are not replayed. Instead, `changed` has the current state
@@ -23,7 +25,8 @@
 //   removed       the user is no longer a member of this Conversation
 //   rights        {conv?, rights}: the user's permissions, server-wide or in `conv` (see `loadRights`)
 //   outbox        {conv, cid}: an unsent message was added, removed or changed
-//   mark, presence, presence.batch, profile, block, thread.followed   forwarded unchanged from the server
+//   mark, presence, presence.batch, profile, block, thread.followed, rights.changed, user.changed,
+//   notifications.changed   forwarded unchanged from the server
 //   typing        forwarded too. The client also emits `on: false` when the user's message arrives, or after 7 s
 //   marks.changed {conv}: other members' receipts may have been missed. Call `members` to reload them
 //   heads         the server skipped events, so profiles and presence may be stale
@@ -35,7 +38,7 @@
 import { baseOf } from "./client/account.js";
 import { Cache } from "./client/cache.js";
 import { CatchUp } from "./client/catch_up.js";
-import { bearer, checkedFields, checkedOptions, TOKEN_FIELDS } from "./client/checks.js";
+import { bearer, checkedFields, checkedOptions, sendOptionsOf, TOKEN_FIELDS } from "./client/checks.js";
 import { BatchCommands } from "./client/batches.js";
 import { Emitter } from "./client/emitter.js";
 import { CaucusError } from "./client/errors.js";
@@ -47,6 +50,7 @@ import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
 import { Preconditions } from "./client/rollback.js";
 import { Sender } from "./client/sender.js";
+import { CLIENT_EVENTS, CLIENT_SIGNATURES } from "./client/signatures.js";
 import { Choice, Status } from "./client/status.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { randomId, realTimers } from "./client/timers.js";
@@ -55,6 +59,7 @@ import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 import { hasVersion11 } from "./client/versions.js";
+import { checkCalls, checkOptionTypes, checkType, warnOnce } from "./client/warnings.js";
 
 export * from "./client/account.js";
 export * from "./client/second_factor.js";
@@ -64,20 +69,18 @@ export * from "./client/logins.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
 
-const OPTIONS = [
-  "url",
-  ...TOKEN_FIELDS,
-  "device",
-  "agent",
-  "WebSocket",
-  "outboxStore",
-  "storage",
-  "longestHole",
-  "roams",
-  "renewToken",
-  "timers",
-  "random",
-];
+const OPTION_TYPES = {
+  device: "string?",
+  agent: "string?",
+  WebSocket: "function?",
+  outboxStore: "object?",
+  storage: "object?",
+  longestHole: "number?",
+  roams: "boolean?",
+  renewToken: "function?",
+  timers: "object?",
+  random: "function?",
+};
 
 /** Leaves out options that are undefined. */
 function given(options = {}) {
@@ -104,10 +107,16 @@ export class CaucusClient extends BatchCommands {
   #active;
   #rights;
   #typists;
+  /** The owner of logged errors. Each connection replaces it, so that a later outage is logged again. */
+  #outage = {};
 
   constructor(options) {
     super();
-    checkedOptions({ ...options, longestHole: 0 }, ...OPTIONS); // `longestHole` may be Infinity, so skip its check
+    if (typeof options !== "object" || !options) throw new TypeError("CaucusClient needs an object: {url, token}");
+    // `longestHole` may be Infinity, so skip its check.
+    checkedOptions({ ...options, longestHole: 0 }, "url", ...TOKEN_FIELDS, ...Object.keys(OPTION_TYPES));
+    checkOptionTypes(this, options, OPTION_TYPES);
+    if (options.storage) checkType(this, "option storage.update", options.storage.update, "function");
     if (!options.renewToken && (!options.token || typeof options.token !== "string"))
       throw new TypeError("CaucusClient needs a token, as a string");
     this.#options = {
@@ -122,16 +131,14 @@ export class CaucusClient extends BatchCommands {
     this.outbox = new Outbox(options.outboxStore);
     this.#socket = this.#makeSocket();
     this.#preconditions = new Preconditions(this, this.#socket, () => this.#catchUp.isVerified);
-    const shared = { outbox: this.outbox, socket: this.#socket, timers: this.#timers };
+    const shared = { outbox: this.outbox, socket: this.#socket, timers: this.#timers, onError: this.#report };
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#active = new Choice("session.set", "active", { ...shared, random: this.#options.random });
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
-    this.on("messages", ({ conversation, messages }) =>
-      messages.forEach(({ from }) => this.#typists.endFor(conversation.conv, from)),
-    );
-    this.#tokenManager = new TokenManager(options.token, {
+    this.on("messages", event => this.#onMessages(event));
+    this.#tokenManager = new TokenManager(options.token || undefined, {
       ...shared,
       random: this.#options.random,
       renewToken: options.renewToken,
@@ -192,12 +199,16 @@ export class CaucusClient extends BatchCommands {
       onFresh: () => this.#catchUp.dropCursor(),
       prepare: () => this.#tokenManager.prepare(),
       canRenew: error => this.#tokenManager.canRenew(error),
-      // If the rejected token has since been replaced, reconnect with the new token.
-      onUnauthorized: () => (this.#tokenManager.isNew ? this.connect() : this.emit("unauthorized")),
+      hasNewToken: () => this.#tokenManager.isNew,
+      onUnauthorized: () => this.emit("unauthorized"),
+      onError: this.#report,
     });
   }
 
   on(name, handler) {
+    // Register the handler anyway, because a newer server may send this event.
+    if (!CLIENT_EVENTS.includes(name) && name !== "_author")
+      warnOnce(this, `unknown event "${String(name)}"; known: ${CLIENT_EVENTS.join(", ")}`);
     return this.#events.on(name, handler);
   }
 
@@ -205,10 +216,38 @@ export class CaucusClient extends BatchCommands {
     this.#events.emit(name, detail);
   }
 
+  /** Reports an error that no promise is certain to deliver. */
+  #report = error => {
+    if (this.#events.hasHandler("error")) this.emit("error", error);
+    else warnOnce(this.#outage, `${error.message} (${error.code})`);
+  };
+
+  /** Reports that a call is waiting for a stopped client, unless `connect()` follows immediately. Not public API. */
+  async _expectConnection() {
+    const isStopped = () => this.state === "stopped" && !this.#socket.failure;
+    if (!isStopped()) return;
+    await this.cache.loaded;
+    if (isStopped()) this.#timers.set(() => isStopped() && this.#report(this.#socket.explainOffline()), 0);
+  }
+
+  #findLoaded(conv, method) {
+    return this.conversations.get(conv) ?? warnOnce(this, `${method} did nothing: conversation ${conv} is not loaded`);
+  }
+
+  #findUnsent(cid, conv, method) {
+    return (
+      this.outbox.get(cid, conv) ?? warnOnce(this, `${method} did nothing: the outbox has no message with cid ${cid}`)
+    );
+  }
+
   // -- the connection ---------------------------------------------------------
 
   get state() {
     return this.#socket.state;
+  }
+
+  get error() {
+    return this.#socket.error;
   }
 
   /** The URL of the current connection, or of the next connection attempt. */
@@ -240,6 +279,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   loadAllConversations() {
+    if (!this.hasAllConversations) this._expectConnection();
     return this.#catchUp.loadAll();
   }
 
@@ -252,7 +292,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   connect() {
-    this.#socket.connect();
+    return this.#socket.connect();
   }
 
   setToken(token) {
@@ -291,6 +331,7 @@ export class CaucusClient extends BatchCommands {
     );
     const resumed = await this.#catchUp.begin(connection);
     return () => {
+      this.#outage = {};
       this.#tokenManager.watch(this.hello.token_s ?? Infinity);
       this.emit("ready", { resumed });
       this.#sender.resume();
@@ -342,23 +383,10 @@ export class CaucusClient extends BatchCommands {
     return super.getMessages(conv, seqs, { seen, ...options });
   }
 
-  async send(conv, body, mentions, options = {}) {
-    checkedOptions(
-      options,
-      "cid",
-      "mentions_all",
-      "reply_to",
-      "thread_only",
-      "in_thread",
-      "files",
-      "reply_to_id",
-      "link_preview",
-      "actions",
-      "once",
-      "for",
-    );
-    if (mentions && !Array.isArray(mentions))
-      throw new TypeError("mentions must be a list; the options are the fourth argument");
+  async send(conv, body, ...rest) {
+    const options = sendOptionsOf(...rest);
+    // The outbox holds only complete messages from the user.
+    if (options.from || options.stream) return super.send(conv, body, options);
     const reply_to = options.reply_to ?? undefined;
     const files = [...(options.files ?? [])];
     checkedFields({ conv });
@@ -370,7 +398,7 @@ export class CaucusClient extends BatchCommands {
         conv,
         cid,
         body,
-        mentions,
+        mentions: options.mentions,
         reply_to,
         reply_to_id: options.reply_to_id,
         thread_only: options.thread_only || undefined,
@@ -392,24 +420,11 @@ export class CaucusClient extends BatchCommands {
     });
     if (isPreviewPending) this.#sender.awaitPreview(this.outbox.get(cid, conv), options.link_preview);
     this.emit("outbox", { conv, cid });
+    this._expectConnection();
     return promise;
   }
 
   async stream(conv, pieces, options = {}) {
-    checkedOptions(
-      options,
-      "cid",
-      "body",
-      "mentions",
-      "mentions_all",
-      "reply_to",
-      "thread_only",
-      "in_thread",
-      "resume",
-      "actions",
-      "once",
-      "for",
-    );
     const persist = (op, fields) => this.persist(op, fields);
     return writeStream({ persist, timers: this.#timers }, conv, pieces, options);
   }
@@ -438,12 +453,12 @@ export class CaucusClient extends BatchCommands {
   }
 
   retry(cid, conv) {
-    const entry = this.outbox.get(cid, conv);
+    const entry = this.#findUnsent(cid, conv, "retry");
     if (entry) this.#sender.retry(entry);
   }
 
   discard(cid, conv) {
-    const entry = this.outbox.get(cid, conv);
+    const entry = this.#findUnsent(cid, conv, "discard");
     if (!entry) return false;
     this.outbox.refresh(entry);
     this.outbox.discard(entry);
@@ -475,11 +490,13 @@ export class CaucusClient extends BatchCommands {
   }
 
   async leave(conv) {
+    const wasLoaded = this.conversations.has(conv);
     try {
       await this.persist("conv.leave", { conv });
     } catch (error) {
       // These errors are expected if an earlier attempt succeeded but its response was lost.
       if (!["not_member", "conv_not_found"].includes(error.code)) throw error;
+      if (!wasLoaded) warnOnce(this, `leave did nothing: the user is not a member of ${conv}`);
     }
     this.#inbox.drop(conv);
   }
@@ -504,7 +521,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   markRead(conv, seq) {
-    const one = this.conversations.get(conv);
+    const one = this.#findLoaded(conv, "markRead");
     const wasMarked = one?.clearUnreadMark();
     const read = seq >= one?.last?.seq ? Math.max(seq, one.unreadClose) : seq;
     if (one?.raiseMarks({ read: one.passOwnMessages(read) }) || wasMarked) {
@@ -515,7 +532,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   markThreadRead(conv, thread, seq = Infinity) {
-    const one = this.conversations.get(conv);
+    const one = this.#findLoaded(conv, "markThreadRead");
     const read = one && findThreadMark(one, thread ?? ALL_THREADS, seq);
     if (read) this._markThreadAt(one, thread ?? ALL_THREADS, read);
   }
@@ -533,7 +550,7 @@ export class CaucusClient extends BatchCommands {
   }
 
   markConversationRead(conv) {
-    const one = this.conversations.get(conv);
+    const one = this.#findLoaded(conv, "markConversationRead");
     if (!one?.hasUnread) return;
     this.markRead(conv, one.log.head);
     this.markThreadRead(conv, null);
@@ -632,6 +649,7 @@ export class CaucusClient extends BatchCommands {
         this.#socket.noteGoaway(event);
         return this.emit("goaway", event);
       case "error":
+        if (!this.#events.hasHandler("refused")) this.#report(CaucusError.fromWire(event));
         return this.emit("refused", event);
       default:
         // An event with a conversation and a seq belongs to that conversation's history. Forward all other events to
@@ -639,6 +657,13 @@ export class CaucusClient extends BatchCommands {
         return event.conv !== undefined && Number.isInteger(event.seq)
           ? this.#inbox.takeEntry(event)
           : this.emit(event.ev, event);
+    }
+  }
+
+  #onMessages({ conversation, messages }) {
+    for (const message of messages) {
+      this.#typists.endFor(conversation.conv, message.from);
+      this.emit("message", message);
     }
   }
 
@@ -662,3 +687,7 @@ export class CaucusClient extends BatchCommands {
     this.#inbox.takeGroupLevel(hello.group_level);
   }
 }
+
+checkCalls(CaucusClient, CLIENT_SIGNATURES);
+checkCalls(Cache, { keep: { name: "string", part: "object" } });
+checkCalls(Outbox, { all: {}, of: { conv: "string?" }, get: { cid: "string?", conv: "string?" } });

@@ -1,5 +1,10 @@
 // Type declarations for element.js. Importing that module in a browser registers <caucus-chat>.
 
+import type { CaucusError } from "./types.js";
+
+/** The `detail` of the element's `error` event. */
+export type CaucusChatError = Pick<CaucusError, "code" | "message">;
+
 export interface CaucusChatAttributes {
   /** The Caucus server's URL, such as "https://chat.example". */
   server: string;
@@ -16,12 +21,20 @@ export interface CaucusChatAttributes {
   label?: string;
 }
 
+type ErrorListenerMethod = (
+  type: "error",
+  listener: (event: CustomEvent<CaucusChatError>) => void,
+  options?: boolean | AddEventListenerOptions,
+) => void;
+
 export class CaucusChatElement extends HTMLElement {
   /**
    * Provides the user's token, as a string or as the body of a Response. Called at startup, before a token expires, and
    * again after a failure.
    */
   getToken?: (user: string) => string | Response | Promise<string | Response>;
+  addEventListener: ErrorListenerMethod & HTMLElement["addEventListener"];
+  removeEventListener: ErrorListenerMethod & HTMLElement["removeEventListener"];
 }
 
 declare global {

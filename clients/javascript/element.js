@@ -1,6 +1,9 @@
 // The <caucus-chat> custom element. It loads the server's embed.html in an iframe, and talks to it with the
 // `postMessage` protocol described in web/embed.js. See element.d.ts for usage, and decision 0059 for the rationale.
 
+import { httpUrlOf } from "./client/urls.js";
+import { warnOnce } from "./client/warnings.js";
+
 /** Each CSS variable `--caucus-NAME` is passed to the iframe as the option NAME. */
 const VARIABLES = ["accent", "background", "panel", "text", "font"];
 /**
@@ -8,6 +11,12 @@ const VARIABLES = ["accent", "background", "panel", "text", "font"];
  * loses focus while an iframe is focused.
  */
 const POLL_MS = 250;
+/** The element reports an error if the iframe has not started after this time, or `GRACE_MS` after it has loaded. */
+const START_TIMEOUT_MS = 15_000;
+/** Also the time that the host page has to set `server` and `getToken`. */
+const GRACE_MS = 2_000;
+/** The element reports an error after this many token requests in a row, 3 s apart, without a result from `getToken`. */
+const TOKEN_REQUESTS_MAX = 5;
 const STYLE = `
   :host { display: block; height: 600px; overflow: hidden }
   :host([hidden]) { display: none }
@@ -30,6 +39,13 @@ function readToken(answer) {
   return answer.text();
 }
 
+/** Names with punctuation, such as `data-id`, belong to the host page or its framework. */
+function findUnknownAttributes(element) {
+  const known = new Set([...CaucusChatElement.observedAttributes, "class"]);
+  for (const name in HTMLElement.prototype) known.add(name.toLowerCase());
+  return element.getAttributeNames().filter(name => /^[a-z]+$/.test(name) && !known.has(name));
+}
+
 export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = ["server", "user", "conv", "lang", "label"];
 
@@ -40,6 +56,8 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   /** The options last posted to the iframe, as JSON. Null until the iframe is ready. */
   #sentOptions = null;
   #timer = null;
+  #startTimer = null;
+  #tokenRequests = 0;
 
   constructor() {
     super();
@@ -51,12 +69,16 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   connectedCallback() {
     addEventListener("message", this.#takeMessage);
     this.#timer = setInterval(this.#update, POLL_MS);
+    this.#checkStartIn(GRACE_MS);
+    for (const name of findUnknownAttributes(this))
+      warnOnce(this, `unknown attribute ${name}; known: ${CaucusChatElement.observedAttributes.join(", ")}`);
     queueMicrotask(this.#update);
   }
 
   disconnectedCallback() {
     removeEventListener("message", this.#takeMessage);
     clearInterval(this.#timer);
+    clearTimeout(this.#startTimer);
     this.#removeFrame();
   }
 
@@ -105,9 +127,11 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
         Object.assign(document.createElement("iframe"), {
           title: label,
           allow: "fullscreen; clipboard-write",
-          src: `${server.replace(/\/$/, "")}/embed.html#${hash}`,
+          src: `${httpUrlOf(server)}/embed.html#${hash}`,
+          onload: () => this.#checkStartIn(GRACE_MS),
         }),
       );
+      this.#checkStartIn(START_TIMEOUT_MS);
     }
     // Pop-ups are often hidden with `visibility` or `opacity`, which the iframe cannot detect from inside.
     const hasFocus = document.hasFocus() && this.checkVisibility({ visibilityProperty: true, opacityProperty: true });
@@ -117,6 +141,22 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
       this.#post(message);
     }
   };
+
+  /** Uses a timeout, because browsers do not report why an iframe failed to load. */
+  #checkStartIn(delayMs) {
+    clearTimeout(this.#startTimer);
+    this.#startTimer = setTimeout(() => {
+      const server = this.getAttribute("server");
+      if (!server) this.#reportError("cannot_connect", "<caucus-chat> needs the server attribute.");
+      else if (this.#sentOptions === null)
+        this.#reportError(
+          "cannot_connect",
+          `Cannot load the chat from ${server}. Check the URL, and that allow-origin includes ${location.origin}.`,
+        );
+      else if (this.getAttribute("user") && !this.getToken)
+        this.#reportError("no_token", "<caucus-chat> needs the getToken property.");
+    }, delayMs);
+  }
 
   get #origin() {
     return new URL(this.#frame.src).origin;
@@ -129,19 +169,37 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   #takeMessage = ({ source, origin, data }) => {
     if (!this.#frame || source !== this.#frame.contentWindow || origin !== this.#origin) return;
     if (data?.caucus === "ready") {
+      if (this.#sentOptions === null) this.#checkStartIn(GRACE_MS);
       this.#sentOptions = "";
       this.#update();
     }
     if (data?.caucus === "ready" || data?.caucus === "token_needed") this.#sendToken();
     else if (data?.caucus === "unread") this.#reportUnread(data.count);
+    else if (data?.caucus === "error") this.#reportError(data.code, data.message);
   };
 
   /** If this fails, or `getToken` is not set yet, the iframe repeats its token request. */
   async #sendToken() {
     const [frame, user] = [this.#frame, this.getAttribute("user")];
     if (!user) return this.#post({ caucus: "logout" });
-    const token = this.getToken && (await readToken(await this.getToken(user)));
-    if (frame === this.#frame && user === this.getAttribute("user")) this.#post({ caucus: "token", token });
+    if (!this.getToken) return;
+    if (++this.#tokenRequests === TOKEN_REQUESTS_MAX) this.#reportError("no_token", "getToken has not returned.");
+    try {
+      const token = await readToken(await this.getToken(user));
+      if (!token) throw new Error("getToken returned an empty token");
+      if (frame === this.#frame && user === this.getAttribute("user")) this.#post({ caucus: "token", token });
+    } catch (error) {
+      this.#reportError("no_token", `getToken failed: ${error}`);
+      throw error; // keeps the stack trace for the host page's error tracking
+    } finally {
+      this.#tokenRequests = 0;
+    }
+  }
+
+  /** The event does not bubble, because `window.onerror` would receive it. */
+  #reportError(code, message) {
+    warnOnce(this, `${message} (${code})`);
+    this.dispatchEvent(new CustomEvent("error", { detail: { code, message } }));
   }
 
   #reportUnread(count) {

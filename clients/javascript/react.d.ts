@@ -2,7 +2,7 @@
 
 import type { HTMLAttributes, ReactElement, ReactNode } from "react";
 import type { Body, CaucusClient, Presence, Profile } from "./caucus.js";
-import type { CaucusChatAttributes, CaucusChatElement } from "./element.js";
+import type { CaucusChatAttributes, CaucusChatElement, CaucusChatError } from "./element.js";
 import type { ConnectionSnapshot, ConversationSnapshot, ConversationSummary, Receipt } from "./store.js";
 
 export type {
@@ -13,10 +13,13 @@ export type {
   UnsentSnapshot,
 } from "./store.js";
 
-export interface CaucusChatProps extends CaucusChatAttributes, Omit<HTMLAttributes<CaucusChatElement>, "children"> {
+export interface CaucusChatProps
+  extends CaucusChatAttributes,
+    Omit<HTMLAttributes<CaucusChatElement>, "children" | "onError"> {
   /** Provides the user's token. The function does not need to be memoised. */
   getToken: NonNullable<CaucusChatElement["getToken"]>;
   onUnread?: (count: number) => void;
+  onError?: (error: CaucusChatError) => void;
 }
 
 /** Renders <caucus-chat>, which shows the inbox or one conversation. Does not need a CaucusProvider. */

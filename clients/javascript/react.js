@@ -3,6 +3,7 @@
 
 import { createContext, createElement, useContext, useEffect, useRef, useSyncExternalStore } from "react";
 
+import { checkedClient } from "./client/checks.js";
 import "./element.js";
 import { CaucusStore } from "./store.js";
 
@@ -14,7 +15,7 @@ const stores = new WeakMap();
  * Works around React 18, which passes neither functions nor `className` to a custom element, and renders
  * `hidden={false}` as `hidden="false"`.
  */
-export function CaucusChat({ getToken, onUnread, className, hidden, ...attributes }) {
+export function CaucusChat({ getToken, onUnread, onError, className, hidden, ...attributes }) {
   const ref = useRef(null);
   useEffect(() => {
     const element = ref.current;
@@ -23,6 +24,12 @@ export function CaucusChat({ getToken, onUnread, className, hidden, ...attribute
     element.addEventListener("unread", listener);
     return () => element.removeEventListener("unread", listener);
   }, [getToken, onUnread]);
+  useEffect(() => {
+    const element = ref.current;
+    const listener = ({ detail }) => onError?.(detail);
+    element.addEventListener("error", listener);
+    return () => element.removeEventListener("error", listener);
+  }, [onError]);
   return createElement("caucus-chat", { ...attributes, class: className, hidden: hidden || undefined, ref });
 }
 
@@ -33,7 +40,7 @@ export function CaucusProvider({ client, children }) {
 export function useClient() {
   const client = useContext(ClientContext);
   if (!client) throw new TypeError("This hook needs a <CaucusProvider client={...}> above it");
-  return client;
+  return checkedClient(client, "<CaucusProvider client={...}>");
 }
 
 function useStore() {
@@ -48,18 +55,19 @@ function useSnapshot(select) {
   return useSyncExternalStore(store.subscribe, read, read);
 }
 
-export function useConnection() {
-  return useSnapshot(store => store.connection());
+// These three hooks pass their arguments on only so that the store warns about them, as in `useUnreadTotal(conv)`.
+export function useConnection(...extra) {
+  return useSnapshot(store => store.connection(...extra));
 }
 
-export function useInbox() {
-  return useSnapshot(store => store.inbox());
+export function useInbox(...extra) {
+  return useSnapshot(store => store.inbox(...extra));
 }
 
-export function useUnreadTotal() {
+export function useUnreadTotal(...extra) {
   const client = useClient();
   useEffect(() => void client.loadAllConversations().catch(() => {}), [client]);
-  return useSnapshot(store => store.unreadTotal());
+  return useSnapshot(store => store.unreadTotal(...extra));
 }
 
 export function useConversation(conv) {

@@ -1,6 +1,7 @@
 // Type declarations and API documentation for server.js.
 
 import type {
+  Ack,
   Answer,
   Body,
   EventName,
@@ -12,6 +13,7 @@ import type {
   Op,
   ResumableSource,
   ResumeOptions,
+  SendOptions,
   StoredEvent,
   StreamOptions,
   StreamResult,
@@ -77,10 +79,10 @@ export type CheckAnswer<B = Body> =
 
 /**
  * Adds the methods that are generated from the protocol schema, except those that the class overrides with a different
- * return type.
+ * signature.
  */
 export interface CaucusServer<B extends object = Body>
-  extends Omit<Methods<B>, "fileLinks" | "importMessages" | "leave" | "removeMembers"> {}
+  extends Omit<Methods<B>, "send" | "fileLinks" | "importMessages" | "leave" | "removeMembers"> {}
 
 /**
  * The REST API client for backends. A failing call is retried for `patienceMs`, and then rejects with a CaucusError.
@@ -92,10 +94,14 @@ export class CaucusServer<B extends object = Body> {
   /** Returns a client that acts on behalf of this user, with that user's permissions. */
   asUser(user: string): CaucusServer<B>;
 
+  /** Sends a message. Takes the same arguments as `CaucusClient.send`. */
+  send(conv: string, body: B, options?: SendOptions): Promise<Ack>;
+  /** Sends a message, with `mentions` as a separate argument. */
+  send(conv: string, body: B, mentions?: string[], options?: SendOptions): Promise<Ack>;
   /** Streams a message, like `CaucusClient.stream`. `from` sets the author. */
-  stream(conv: string, pieces: TextSource, options?: StreamOptions<B> & { from?: string }): Promise<StreamResult>;
+  stream(conv: string, pieces: TextSource, options?: StreamOptions<B>): Promise<StreamResult>;
   /** Continues or replaces a streamed message after a backend restart, like `CaucusClient.stream`. */
-  stream(conv: string, source: ResumableSource, options: ResumeOptions<B> & { from?: string }): Promise<StreamResult>;
+  stream(conv: string, source: ResumableSource, options: ResumeOptions<B>): Promise<StreamResult>;
   /** Uploads a Blob or a File, like `CaucusClient.upload`. */
   upload(conv: string | null, file: Blob, options?: UploadOptions): Promise<UploadResult>;
   /** Returns signed download URLs for up to 100 files, as {links: [{id, url, path, expires}]}. */

@@ -18,9 +18,12 @@ import { CaucusError } from "./client/errors.js";
 import { fetchJson } from "./client/http.js";
 import { batchesOf, toJson } from "./client/json.js";
 import { NodeList } from "./client/node_list.js";
+import { SHARED_SIGNATURES } from "./client/signatures.js";
 import { writeStream } from "./client/streams/stream_writer.js";
 import { realTimers } from "./client/timers.js";
-import { fileRefsOf, Upload } from "./client/upload.js";
+import { Upload } from "./client/upload.js";
+import { httpUrlOf } from "./client/urls.js";
+import { checkCalls, checkOptionTypes, warnOnce } from "./client/warnings.js";
 
 export { CaucusError };
 export { click, waitForDecision } from "./client/buttons.js";
@@ -48,12 +51,12 @@ function part(id) {
   return encodeURIComponent(checkedId(id));
 }
 
-/** Validates a base URL and removes trailing slashes. */
+/** Returns the HTTP base URL, which must be absolute and have neither credentials nor a query. */
 function checkedUrl(url) {
-  const { protocol, origin, pathname, href } = new URL(url);
-  if (!/^https?:$/.test(protocol) || href !== origin + pathname)
+  const base = httpUrlOf(url);
+  if (!/^https?:\/\/[^/?@]+(\/[^?]*)?$/i.test(base))
     throw new TypeError("url must look like http://127.0.0.1:8080 or https://host.example/chat");
-  return href.replace(/\/+$/, "");
+  return new URL(base).href.replace(/\/$/, "");
 }
 
 function query(fields) {
@@ -68,7 +71,8 @@ export class CaucusServer extends BatchCommands {
 
   constructor(options) {
     super();
-    if (!options.key) throw new TypeError("CaucusServer needs an API key; create one with `caucus admin key add NAME`");
+    if (!options?.key)
+      throw new TypeError("CaucusServer needs an API key in {url, key}; create one with `caucus admin key add NAME`");
     const {
       url,
       key,
@@ -87,6 +91,7 @@ export class CaucusServer extends BatchCommands {
       "timers",
       "random",
     );
+    checkOptionTypes(this, options, { patienceMs: "number?", fetch: "function?" });
     this.#nodes = new NodeList([url].flat().map(checkedUrl), timers);
     this.#options = { key, patienceMs, fetch, timers, random };
     this.#headers = { Authorization: bearer(key, "the key") };
@@ -102,26 +107,7 @@ export class CaucusServer extends BatchCommands {
 
   // -- commands (the generated ones are in client/commands.js) ----------------
 
-  async send(conv, body, options = {}) {
-    return super.send(conv, body, options?.files ? { ...options, files: fileRefsOf(options.files) } : options);
-  }
-
   async stream(conv, pieces, options = {}) {
-    checkedOptions(
-      options,
-      "cid",
-      "body",
-      "mentions",
-      "mentions_all",
-      "from",
-      "reply_to",
-      "thread_only",
-      "in_thread",
-      "resume",
-      "actions",
-      "once",
-      "for",
-    );
     const persist = (op, fields) => this._write(op, fields);
     return writeStream({ persist, timers: this.#options.timers }, conv, pieces, options);
   }
@@ -231,6 +217,9 @@ export class CaucusServer extends BatchCommands {
           return {};
         const waitMs = retryWaitMs(error, tries, random);
         if (!error.retry || timers.now() + waitMs > end) throw error;
+        // A wrong host or port is indistinguishable from an outage, and some callers retry indefinitely.
+        if (error.code === "disconnected" || patienceMs === Infinity)
+          warnOnce(this.#nodes, `retrying a request: ${error.message} (${error.code})`);
         await new Promise(resolve => timers.set(resolve, waitMs));
       }
   }
@@ -248,3 +237,14 @@ export class CaucusServer extends BatchCommands {
     });
   }
 }
+
+checkCalls(CaucusServer, {
+  ...SHARED_SIGNATURES,
+  asUser: { user: "string" },
+  command: { op: "string", fields: "object?" },
+  events: { options: "object?" },
+  putWebhook: { name: "string", options: "object" },
+  webhooks: {},
+  rewindWebhook: { name: "string", to: "number" },
+  deleteWebhook: { name: "string" },
+});

@@ -14,7 +14,10 @@ import type {
   Unsent,
 } from "./caucus.js";
 
-export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights">;
+export type ConnectionSnapshot = Pick<CaucusClient, "state" | "me" | "rights"> & {
+  /** Why the client is not online. */
+  readonly error?: CaucusError;
+};
 
 export type ConversationSummary<B = Body> = Pick<
   Conversation<B>,

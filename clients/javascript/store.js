@@ -5,10 +5,11 @@
 //   const store = new CaucusStore(client);
 //   store.subscribe(() => draw(store.inbox()));
 
-import { checkedOptions } from "./client/checks.js";
+import { checkedClient, checkedOptions } from "./client/checks.js";
 import { Emitter } from "./client/emitter.js";
 import { Loader } from "./client/loader.js";
 import { realTimers } from "./client/timers.js";
+import { checkCalls, checkType, warnOnce } from "./client/warnings.js";
 import { detailsOf, nextSnapshot, summaryOf } from "./store/snapshots.js";
 import { Users } from "./store/users.js";
 
@@ -52,12 +53,15 @@ export class CaucusStore {
   /** The cached snapshots of each Conversation, as {summary, details}. */
   #caches = new WeakMap();
   #shownConversations;
+  /** Watched conversation ids, which are compared with the conversation list once the client is online. */
+  #unverified;
 
   /** The option `timers` is for tests. */
   constructor(client, options = {}) {
     const { timers = realTimers } = checkedOptions(options, "timers");
-    this.#client = client;
+    this.#client = checkedClient(client, "CaucusStore");
     this.#shownConversations = new Loader({ client, timers, load: ([conv]) => this.#loadConversation(conv) });
+    this.#unverified = new Loader({ client, timers, load: ([conv]) => this.#warnIfMissing(conv) });
     this._users = new Users(client, timers);
     this._users.on("change", () => this.#notifySoon());
     for (const name of CHANGES) client.on(name, detail => this.#invalidate((detail.conversation ?? detail).conv));
@@ -66,11 +70,15 @@ export class CaucusStore {
     client.on("conversation", ({ conv, rights }) => rights ?? this.#shownConversations.reload(conv));
   }
 
-  subscribe = listener => this.#listeners.on("change", listener);
+  subscribe = listener => {
+    checkType(this, "listener in subscribe(listener)", listener, "function");
+    this.#client._expectConnection?.();
+    return this.#listeners.on("change", listener);
+  };
 
   connection() {
-    const { state, me, rights } = this.#client;
-    return this.#connection.read(() => ({ state, me, rights }));
+    const { state, me, rights, error } = this.#client;
+    return this.#connection.read(() => ({ state, me, rights, ...(error && { error }) }));
   }
 
   inbox() {
@@ -115,6 +123,7 @@ export class CaucusStore {
   }
 
   watchTyping(conv) {
+    this.#unverified.request(conv);
     return this._users.groupWatches.watch(conv);
   }
 
@@ -123,6 +132,7 @@ export class CaucusStore {
   }
 
   watchReceipts(conv) {
+    this.#unverified.request(conv);
     return this._users.members.receiptWatches.watch(conv);
   }
 
@@ -133,6 +143,11 @@ export class CaucusStore {
   #find(conv) {
     const conversation = this.#client.conversations.get(conv);
     return conversation && !conversation.unknown ? conversation : null;
+  }
+
+  #warnIfMissing(conv) {
+    if (conv && this.#client.hasAllConversations && !this.#client.conversations.has(conv))
+      warnOnce(this, `conversation ${conv} does not exist, or ${this.#client.me} is not a member`);
   }
 
   #cachesOf(conversation) {
@@ -165,6 +180,29 @@ export class CaucusStore {
         conversation.rights ?? this.#client.loadRights(conv),
         conversation.log.lines.length < FIRST_LINES && this.#client.loadOlder(conv, FIRST_LINES),
       ]);
-    else this.#client.loadAllConversations().catch(() => {}); // the conversation may be on a later page of the list
+    // The conversation may be on a later page of the list.
+    else
+      this.#client.loadAllConversations().then(
+        () => this.#warnIfMissing(conv),
+        () => {},
+      );
   }
 }
+
+// An id may be null, because a React hook cannot be called conditionally.
+const BY_CONV = { conv: "string?" };
+checkCalls(CaucusStore, {
+  connection: {},
+  inbox: {},
+  unreadTotal: {},
+  conversation: BY_CONV,
+  typing: BY_CONV,
+  receipts: BY_CONV,
+  profile: { user: "string" },
+  presence: { user: "string?" },
+  watchConversation: BY_CONV,
+  watchTyping: BY_CONV,
+  watchReceipts: BY_CONV,
+  watchProfile: { user: "string" },
+  watchPresence: { user: "string" },
+});

@@ -8,6 +8,7 @@ import type {
   ErrorCode as ProtocolErrorCode,
   EventOfFeed,
   FileLink,
+  FileRef,
   Message,
   TokenReason,
   UploadedFile,
@@ -58,15 +59,32 @@ export interface ButtonOptions {
   for?: string[];
 }
 
-export interface StreamOptions<B = Body> extends ButtonOptions {
-  /** Body fields other than `text`. */
-  body?: B extends unknown ? Omit<B, "text"> : never;
+/** The options that `send` and `stream` share. */
+export interface MessageOptions extends ButtonOptions {
+  /** The author. Requires an API key that may act for users. */
+  from?: string;
   mentions?: string[];
   mentions_all?: "here" | "everyone";
   reply_to?: number;
   thread_only?: boolean;
+  /** Notifies the thread's followers, and does not mention the author of `reply_to`. Requires server 1.1. */
   in_thread?: boolean;
+  /** The idempotency key. Random by default. */
   cid?: string;
+}
+
+export interface SendOptions extends MessageOptions {
+  reply_to_id?: string;
+  files?: FileRef[];
+  /** The result of `previewLink`, its `code`, or its promise, for which CaucusClient waits up to 3 s. */
+  link_preview?: string | Answer<"link.preview"> | Promise<Answer<"link.preview"> | undefined>;
+  /** Starts a message that you continue with `append`. The `stream` method does both. */
+  stream?: Fields<"msg.send">["stream"];
+}
+
+export interface StreamOptions<B = Body> extends MessageOptions {
+  /** Body fields other than `text`. */
+  body?: B extends unknown ? Omit<B, "text"> : never;
 }
 
 /** Receives the text streamed so far, and returns the remaining chunks. */

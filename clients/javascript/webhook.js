@@ -25,12 +25,16 @@ function keyOf(secret) {
 }
 
 function signedBytes(id, timestamp, body) {
+  if (body && typeof body !== "string" && body.byteLength === undefined)
+    throw new TypeError("body must be the raw request body, as a string or bytes, not parsed JSON");
   const text = typeof body === "string" ? body : new TextDecoder().decode(body);
   return new TextEncoder().encode(`${id}.${timestamp}.${text}`);
 }
 
 /** Computes the `webhook-signature` header, for testing your webhook receiver. */
 export async function signWebhook(secret, { id, timestamp }, body) {
+  if ([id, timestamp, body].includes(undefined))
+    throw new TypeError("signWebhook needs a secret, {id, timestamp} and a body");
   const signature = await crypto.subtle.sign("HMAC", await keyOf(secret), signedBytes(id, timestamp, body));
   return `v1,${btoa(String.fromCharCode(...new Uint8Array(signature)))}`;
 }

@@ -20,6 +20,21 @@ function methodCode({ name, command, positional, options, hasCid }) {
   }\n`;
 }
 
+/// The type of a value, in the notation of `checkType` in the SDK's client/warnings.js.
+function runtimeTypeOf(contract, schema) {
+  const { type = "any", oneOf } = contract.resolve(schema);
+  const types = oneOf?.map(part => runtimeTypeOf(contract, part)) ?? [type].flat();
+  return types.join(" or ").replace("integer", "number");
+}
+
+function signatureCode(contract, { name, positional, options }) {
+  const parameters = positional.map(
+    field => `${field.name}: "${runtimeTypeOf(contract, field.schema)}${field.isRequired ? "" : "?"}"`,
+  );
+  if (options.length > 0) parameters.push('options: "object?"');
+  return `  ${name}: ${parameters.length > 0 ? `{ ${parameters.join(", ")} }` : "{}"},\n`;
+}
+
 export const javascriptMethods = contract => `\
 // The commands as methods; protocol.d.ts documents them. A subclass sends them with
 // \`_read(op, fields, options)\`, or with \`_write\` if they change something.
@@ -36,6 +51,10 @@ const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
 
 export class Commands {
 ${contract.methods.map(methodCode).join("\n")}}
+
+/** The parameters of each method, for \`checkCalls\` in warnings.js. */
+export const COMMAND_SIGNATURES = {
+${contract.methods.map(method => signatureCode(contract, method)).join("")}};
 `;
 
 // -- types ---------------------------------------------------------------------

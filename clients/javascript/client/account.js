@@ -5,11 +5,13 @@ import { bearer, checkedOptions, TOKEN_FIELDS } from "./checks.js";
 import { fetchJson, post } from "./http.js";
 import { nodesOf } from "./node_list.js";
 
+export { baseOf } from "./urls.js";
+
 async function postWith(token, fetch, url, fields) {
   return post(fetch, url, fields, { Authorization: bearer(token) });
 }
 
-export function registration(base, fetch = globalThis.fetch) {
+export async function registration(base, fetch = globalThis.fetch) {
   return fetchJson(nodesOf(base).repeating(fetch), "/api/v1/register", {});
 }
 
@@ -56,10 +58,6 @@ export async function login(base, fields, fetch = globalThis.fetch) {
 export async function logout(base, fields, fetch = globalThis.fetch) {
   const { token, everywhere = false } = checkedOptions(fields, ...TOKEN_FIELDS, "everywhere");
   return postWith(token, nodesOf(base).once(fetch), "/api/v1/logout", everywhere ? { everywhere } : {});
-}
-
-export function baseOf(url) {
-  return new URL(".", url).href.replace(/^ws/, "http").replace(/\/$/, "");
 }
 
 export async function renew(base, fields, fetch = globalThis.fetch) {

@@ -1,6 +1,9 @@
-// Splits a read with more ids than the server accepts into several commands.
+// Adapts the generated methods for both CaucusClient and CaucusServer: converts the arguments of `send`, and splits a
+// read with more ids than the server accepts into several commands.
 
+import { sendOptionsOf } from "./checks.js";
 import { Commands } from "./commands.js";
+import { fileRefsOf } from "./upload.js";
 
 /** Maximum number of users or seqs per command. */
 const IDS_MAX = 100;
@@ -8,6 +11,18 @@ const IDS_MAX = 100;
 const needsBatches = ids => Array.isArray(ids) && ids.length > IDS_MAX;
 
 export class BatchCommands extends Commands {
+  async send(conv, body, ...rest) {
+    const { files, reply_to, link_preview, ...options } = sendOptionsOf(...rest);
+    // If the link preview fails, the message is sent without it.
+    const preview = link_preview?.then ? await link_preview.then(null, () => {}) : link_preview;
+    return super.send(conv, body, {
+      ...options,
+      files: files ? fileRefsOf([...files]) : undefined,
+      reply_to: reply_to ?? undefined,
+      link_preview: typeof preview === "object" ? preview?.code : preview,
+    });
+  }
+
   profiles(users) {
     return needsBatches(users) ? this.#readProfiles([...new Set(users)].sort()) : super.profiles(users);
   }

@@ -1,9 +1,10 @@
 // Helpers for message buttons: clicking, subscribing to clicks, and waiting for approvals. They are functions rather
 // than methods so that bundlers can tree-shake them. caucus.d.ts documents them.
 
-import { checkedOptions } from "./checks.js";
+import { checkedClient, checkedOptions } from "./checks.js";
 import { Emitter } from "./emitter.js";
 import { CaucusError } from "./errors.js";
+import { checkType } from "./warnings.js";
 
 /** Polling intervals of `waitForDecision`. A connected CaucusClient receives events, so it polls less often. */
 const REREAD_MS = 1000;
@@ -50,6 +51,8 @@ async function* readClicks(client, conv, after, last) {
 }
 
 export function onClick(client, handler) {
+  checkedClient(client, "onClick");
+  checkType(client, "handler in onClick(client, handler)", handler, "function");
   const events = new Emitter();
   const stopHandler = events.on("click", handler);
   let queue = Promise.resolve(); // keeps the order while missed clicks are loaded

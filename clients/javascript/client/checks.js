@@ -9,6 +9,20 @@ const SUBJECTS = ["as", "conv", "user"];
 /** Functions that take a `token` accept all these fields, so that callers can pass the whole result of `login`. */
 export const TOKEN_FIELDS = ["token", "user", "expires_ms"];
 
+/** The options that `send` and `stream` share. */
+export const MESSAGE_OPTIONS = [
+  "cid",
+  "mentions",
+  "mentions_all",
+  "from",
+  "reply_to",
+  "thread_only",
+  "in_thread",
+  "actions",
+  "once",
+  "for",
+];
+
 /** Returns `id` if it is safe to use in a URL path or a header. */
 export function checkedId(id, name = "an id") {
   if (typeof id === "string" && ID.test(id)) return id;
@@ -31,6 +45,16 @@ export function checkedOptions(options, ...known) {
   return options;
 }
 
+/** Returns the options of both `send(conv, body, options)` and `send(conv, body, mentions, options)`. */
+export function sendOptionsOf(third, fourth) {
+  const hasMentions = !third || Array.isArray(third) || fourth !== undefined;
+  const [mentions, options = {}] = hasMentions ? [third, fourth] : [undefined, third];
+  checkedOptions(options, ...MESSAGE_OPTIONS, "files", "reply_to_id", "link_preview", "stream");
+  if (mentions && !Array.isArray(mentions)) throw new TypeError("mentions must be an array of usernames");
+  if ("from" in options) checkedId(options.from, "from");
+  return mentions ? { ...options, mentions } : options;
+}
+
 /** Validates and returns the fields of a protocol command. */
 export function checkedFields(fields = {}) {
   for (const name of ["op", "rid"])
@@ -46,4 +70,10 @@ export function checkedFields(fields = {}) {
 export function bearer(token, name = "the token") {
   if (typeof token === "string" && /^[!-~]+$/.test(token)) return `Bearer ${token}`;
   throw new TypeError(`${name} is empty or contains whitespace or another invalid character`);
+}
+
+/** Returns `client`, which must be a CaucusClient. `instanceof` would reject test doubles and other copies of the SDK. */
+export function checkedClient(client, caller) {
+  if (typeof client?.on === "function") return client;
+  throw new TypeError(`${caller} needs a CaucusClient`);
 }

@@ -10,6 +10,10 @@ export class Emitter {
     return () => this.#handlers.get(name).delete(handler);
   }
 
+  hasHandler(name) {
+    return this.#handlers.get(name)?.size > 0;
+  }
+
   /** An exception in a handler is reported as an uncaught error. It affects neither other handlers nor the caller. */
   emit(name, detail) {
     for (const handler of this.#handlers.get(name) ?? [])

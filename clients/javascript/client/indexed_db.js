@@ -1,5 +1,7 @@
 // Implements `ClientStorage` (see caucus.d.ts) with IndexedDB.
 
+import { checkType } from "./warnings.js";
+
 const STORE = "records";
 
 function openDatabase(name) {
@@ -42,6 +44,7 @@ function runTransaction(database, change) {
  * time.
  */
 export function indexedDbStorage(name) {
+  checkType({}, "name in indexedDbStorage(name)", name, "string");
   return {
     async update(change) {
       const database = await openDatabase(name);

@@ -2,6 +2,7 @@
 // is online, and retries temporary failures. Watched keys are reloaded after a reconnect.
 
 import { retryWaitMs } from "./backoff.js";
+import { warnOnce } from "./warnings.js";
 
 export class Loader {
   #options;
@@ -109,6 +110,7 @@ export class Loader {
       await load(keys);
       this.#tries = 0;
     } catch (error) {
+      if (!error.retry) warnOnce(client, `cannot load data for ${keys.join(", ")}: ${error.message}`);
       if (!error.retry || this.#inFlight.size === 0) return;
       this.#inFlight.forEach(key => this.#queue.add(key));
       if (client.state !== "online") return;

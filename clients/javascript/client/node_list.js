@@ -3,6 +3,7 @@
 import { CaucusError } from "./errors.js";
 import { withSignal } from "./http.js";
 import { realTimers } from "./timers.js";
+import { httpUrlOf } from "./urls.js";
 
 /** A node that does not respond to /readyz within this time is considered down. */
 const PROBE_TIMEOUT_MS = 2_000;
@@ -113,5 +114,5 @@ export class NodeList {
 
 /** `base` is a URL, a list of URLs, or a NodeList. */
 export function nodesOf(base) {
-  return base instanceof NodeList ? base : new NodeList(base);
+  return base instanceof NodeList ? base : new NodeList([base].flat().map(httpUrlOf));
 }

@@ -4,6 +4,7 @@
 import { backoffMs, verdictOf } from "./backoff.js";
 import { Connection } from "./connection.js";
 import { CaucusError, needsLogin } from "./errors.js";
+import { socketUrlsOf } from "./urls.js";
 
 /** Idle time after which the client probes the connection. Browsers do not expose the server's WebSocket pings. */
 const SILENCE_MS = 45_000;
@@ -12,19 +13,20 @@ const PROBE_TIMEOUT_MS = 5_000;
 const STEADY_MS = 15_000;
 /** The close code when no close frame was received (RFC 6455, 7.4.1). The node may be down. */
 const ABNORMAL_CLOSURE = 1006;
+/** `connect()` rejects after a failed attempt if the next attempt would start later than this. */
+const CONNECT_WITHIN_MS = 10_000;
 
-/** Converts a node's HTTP base URL, which may include a path, to its WebSocket URL. */
-function socketUrl(url) {
-  const result = new URL("ws", url.endsWith("/") ? url : `${url}/`);
-  result.protocol = result.protocol === "https:" ? "wss:" : "ws:";
-  return result.href;
-}
+const offlineError = (text, cause) => new CaucusError("disconnected", text, { retry: true, cause });
 
 export class ReconnectingSocket {
   /** "connecting", "online", "waiting" (for the next attempt) or "stopped". */
   state = "stopped";
   /** The CaucusError that made the socket give up without ever having connected, or null. */
   failure = null;
+  /** The CaucusError that explains why the socket is not online, or null if no attempt has failed. */
+  error = null;
+  /** The pending result of `connect()`, as {promise, resolve, reject, until}. */
+  #connecting = null;
   #options;
   #timers;
   #connection = null;
@@ -41,7 +43,8 @@ export class ReconnectingSocket {
   #generation = 0;
   /** The URL of the current connection, or of the next connection attempt. */
   #url;
-  #urls;
+  /** For each configured URL, the WebSocket URLs that it may stand for. */
+  #candidates;
 
   /**
    * Options:
@@ -51,17 +54,21 @@ export class ReconnectingSocket {
    * - `onFresh()`: called when the client cannot resume and needs a full sync.
    * - `prepare()`: returns a promise if the connection attempt must wait for a token.
    * - `canRenew(error)`: whether a new token can be obtained after the server rejected the current one.
+   * - `hasNewToken()`: whether the rejected token has since been replaced.
+   * - `onError(error)`: called when a connection attempt fails, or when the socket gives up.
    */
   constructor(options) {
     this.#options = options;
     this.#timers = options.timers;
     this.urls = options.url;
-    [this.#url] = this.#urls;
   }
 
   /** Accepts one URL or a list. */
   set urls(url) {
-    this.#urls = [...new Set([url].flat())];
+    const candidates = [url].flat().map(socketUrlsOf);
+    if (candidates.length === 0) throw new TypeError("the list of URLs is empty");
+    this.#candidates = candidates;
+    if (this.state === "stopped" && !candidates.flat().includes(this.#url)) this.#url = candidates[0][0];
   }
 
   get url() {
@@ -72,7 +79,26 @@ export class ReconnectingSocket {
     return this.state === "online";
   }
 
+  /** See `CaucusClient.connect`. */
   connect() {
+    if (this.online) return Promise.resolve();
+    if (!this.#connecting) {
+      const connecting = (this.#connecting = { until: this.#timers.now() + CONNECT_WITHIN_MS });
+      connecting.promise = new Promise((resolve, reject) => Object.assign(connecting, { resolve, reject }));
+      connecting.promise.catch(() => {}); // the caller need not await the promise, because `onError` gets the reason too
+    }
+    const { promise } = this.#connecting;
+    this.#reconnect();
+    return promise;
+  }
+
+  #settleConnect(error) {
+    if (error) this.#connecting?.reject(error);
+    else this.#connecting?.resolve();
+    this.#connecting = null;
+  }
+
+  #reconnect() {
     if (this.online || this.state === "connecting") return;
     this.#timers.clear(this.#retryTimer);
     this.failure = null;
@@ -80,20 +106,28 @@ export class ReconnectingSocket {
   }
 
   /** Closes the connection. It stays closed until `connect()` is called. */
-  close() {
+  close(error = null) {
+    this.#settleConnect(error ?? new CaucusError("disconnected", "The client was closed before it connected."));
+    this.#stop(error);
+  }
+
+  #stop(error) {
     this.#timers.clear(this.#retryTimer);
     this.#timers.clear(this.#silenceTimer);
     ++this.#generation;
     this.#useless.clear();
-    this.#setState("stopped", 0, this.failure);
-    this.#connection?.flush(); // sends the final receipts
-    this.#connection?.end(1000);
-    this.#connection = null;
+    const connection = this.#connection;
+    this.error = error;
+    this.#setState("stopped", 0, error ?? this.failure);
+    if (this.#connection === connection) this.#connection = null; // a listener may have reconnected
+    connection?.flush(); // sends the final receipts
+    connection?.end(1000);
+    if (error) this.#options.onError(error);
   }
 
   /** Call it when the network returns or the device wakes. Reconnects immediately, or probes an open connection. */
   wake() {
-    if (this.state === "waiting") this.connect();
+    if (this.state === "waiting") this.#reconnect();
     else if (this.online) this.#probe();
   }
 
@@ -102,8 +136,16 @@ export class ReconnectingSocket {
     this.#goaway = { delayMs, url };
   }
 
+  /** Returns the error for a command that cannot be sent, because the socket is not online. */
+  explainOffline() {
+    if (this.error) return offlineError(`The client is not connected. ${this.error.message}`, this.error);
+    return this.#hasWorked && this.state !== "stopped"
+      ? CaucusError.disconnected()
+      : offlineError("The client is not connected. Call `await client.connect()` first.");
+  }
+
   request(op, fields) {
-    if (!this.online) return Promise.reject(this.failure ?? CaucusError.disconnected());
+    if (!this.online) return Promise.reject(this.failure ?? this.explainOffline());
     return this.#connection.request(op, fields);
   }
 
@@ -125,12 +167,14 @@ export class ReconnectingSocket {
     if (generation !== this.#generation) return;
     if (!error) this.#open();
     else if (error.retry) this.#retryLater(0, error);
-    else this.#expel();
+    else this.#expel(error);
   }
 
   #open() {
     const { WebSocket, onEvent } = this.#options;
     try {
+      if (!WebSocket)
+        throw new Error('This platform has no WebSocket. Pass the npm package "ws" as the WebSocket option.');
       const connection = new Connection({
         url: this.#url,
         WebSocket,
@@ -156,12 +200,17 @@ export class ReconnectingSocket {
       if (this.#connection !== connection) return; // the connection closed in the meantime
       this.#onlineAt = this.#timers.now();
       this.#hasWorked = true;
+      this.#candidates = this.#candidates.map(urls => (urls.includes(this.#url) ? [this.#url] : urls));
+      this.error = null;
+      this.#settleConnect();
       this.#setState("online");
       ready();
       this.#watchSilence();
     } catch (error) {
-      if (needsLogin(error) && !this.#options.canRenew(error)) return this.#expel();
-      if (["bad_request", "too_large"].includes(error.code)) connection.error = error; // for example, `device` is too long
+      if (needsLogin(error) && !this.#options.canRenew(error)) return this.#expel(error);
+      // Another attempt cannot succeed if the request is invalid, for example because `device` is too long.
+      const retry = !["bad_request", "too_large"].includes(error.code);
+      connection.error ??= new CaucusError(error.code ?? "internal", error.message, { ...error, retry });
       connection.end();
     }
   }
@@ -174,10 +223,14 @@ export class ReconnectingSocket {
     this.#goaway = null;
     if (this.online && this.#timers.now() - this.#onlineAt >= STEADY_MS) this.#attempt = 0;
     const verdict = verdictOf(code);
-    if (verdict === "login" && !this.#options.canRenew()) return this.#expel();
-    if (verdict === "stay_away") return this.close();
+    if (verdict === "login" && !this.#options.canRenew())
+      return this.#expel(new CaucusError("bad_token", "The token has expired or was revoked."));
+    if (verdict === "stay_away")
+      return this.close(new CaucusError("disconnected", `The server closed the connection with code ${code}.`));
     if (verdict === "fresh") this.#options.onFresh();
-    this.#onLoss(connection.error, goaway, code);
+    // Browsers do not expose the cause of a failed attempt. The message omits credentials in the URL.
+    const unreachable = !this.online && offlineError(`Cannot reach ${this.#url.replace(/[^/]*@|\?.*/g, "")}.`);
+    this.#onLoss(connection.error || unreachable || null, goaway, code);
   }
 
   /**
@@ -186,27 +239,35 @@ export class ReconnectingSocket {
    */
   #onLoss(error, goaway = null, code = null) {
     const { roams } = this.#options;
-    const urls = this.#urls;
-    if (error?.retry === false && !this.#hasWorked) this.#useless.add(this.#url);
+    const urls = [...new Set(this.#candidates.flat())];
+    const isNewlyUseless = error?.retry === false && !this.#hasWorked && !this.#useless.has(this.#url);
+    if (isNewlyUseless) this.#useless.add(this.#url);
     if (urls.every(one => this.#useless.has(one))) {
       this.failure = error;
-      return this.close();
+      return this.close(error);
     }
-    if (goaway?.url && roams) this.#url = socketUrl(goaway.url);
+    if (goaway?.url && roams) [this.#url] = socketUrlsOf(goaway.url);
     else if (goaway || !this.online || code === ABNORMAL_CLOSURE)
       this.#url = urls[(urls.indexOf(this.#url) + 1) % urls.length];
     this.#retryLater(goaway?.delayMs ?? 0, error);
+    if (isNewlyUseless) this.wake(); // try the next URL without a delay
   }
 
   #retryLater(delayMs, error) {
     const retryMs = delayMs + backoffMs(this.#attempt++, this.#options.random);
-    this.#retryTimer = this.#timers.set(() => this.connect(), retryMs);
+    this.#retryTimer = this.#timers.set(() => this.#reconnect(), retryMs);
+    this.error = error;
+    if (error && this.#timers.now() + retryMs > this.#connecting?.until) this.#settleConnect(error);
     this.#setState("waiting", retryMs, error);
+    if (error) this.#options.onError(error);
   }
 
-  #expel() {
-    this.close();
-    this.#options.onUnauthorized();
+  #expel(error) {
+    if (this.#options.hasNewToken()) this.#stop(null);
+    else this.close(error);
+    // Check again, because a listener may have called `setToken`.
+    if (this.#options.hasNewToken()) this.#reconnect();
+    else this.#options.onUnauthorized();
   }
 
   #watchSilence() {

@@ -32,15 +32,15 @@ export class Sender {
 
   /**
    * `onChange(conv, cid)`: the state of an outbox entry has changed. `onAck(entry, ack)`: the node has stored the
-   * message.
+   * message. `onError(error)`: a message is waiting for a retry.
    */
-  constructor({ outbox, socket, preconditions, timers, random, onChange, onAck }) {
+  constructor({ outbox, socket, preconditions, timers, random, onChange, onAck, onError }) {
     this.#outbox = outbox;
     this.#socket = socket;
     this.#preconditions = preconditions;
     this.#timers = timers;
     this.#random = random;
-    this.#handlers = { onChange, onAck };
+    this.#handlers = { onChange, onAck, onError };
   }
 
   /** Sends all unacknowledged messages. Call it after reconnecting. */
@@ -145,6 +145,7 @@ export class Sender {
       // The state stays "sending", so that no later message overtakes it.
       entry.tries = (entry.tries ?? 0) + 1;
       this.#timers.set(() => this.retry(entry), retryWaitMs(error, entry.tries, this.#random));
+      this.#handlers.onError(error);
     }
   }
 

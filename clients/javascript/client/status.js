@@ -13,14 +13,16 @@ export class Choice {
   #socket;
   #timers;
   #random;
+  #onError;
   #saying = false;
 
-  constructor(op, field, { socket, timers, random }) {
+  constructor(op, field, { socket, timers, random, onError }) {
     this.#op = op;
     this.#field = field;
     this.#socket = socket;
     this.#timers = timers;
     this.#random = random;
+    this.#onError = onError;
   }
 
   choose(value) {
@@ -42,6 +44,7 @@ export class Choice {
         () => null,
         failure => failure,
       );
+      if (error && !error.retry) this.#onError(error);
       if (error?.retry) await this.#wait(retryWaitMs(error, tries, this.#random));
       else if (value === this.unsaid) this.unsaid = null;
     }

@@ -34,8 +34,8 @@ export class TokenManager {
   #timer = null;
 
   /**
-   * `options` is {socket, timers, random, renewToken, onToken}. The optional `renewToken(token)` resolves with {token}
-   * from an external issuer. `onToken(response)` is called for each new token.
+   * `options` is {socket, timers, random, renewToken, onToken, onError}. The optional `renewToken(token)` fetches a
+   * token from an external issuer. `onToken(response)` is called for each new token.
    */
   constructor(token, options) {
     this.token = token;
@@ -108,6 +108,8 @@ export class TokenManager {
       const leftS = await this.#renew();
       if (mine === this.#timer) this.watch(leftS, true);
     } catch (error) {
+      // Without `renewToken`, a rejection is normal: the server renews only its own session tokens.
+      if (this.#options.renewToken && mine === this.#timer) this.#options.onError(error);
       // After a permanent error, stop renewing. The connection lasts until the token expires.
       if (!error.retry) this.#unrenewable = this.token;
       else if (mine === this.#timer) this.#wait(againS);
@@ -149,11 +151,13 @@ export class TokenManager {
     const { renewToken, timers } = this.#options;
     let timer;
     try {
-      const next = await new Promise((resolve, reject) => {
+      const result = await new Promise((resolve, reject) => {
         timer = timers.set(() => reject(new Error("no answer")), RENEW_TIMEOUT_MS);
         Promise.resolve(renewToken(token)).then(resolve, reject);
       });
-      if (typeof next?.token !== "string" || next.token === "") throw new TypeError("renewToken must return {token}");
+      const next = typeof result === "string" ? { token: result } : result;
+      if (typeof next?.token !== "string" || next.token === "")
+        throw new TypeError("renewToken must return the token, as a string or as {token}");
       return next;
     } catch (cause) {
       throw new CaucusError("no_token", `renewToken failed: ${cause}`, { retry: cause?.retry !== false, cause });

@@ -21,6 +21,8 @@ describe("a socket", () => {
     const greeted = new Promise(resolve => (answer = resolve));
     let ready = 0;
     const socket = new ReconnectingSocket({
+      onError: () => {},
+      hasNewToken: () => false,
       WebSocket: OpenSocket,
       timers: new FakeTimers(),
       url: ["http://node/"],

@@ -27,6 +27,8 @@ function serverWith(...answers) {
   return { server, timers, asked };
 }
 
+console.warn = () => {}; // mistakes_test.mjs checks the warnings
+
 describe("the backend client", () => {
   it("needs an API key", () =>
     assert.throws(() => new CaucusServer({ url: "http://node", key: undefined }), /caucus admin key add/));
@@ -239,7 +241,7 @@ describe("an invalid argument to the backend client", () => {
       { key: "ck_secret\u00e9" },
       { url: undefined },
       { url: "localhost:8080" },
-      { url: "ws://node" },
+      { url: "ftp://node" },
       { url: "http://node/?x" },
       { url: "http://u:p@node" },
       { usr: "ann" },

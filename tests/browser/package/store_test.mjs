@@ -1,7 +1,6 @@
 // Tests the immutable snapshots of CaucusStore, and the React hooks that are built on them.
 
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";
 
 import { parseHTML } from "linkedom";
@@ -12,6 +11,7 @@ import { renderToString } from "react-dom/server";
 import { CaucusStore } from "../../../clients/javascript/store.js";
 import { connected, LONG_MS, oneConversation, oneGroup } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
+import { importHooks } from "../support/hooks.mjs";
 import { randomName, randomObject } from "../support/random_data.mjs";
 
 async function withStore(count = 2) {
@@ -125,16 +125,6 @@ describe("a snapshot", () => {
     assert.deepEqual([store.profile("cat").name, node.count("profile.get")], ["CAT", 2]);
   });
 });
-
-/** Imports the hooks with the tests' copy of React, because React is not installed in the SDK's
- * directory. */
-function importHooks() {
-  const url = new URL("../../../clients/javascript/react.js", import.meta.url);
-  const code = readFileSync(url, "utf8")
-    .replace('"react"', `"${import.meta.resolve("react")}"`)
-    .replace(/\.\/\w+\.js/g, path => new URL(path, url));
-  return import(`data:text/javascript,${encodeURIComponent(code)}`);
-}
 
 it("<CaucusChat> renders on a server", async () => {
   const { CaucusChat } = await importHooks();

@@ -201,6 +201,29 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     assert.match(visitor.faults.pop(), /status 502/);
   });
 
+  it("reports each mistake as an error event", async () => {
+    const page = await visit("");
+    const { token } = club.sessions.ann;
+    const server = `${club.base.replace("http", "ws")}/ws`;
+    const cases = [
+      [{}, token, "cannot_connect"],
+      [{ server: site.origin, conversation: "a:1" }, token, "cannot_connect"],
+      [{ server }, null, "no_token"],
+      [{ server }, "wrong", "bad_token"],
+      [{ server, conv: "a:typo" }, token, "conv_not_found"],
+    ];
+    const warning = page.waitForEvent("console", line => line.text().includes("unknown attribute conversation"));
+    const waitForError = ([attributes, token, code]) =>
+      new Promise(resolve => {
+        const chat = document.createElement("caucus-chat");
+        for (const entry of Object.entries({ user: "ann", ...attributes })) chat.setAttribute(...entry);
+        if (token) chat.getToken = () => token;
+        chat.addEventListener("error", ({ detail }) => detail.code === code && resolve(chat.remove()));
+        document.body.append(chat);
+      });
+    await Promise.all([warning, ...cases.map(row => page.evaluate(waitForError, row))]);
+  });
+
   it("answers only its own frame, and only at the node's origin", async () => {
     let asked = 0;
     const page = await visit(

@@ -21,6 +21,9 @@ const server = new CaucusServer<ShopBody>({ url: "", key: process.env.CAUCUS_KEY
 const client = new CaucusClient<ShopBody>({ url: "", ...(await server.token("ann")) });
 
 client.on("messages", ({ messages }) => messages[0].body?.price?.toFixed());
+client.on("message", ({ conv, body }) => client.send(conv, { price: body?.price }, { cid: "1" }));
+server.send("a:1", {}, undefined, { cid: "1" });
+document.createElement("caucus-chat").addEventListener("error", ({ detail }) => detail.code);
 // @ts-expect-error: a price is a number
 client.send("a:1", { price: "1" });
 // @ts-expect-error: the body has no such field

@@ -1,7 +1,7 @@
 // Streams an iterator's chunks into one message. Only one append is in flight at a time, and the next append carries
 // the text that has accumulated in the meantime.
 
-import { checkedId } from "../checks.js";
+import { checkedId, checkedOptions, MESSAGE_OPTIONS } from "../checks.js";
 import { CaucusError } from "../errors.js";
 import { randomId } from "../timers.js";
 import { resumeMessage } from "./stream_resume.js";
@@ -152,7 +152,7 @@ function checkArguments(pieces, { body, cid, resume }) {
 
 /** See `CaucusClient.stream`. `persist(op, fields)` sends a command with retries. */
 export async function writeStream({ persist, timers }, conv, pieces, options) {
-  checkArguments(pieces, options);
+  checkArguments(pieces, checkedOptions(options, ...MESSAGE_OPTIONS, "body", "resume"));
   const { resume, cid, ...fields } = options;
   const message = commandsFor(persist, conv, fields);
   let source;

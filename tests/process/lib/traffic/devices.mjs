@@ -159,7 +159,7 @@ export class Devices {
   }
 
   async #act({ client, store }, random) {
-    if (client.state !== "online") return random.chance(0.2) && client.connect();
+    if (client.state !== "online") return random.chance(0.2) && void client.connect();
     if (random.chance(0.04)) return client.close();
     const conv = random.pick(random.chance(0.9) ? this.#busy : this.#quiet);
     const conversation = await client.known(conv);
