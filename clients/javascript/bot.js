@@ -23,7 +23,7 @@ function checkedHandler(handler) {
 
 function logError(error, entry) {
   if (entry) console.error(`caucus-chat: a handler failed in ${entry.conv} at seq ${entry.seq}:`, error);
-  else console.error(`caucus-chat: the bot will retry after an error: ${error.message}`);
+  else console.error(`caucus-chat: ${error.message} (${error.code})`);
 }
 
 /** The replies of one handler call. They are numbered, so that a repeated call uses the same idempotency keys. */
@@ -53,6 +53,7 @@ class Replies {
   };
 
   #withDefaults(options = {}) {
+    if (typeof options !== "object" || !options) throw new TypeError("the options must be an object");
     const { seq, thread_only } = this.#message;
     const cid = options.cid ?? `${this.#prefix}-${this.#count++}`;
     return { ...(thread_only && { reply_to: seq, thread_only }), ...options, cid };
@@ -65,10 +66,10 @@ class Replies {
     return promise;
   }
 
-  async #send(body, { mentions, ...options }) {
+  async #send(body, options) {
     const { conv } = this.#message;
     try {
-      return await this.#client.send(conv, body, mentions, options);
+      return await this.#client.send(conv, body, options);
     } catch (error) {
       if (this.#client.outbox.get(options.cid, conv)) this.#client.discard(options.cid, conv);
       const earlier = error.code === "conflict" && (await this.#findSent(options.cid));
@@ -158,12 +159,8 @@ export class Bot {
       client.loadAllConversations().catch(() => {}); // rejects only if the client stops
       this.#startDue();
     });
-    client.on("unauthorized", () => fail(new CaucusError("bad_token", "The server rejected the bot's API key.")));
-    client.on("state", ({ state, error }) => {
-      // The `unauthorized` event follows the state "stopped", and has the more specific error.
-      if (state === "stopped") queueMicrotask(() => fail(error ?? CaucusError.disconnected()));
-      else if (error) this.#report(error);
-    });
+    client.on("state", ({ state, error }) => state === "stopped" && fail(error ?? CaucusError.disconnected()));
+    client.on("error", error => client.state !== "stopped" && this.#report(error));
     client.connect();
   }
 
