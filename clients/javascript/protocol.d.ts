@@ -629,7 +629,7 @@ export interface PresenceBatchEvent {
 }
 
 /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
- * a bot or backend, and may also act on behalf of other users. */
+ * a backend, and may also act on behalf of other users. */
 export type UserRole = "member" | "admin" | "service";
 
 /** Whether a deleted user's messages are kept or erased. */
@@ -662,7 +662,7 @@ export interface UserChangedEvent {
    * the avatar. */
   avatar?: string;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role: UserRole;
   /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
    * cluster. */
@@ -674,6 +674,8 @@ export interface UserChangedEvent {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True for a bot with a member key. */
+  bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
@@ -788,6 +790,8 @@ export interface ProfileEvent {
   removed?: true;
   /** True if the account is disabled and cannot log in. */
   disabled?: true;
+  /** True for a bot with a member key. Display a label next to the name. */
+  bot?: true;
 }
 
 /** A conversation's old messages and events were deleted by the retention policy. */
@@ -942,7 +946,7 @@ export interface Hello {
    * profiles. */
   directory?: DirectoryMode;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role: UserRole;
   /** True if the user may invite new users to the server. */
   may_invite: boolean;
@@ -2098,6 +2102,8 @@ export interface Profile {
   removed?: true;
   /** True if the account is disabled and cannot log in. */
   disabled?: true;
+  /** True for a bot with a member key. Display a label next to the name. */
+  bot?: true;
 }
 
 /** Retrieves the profiles of the given users. */
@@ -2650,7 +2656,7 @@ export interface UserInfo {
    * the avatar. */
   avatar?: string;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role: UserRole;
   /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
    * cluster. */
@@ -2662,6 +2668,8 @@ export interface UserInfo {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True for a bot with a member key. */
+  bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
@@ -2700,7 +2708,7 @@ export interface UserPutFields {
   /** A display name. */
   name?: string;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role?: UserRole;
   /** If true, the user cannot log in. */
   disabled?: boolean;
@@ -2749,7 +2757,7 @@ export interface User {
    * the avatar. */
   avatar?: string;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role: UserRole;
   /** True if the user is an operator: an admin who can also manage API keys, webhooks and the
    * cluster. */
@@ -2761,6 +2769,8 @@ export interface User {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True for a bot with a member key. */
+  bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
@@ -3507,7 +3517,8 @@ export interface SettingPutFields {
   /** The new value, in the same format as the corresponding caucusd option. */
   value: string;
   /** The files that `value` refers to, in order of appearance. To keep a stored file, omit it
-   * here and give `STORED` as its path, as in `secret=STORED`. The `issuer` must be unchanged. */
+   * here and give `STORED` as its path, as in `secret=STORED`. The `issuer` and `url` must be
+   * unchanged. */
   files?: SettingFile[];
   /** Set to true to confirm a change that deletes data. */
   confirm?: boolean;
@@ -3738,7 +3749,9 @@ export interface KeyListFields {
 /** An API key, without its secret. */
 export interface ServiceKey {
   name: string;
-  role: "admin" | "service";
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a backend, and may also act on behalf of other users. */
+  role: UserRole;
   /** Unix time in milliseconds. */
   created: number;
   /** When the key expires. Absent if it never expires. */
@@ -3758,8 +3771,9 @@ export interface ServiceKeys {
 export interface KeyAddFields {
   /** The key's name, which is also the user id that the API client acts as. */
   name: string;
-  /** The key's role. Defaults to `service`. */
-  role?: "admin" | "service";
+  /** The key's role. Use `member` for a bot, which then has access only to its own
+   * conversations. Defaults to `service`. */
+  role?: UserRole;
   /** The key's lifetime in seconds. If 0 or omitted, the key does not expire. */
   expires_s?: number;
 }
@@ -3767,7 +3781,9 @@ export interface KeyAddFields {
 /** An API key, including its secret. */
 export interface NewServiceKey {
   name: string;
-  role: "admin" | "service";
+  /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
+   * a backend, and may also act on behalf of other users. */
+  role: UserRole;
   /** Unix time in milliseconds. */
   created: number;
   /** When the key expires. Absent if it never expires. */
@@ -4036,7 +4052,7 @@ export interface SecondFactorUser {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
   /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-   * a bot or backend, and may also act on behalf of other users. */
+   * a backend, and may also act on behalf of other users. */
   role: UserRole;
   enabled: boolean;
 }
@@ -4061,6 +4077,38 @@ export interface RemovedSecondFactor {
   user: string;
   /** False if the user did not have 2FA enabled. */
   removed: boolean;
+}
+
+/** Links an existing account to an SSO identity. */
+export interface SsoLinkFields {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  /** The user's `sub` claim. */
+  sub?: string;
+  /** The exact `iss` claim. Defaults to the SSO provider. */
+  issuer?: string;
+  /** Instead of `sub` and `issuer`: the account whose identity is moved to `user`. That account
+   * is disabled. */
+  from?: string;
+  /** If true, replaces the user's current identity, and disables any other account that has the
+   * new identity. */
+  replace?: boolean;
+}
+
+/** The result of linking or unlinking an account. */
+export interface SsoLinkChange {
+  /** False if the account was already in the requested state. */
+  changed: boolean;
+  /** The account that lost the identity, and is now disabled. */
+  disabled?: string;
+}
+
+/** Unlinks an account from its SSO identity or JWT issuer. */
+export interface SsoUnlinkFields {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  /** If true, removes the password and 2FA of a password account. */
+  remove_password?: boolean;
 }
 
 /** The events that can appear in the event feed. */
@@ -4496,7 +4544,8 @@ export interface Methods<B = Body> {
    *
    * If the message has `once`, it is an approval: only the first click by any user succeeds.
    * Otherwise it is a poll, and the click replaces the caller's previous vote. A retry with
-   * the same `cid` returns the original response.
+   * the same `cid` returns the original response. A member key cannot click the buttons of its
+   * own messages, and decides only approvals that name it in `for`.
    *
    * Fails with `message_not_found`: The message does not exist.
    * Fails with `conflict`: The approval was already decided, the message has since been
@@ -4577,6 +4626,8 @@ export interface Methods<B = Body> {
    * @param conv A conversation id. Clients must treat it as opaque. */
   removeMembers(conv: string, members: string[]): Promise<Entered>;
   /** Joins a public (`open`) group.
+   *
+   * A bot with a member key cannot join. A member must add the bot.
    *
    * Fails with `too_many_members`: The group is full.
    * Fails with `too_large`: The caller already belongs to the maximum number of conversations.
@@ -4992,7 +5043,7 @@ export interface Methods<B = Body> {
     /** A display name. */
     name?: string;
     /** A user's server-wide role. An `admin` has owner permissions in every group. A `service` is
-     * a bot or backend, and may also act on behalf of other users. */
+     * a backend, and may also act on behalf of other users. */
     role?: UserRole;
     /** If true, the user cannot log in. */
     disabled?: boolean;

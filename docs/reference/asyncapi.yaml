@@ -1005,7 +1005,7 @@ operations:
       $ref: "#/channels/client"
     summary: Clicks a button on a message.
     description: |-
-      If the message has `once`, it is an approval: only the first click by any user succeeds. Otherwise it is a poll, and the click replaces the caller's previous vote. A retry with the same `cid` returns the original response.
+      If the message has `once`, it is an approval: only the first click by any user succeeds. Otherwise it is a poll, and the click replaces the caller's previous vote. A retry with the same `cid` returns the original response. A member key cannot click the buttons of its own messages, and decides only approvals that name it in `for`.
 
       - `message_not_found`: The message does not exist.
       - `conflict`: The approval was already decided, the message has since been edited, it is a streamed message whose status is not `done`, or the `cid` was used for a different request.
@@ -1108,6 +1108,8 @@ operations:
       $ref: "#/channels/client"
     summary: Joins a public (`open`) group.
     description: |-
+      A bot with a member key cannot join. A member must add the bot.
+
       - `too_many_members`: The group is full.
       - `too_large`: The caller already belongs to the maximum number of conversations.
     x-errors:
@@ -8676,6 +8678,10 @@ components:
           type: boolean
           const: true
           description: True if the account is disabled and cannot log in.
+        bot:
+          type: boolean
+          const: true
+          description: True for a bot with a member key. Display a label next to the name.
     ProfileEvent:
       type: object
       description: A user's profile changed.
@@ -8706,6 +8712,10 @@ components:
           type: boolean
           const: true
           description: True if the account is disabled and cannot log in.
+        bot:
+          type: boolean
+          const: true
+          description: True for a bot with a member key. Display a label next to the name.
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -10232,6 +10242,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          const: true
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           const: true
@@ -10290,6 +10304,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          const: true
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           const: true
@@ -10348,6 +10366,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          const: true
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           const: true
@@ -10576,7 +10598,7 @@ components:
         - member
         - admin
         - service
-      description: A user's server-wide role. An `admin` has owner permissions in every group. A `service` is a bot or backend, and may also act on behalf of other users.
+      description: A user's server-wide role. An `admin` has owner permissions in every group. A `service` is a backend, and may also act on behalf of other users.
     UserSearchCommand:
       type: object
       description: Searches for users by name or id prefix, for autocompletion.

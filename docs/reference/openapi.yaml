@@ -2838,6 +2838,7 @@ paths:
       description: |-
         - `conflict`: An API key with this name already exists.
         - `user_exists`: A user with this name already exists.
+        - `upgrade_pending`: The role is `member`, and the upgrade from 1.0 is not finished.
       security:
         - operator: []
       x-caucus:
@@ -3961,6 +3962,130 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
+  /api/v1/admin/users/{user}/sso/link:
+    post:
+      operationId: linkSso
+      tags:
+        - operators
+      summary: Links an existing account to an SSO identity.
+      description: |-
+        Removes the account's password and 2FA, and revokes its tokens. Repeating an interrupted request completes it.
+
+        - `user_not_found`: The user does not exist, or was deleted.
+        - `forbidden`: The user is an operator or a bot.
+        - `upgrade_pending`: The upgrade to 1.1 is not finished.
+        - `conflict`: The user or the identity is already linked, `from` has no identity, or `issuer` is missing while SSO is not configured.
+      security:
+        - operator: []
+      x-caucus:
+        name: sso.link
+        sender: operators
+        effect: stores
+        price: request
+        audit: "yes"
+      parameters:
+        - name: user
+          in: path
+          required: true
+          schema:
+            $ref: "#/components/schemas/UserId"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/LinkSsoRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SsoLinkChange"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/users/{user}/sso/unlink:
+    post:
+      operationId: unlinkSso
+      tags:
+        - operators
+      summary: Unlinks an account from its SSO identity or JWT issuer.
+      description: |-
+        Revokes the account's tokens. To restore access, link the account again, or create a reset link or an activation link.
+
+        - `user_not_found`: The user does not exist, or was deleted.
+        - `forbidden`: The user is an operator or a bot.
+        - `upgrade_pending`: The upgrade to 1.1 is not finished.
+        - `conflict`: The user has a password, and `remove_password` is not set.
+      security:
+        - operator: []
+      x-caucus:
+        name: sso.unlink
+        sender: operators
+        effect: takes_away
+        price: request
+        audit: "yes"
+      parameters:
+        - name: user
+          in: path
+          required: true
+          schema:
+            $ref: "#/components/schemas/UserId"
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/UnlinkSsoRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/SsoLinkChange"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     session:
@@ -4206,11 +4331,8 @@ components:
           pattern: ^[a-z0-9][a-z0-9_.-]*$
           description: The key's name, which is also the user id that the API client acts as.
         role:
-          type: string
-          enum:
-            - admin
-            - service
-          description: The key's role. Defaults to `service`.
+          $ref: "#/components/schemas/UserRole"
+          description: The key's role. Use `member` for a bot, which then has access only to its own conversations. Defaults to `service`.
         expires_s:
           type: integer
           minimum: 0
@@ -7001,6 +7123,28 @@ components:
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: An idempotency key. A retry with the same key does not store the image again.
+    LinkSsoRequest:
+      type: object
+      properties:
+        sub:
+          type: string
+          minLength: 1
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The user's `sub` claim.
+        issuer:
+          type: string
+          minLength: 1
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The exact `iss` claim. Defaults to the SSO provider.
+        from:
+          $ref: "#/components/schemas/UserId"
+          description: "Instead of `sub` and `issuer`: the account whose identity is moved to `user`. That account is disabled."
+        replace:
+          type: boolean
+          default: false
+          description: If true, replaces the user's current identity, and disables any other account that has the new identity.
     ListOrder:
       type: string
       enum:
@@ -8356,10 +8500,7 @@ components:
         name:
           type: string
         role:
-          type: string
-          enum:
-            - admin
-            - service
+          $ref: "#/components/schemas/UserRole"
         created:
           $ref: "#/components/schemas/Time"
         expires:
@@ -8806,6 +8947,9 @@ components:
         disabled:
           type: boolean
           description: True if the account is disabled and cannot log in.
+        bot:
+          type: boolean
+          description: True for a bot with a member key. Display a label next to the name.
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -9032,7 +9176,7 @@ components:
           maxItems: 16
           items:
             $ref: "#/components/schemas/SettingFile"
-          description: The files that `value` refers to, in order of appearance. To keep a stored file, omit it here and give `STORED` as its path, as in `secret=STORED`. The `issuer` must be unchanged.
+          description: The files that `value` refers to, in order of appearance. To keep a stored file, omit it here and give `STORED` as its path, as in `secret=STORED`. The `issuer` and `url` must be unchanged.
         confirm:
           type: boolean
           default: false
@@ -9617,10 +9761,7 @@ components:
         name:
           type: string
         role:
-          type: string
-          enum:
-            - admin
-            - service
+          $ref: "#/components/schemas/UserRole"
         created:
           $ref: "#/components/schemas/Time"
         expires:
@@ -9850,6 +9991,18 @@ components:
       properties:
         label:
           type: string
+    SsoLinkChange:
+      type: object
+      description: The result of linking or unlinking an account.
+      required:
+        - changed
+      properties:
+        changed:
+          type: boolean
+          description: False if the account was already in the requested state.
+        disabled:
+          $ref: "#/components/schemas/UserId"
+          description: The account that lost the identity, and is now disabled.
     StartSecondFactorRequest:
       type: object
       required:
@@ -10381,6 +10534,13 @@ components:
           $ref: "#/components/schemas/UserId"
         "on":
           type: boolean
+    UnlinkSsoRequest:
+      type: object
+      properties:
+        remove_password:
+          type: boolean
+          default: false
+          description: If true, removes the password and 2FA of a password account.
     UnreadReply:
       type: object
       description: An unread reply in a thread that the caller follows or is mentioned in.
@@ -10487,6 +10647,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
@@ -10542,6 +10705,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
@@ -10597,6 +10763,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        bot:
+          type: boolean
+          description: True for a bot with a member key.
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
@@ -10763,7 +10932,7 @@ components:
         - member
         - admin
         - service
-      description: A user's server-wide role. An `admin` has owner permissions in every group. A `service` is a bot or backend, and may also act on behalf of other users.
+      description: A user's server-wide role. An `admin` has owner permissions in every group. A `service` is a backend, and may also act on behalf of other users.
     UserSearchCommand:
       type: object
       description: Searches for users by name or id prefix, for autocompletion.

@@ -530,7 +530,8 @@ class Commands(Sender):
 
         If the message has `once`, it is an approval: only the first click by any user
         succeeds. Otherwise it is a poll, and the click replaces the caller's previous vote.
-        A retry with the same `cid` returns the original response.
+        A retry with the same `cid` returns the original response. A member key cannot click
+        the buttons of its own messages, and decides only approvals that name it in `for`.
 
         Fails with `message_not_found`: The message does not exist.
         Fails with `conflict`: The approval was already decided, the message has since been
@@ -665,6 +666,8 @@ class Commands(Sender):
         conv: str,
     ) -> types.Entered:
         """Joins a public (`open`) group.
+
+        A bot with a member key cannot join. A member must add the bot.
 
         Fails with `too_many_members`: The group is full.
         Fails with `too_large`: The caller already belongs to the maximum number of
@@ -1477,7 +1480,7 @@ class Commands(Sender):
         to clear it.
         `name`: A display name.
         `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-        A `service` is a bot or backend, and may also act on behalf of other users.
+        A `service` is a backend, and may also act on behalf of other users.
         `disabled`: If true, the user cannot log in.
         `restricted`: If true, the user has only the `send` permission by default, and is
         hidden from the user directory.

@@ -720,7 +720,7 @@ a cursor.
 
 UserRole = Literal["member", "admin", "service"]
 """A user's server-wide role. An `admin` has owner permissions in every group. A
-`service` is a bot or backend, and may also act on behalf of other users."""
+`service` is a backend, and may also act on behalf of other users."""
 
 RemovalMode = Literal["keep", "erase"]
 """Whether a deleted user's messages are kept or erased."""
@@ -751,6 +751,7 @@ UserChangedEvent = TypedDict("UserChangedEvent", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -769,13 +770,14 @@ a cursor.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-A `service` is a bot or backend, and may also act on behalf of other users.
+A `service` is a backend, and may also act on behalf of other users.
 `operator`: True if the user is an operator: an admin who can also manage API keys,
 webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
@@ -882,6 +884,7 @@ ProfileEvent = TypedDict("ProfileEvent", {
     "avatar": NotRequired[str],
     "removed": NotRequired[Literal[True]],
     "disabled": NotRequired[Literal[True]],
+    "bot": NotRequired[Literal[True]],
 })
 """A user's profile changed.
 
@@ -893,7 +896,8 @@ a cursor.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
-`disabled`: True if the account is disabled and cannot log in."""
+`disabled`: True if the account is disabled and cannot log in.
+`bot`: True for a bot with a member key. Display a label next to the name."""
 
 ConvExpiredEvent = TypedDict("ConvExpiredEvent", {
     "ev": Literal["conv.expired"],
@@ -1174,7 +1178,7 @@ the connection.
 `directory`: Which users are visible in the user directory. Omitted if the server
 does not support profiles.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-A `service` is a bot or backend, and may also act on behalf of other users.
+A `service` is a backend, and may also act on behalf of other users.
 `may_invite`: True if the user may invite new users to the server.
 `rights`: The user's current permissions.
 `keep_messages_s`: The message retention period in seconds. Older messages are
@@ -1755,6 +1759,7 @@ Profile = TypedDict("Profile", {
     "avatar": NotRequired[str],
     "removed": NotRequired[Literal[True]],
     "disabled": NotRequired[Literal[True]],
+    "bot": NotRequired[Literal[True]],
 })
 """A user's public profile.
 
@@ -1764,7 +1769,8 @@ Profile = TypedDict("Profile", {
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
-`disabled`: True if the account is disabled and cannot log in."""
+`disabled`: True if the account is disabled and cannot log in.
+`bot`: True for a bot with a member key. Display a label next to the name."""
 
 ProfileList = TypedDict("ProfileList", {
     "profiles": list[Profile],
@@ -2151,6 +2157,7 @@ UserInfo = TypedDict("UserInfo", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -2168,13 +2175,14 @@ UserInfo = TypedDict("UserInfo", {
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-A `service` is a bot or backend, and may also act on behalf of other users.
+A `service` is a backend, and may also act on behalf of other users.
 `operator`: True if the user is an operator: an admin who can also manage API keys,
 webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
@@ -2198,6 +2206,7 @@ User = TypedDict("User", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
@@ -2214,13 +2223,14 @@ User = TypedDict("User", {
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-A `service` is a bot or backend, and may also act on behalf of other users.
+A `service` is a backend, and may also act on behalf of other users.
 `operator`: True if the user is an operator: an admin who can also manage API keys,
 webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
@@ -2835,7 +2845,7 @@ newest last."""
 
 ServiceKey = TypedDict("ServiceKey", {
     "name": str,
-    "role": Literal["admin", "service"],
+    "role": UserRole,
     "created": int,
     "expires": NotRequired[int],
     "used": NotRequired[int],
@@ -2843,6 +2853,8 @@ ServiceKey = TypedDict("ServiceKey", {
 })
 """An API key, without its secret.
 
+`role`: A user's server-wide role. An `admin` has owner permissions in every group.
+A `service` is a backend, and may also act on behalf of other users.
 `created`: Unix time in milliseconds.
 `expires`: When the key expires. Absent if it never expires.
 `used`: The day (UTC) on which the key was last used. Absent if it was never used.
@@ -2855,7 +2867,7 @@ ServiceKeys = TypedDict("ServiceKeys", {
 
 NewServiceKey = TypedDict("NewServiceKey", {
     "name": str,
-    "role": Literal["admin", "service"],
+    "role": UserRole,
     "created": int,
     "expires": NotRequired[int],
     "used": NotRequired[int],
@@ -2864,6 +2876,8 @@ NewServiceKey = TypedDict("NewServiceKey", {
 })
 """An API key, including its secret.
 
+`role`: A user's server-wide role. An `admin` has owner permissions in every group.
+A `service` is a backend, and may also act on behalf of other users.
 `created`: Unix time in milliseconds.
 `expires`: When the key expires. Absent if it never expires.
 `used`: The day (UTC) on which the key was last used. Absent if it was never used.
@@ -3002,7 +3016,7 @@ SecondFactorUser = TypedDict("SecondFactorUser", {
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `role`: A user's server-wide role. An `admin` has owner permissions in every group.
-A `service` is a bot or backend, and may also act on behalf of other users."""
+A `service` is a backend, and may also act on behalf of other users."""
 
 SecondFactorPage = TypedDict("SecondFactorPage", {
     "users": list[SecondFactorUser],
@@ -3021,3 +3035,12 @@ RemovedSecondFactor = TypedDict("RemovedSecondFactor", {
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `removed`: False if the user did not have 2FA enabled."""
+
+SsoLinkChange = TypedDict("SsoLinkChange", {
+    "changed": bool,
+    "disabled": NotRequired[str],
+})
+"""The result of linking or unlinking an account.
+
+`changed`: False if the account was already in the requested state.
+`disabled`: The account that lost the identity, and is now disabled."""
