@@ -108,6 +108,25 @@ export interface ClientStorage {
 /** Returns a storage backed by the IndexedDB database with this name. Several tabs may share it. */
 export function indexedDbStorage(name: string): ClientStorage;
 
+/** The methods that AsyncStorage and `localStorage` share. Each may return a promise. */
+export interface KeyValueStore {
+  /** Returns null for a missing key. */
+  getItem(key: string): Promise<string | null> | string | null;
+  /** Replaces the item atomically. */
+  setItem(key: string, value: string): unknown;
+  /** Does nothing for a missing key. */
+  removeItem(key: string): unknown;
+}
+
+/**
+ * Returns the client options that keep the offline cache and the outbox in a key-value store, such as React Native's
+ * AsyncStorage. All keys start with `name`. Call it once per name, and use the result for one client at a time.
+ */
+export function keyValueStores<B extends object = Body>(
+  items: KeyValueStore,
+  name: string,
+): { storage: ClientStorage; outboxStore: NonNullable<ClientOptions<B>["outboxStore"]> };
+
 /** The client's offline cache. Without the `storage` option, these methods do nothing. */
 export interface ClientCache {
   /** Resolves once the cache has been restored, or discarded as unusable. */
@@ -135,10 +154,10 @@ export interface ClientOptions<B = Body> {
     url: string,
     protocol: string,
   ) => unknown;
-  /** Persists unsent messages across restarts. */
+  /** Persists unsent messages across restarts. `load` and `save` may be asynchronous; saves never overlap. */
   outboxStore?: {
-    load(): Unsent<B>[];
-    save(messages: Unsent<B>[]): void;
+    load(): Unsent<B>[] | Promise<Unsent<B>[] | null>;
+    save(messages: Unsent<B>[]): unknown;
     /**
      * Needed only if several clients, such as browser tabs, share the store. Returns the saved copy of a message, null
      * if another client has removed it, or undefined if it could not be saved.

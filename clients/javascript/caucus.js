@@ -46,6 +46,7 @@ import { Inbox } from "./client/inbox.js";
 import { toJson } from "./client/json.js";
 import { ReconnectingSocket } from "./client/reconnecting_socket.js";
 import { Outbox } from "./client/outbox.js";
+import { OutboxStore } from "./client/outbox_store.js";
 import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
 import { Preconditions } from "./client/rollback.js";
@@ -65,6 +66,7 @@ export * from "./client/account.js";
 export * from "./client/second_factor.js";
 export * from "./client/buttons.js";
 export * from "./client/indexed_db.js";
+export * from "./client/key_value.js";
 export * from "./client/logins.js";
 export * from "./client/sign_on.js";
 export { CaucusError };
@@ -99,6 +101,7 @@ export class CaucusClient extends BatchCommands {
   #timers;
   #socket;
   #inbox;
+  #outboxStore;
   #sender;
   #preconditions;
   #catchUp;
@@ -128,7 +131,13 @@ export class CaucusClient extends BatchCommands {
       ...options,
     };
     this.#timers = options.timers ?? realTimers;
-    this.outbox = new Outbox(options.outboxStore);
+    if (options.outboxStore)
+      this.#outboxStore = new OutboxStore(options.outboxStore, {
+        timers: this.#timers,
+        onLoad: saved => this.takeOver(saved),
+        onError: this.#report,
+      });
+    this.outbox = new Outbox(this.#outboxStore);
     this.#socket = this.#makeSocket();
     this.#preconditions = new Preconditions(this, this.#socket, () => this.#catchUp.isVerified);
     const shared = { outbox: this.outbox, socket: this.#socket, timers: this.#timers, onError: this.#report };
@@ -182,6 +191,7 @@ export class CaucusClient extends BatchCommands {
       tokenManager: this.#tokenManager,
       timers: this.#timers,
       onHello: hello => this.#onHello(hello),
+      onError: this.#report,
     });
   }
 
@@ -413,6 +423,7 @@ export class CaucusClient extends BatchCommands {
         ...(files.length > 0 && { files }),
       }),
     );
+    if (this.#outboxStore?.loading) await this.#outboxStore.loading; // saved messages are sent first
     const promise = this.outbox.add({
       ...this.#preconditions.add("msg.send", entry),
       at: this.#timers.now(),

@@ -139,6 +139,7 @@ export type ErrorCode =
   | "no_token"
   | "expired"
   | "discarded"
+  | "storage_failed"
   | "bad_signature";
 
 export class CaucusError extends Error {

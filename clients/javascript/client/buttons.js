@@ -3,7 +3,7 @@
 
 import { checkedClient, checkedOptions } from "./checks.js";
 import { Emitter } from "./emitter.js";
-import { CaucusError } from "./errors.js";
+import { CaucusError, throwIfAborted } from "./errors.js";
 import { checkType } from "./warnings.js";
 
 /** Polling intervals of `waitForDecision`. A connected CaucusClient receives events, so it polls less often. */
@@ -100,7 +100,7 @@ export async function waitForDecision(caucus, { conv, seq, id }, options = {}) {
   signal?.addEventListener("abort", onChange);
   try {
     for (;;) {
-      signal?.throwIfAborted();
+      throwIfAborted(signal);
       // Start listening before the read, so that an event during the read is not missed.
       const changed = new Promise(resolve => {
         wake = resolve;

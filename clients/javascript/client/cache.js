@@ -1,10 +1,11 @@
 // The offline cache: saves the client's state to its storage and restores it at startup (decision 0118). Each save
-// replaces the whole cache, so the saved conversations always match the saved sync cursor. Storage errors never stop
-// the client.
+// replaces the whole cache, so the saved conversations always match the saved sync cursor. Storage errors are
+// reported, but never stop the client.
 
 import { claimsOf } from "./claims.js";
 import { Conversation, withoutLinesBefore } from "./conversation.js";
 import { isDeletion } from "./entries.js";
+import { CaucusError } from "./errors.js";
 
 /** A cache in any other format is discarded. Increment the number when the output of a `save` method changes. */
 const FORMAT = `2 ${Object.keys(new Conversation())}`;
@@ -53,7 +54,7 @@ export class Cache {
   #timer = null;
   #dueAt = Infinity;
 
-  /** `options`: {storage, inbox, catchUp, tokenManager, timers, onHello}. */
+  /** `options`: {storage, inbox, catchUp, tokenManager, timers, onHello, onError}. */
   constructor(client, options) {
     this.#client = client;
     this.#options = options;
@@ -70,7 +71,8 @@ export class Cache {
       "entries",
       ({ entries, changed }) => [...entries, ...changed].some(isDeletion) && this.#saveWithin(WAIT_MS),
     );
-    this.loaded = this.#load().catch(() => {
+    this.loaded = this.#load().catch(error => {
+      this.#report(error);
       this.#empty();
     });
   }
@@ -102,7 +104,8 @@ export class Cache {
     try {
       const records = this.#makeRecords();
       await this.#storage.update(stored => (this.#storage && mayReplace(headOf(stored)) ? records : stored));
-    } catch {
+    } catch (error) {
+      this.#report(error);
       await this.#empty(); // the old cache may contain messages that have since been deleted
     }
   }
@@ -114,7 +117,11 @@ export class Cache {
   }
 
   async #empty() {
-    await this.#storage?.update(() => new Map()).catch(() => {});
+    await this.#storage?.update(() => new Map()).catch(error => this.#report(error));
+  }
+
+  #report(cause) {
+    this.#options.onError(CaucusError.fromStorage(cause));
   }
 
   #makeRecords() {
@@ -168,7 +175,10 @@ export class Cache {
     const { tokenManager, timers } = this.#options;
     let timer;
     const records = await new Promise((resolve, reject) => {
-      timer = timers.set(() => resolve(new Map()), LOAD_TIMEOUT_MS);
+      timer = timers.set(() => {
+        this.#report("loading the cache timed out");
+        resolve(new Map());
+      }, LOAD_TIMEOUT_MS);
       this.#storage.update(stored => stored).then(resolve, reject);
     }).finally(() => timers.clear(timer));
     const head = headOf(records);

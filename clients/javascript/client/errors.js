@@ -59,6 +59,11 @@ export class CaucusError extends Error {
       : new CaucusError("disconnected", `The connection failed: ${text}`, { retry: true, cause });
   }
 
+  /** Converts an error from the `storage` or `outboxStore` option. */
+  static fromStorage(cause) {
+    return new CaucusError("storage_failed", `Local storage failed: ${cause?.message ?? cause}`, { cause });
+  }
+
   /** A permanent connection failure, which is not retried. */
   static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
@@ -71,6 +76,11 @@ export class CaucusError extends Error {
   static disconnected() {
     return new CaucusError("disconnected", "The connection was lost.", { retry: true });
   }
+}
+
+/** Like `signal.throwIfAborted()`. Older versions of React Native have neither that method nor `reason`. */
+export function throwIfAborted(signal) {
+  if (signal?.aborted) throw signal.reason ?? Object.assign(new Error("Aborted"), { name: "AbortError" });
 }
 
 /** Whether the user must log in again. */

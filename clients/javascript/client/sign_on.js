@@ -7,6 +7,7 @@ import { post } from "./http.js";
 import { nodesOf } from "./node_list.js";
 
 function randomText() {
+  if (!globalThis.crypto?.getRandomValues) throw new TypeError("SSO needs crypto.getRandomValues");
   return Array.from(crypto.getRandomValues(new Uint8Array(32)), byte => byte.toString(16).padStart(2, "0")).join("");
 }
 

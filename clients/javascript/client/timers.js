@@ -6,9 +6,9 @@ export const realTimers = {
   clear: handle => clearTimeout(handle),
 };
 
-/** Returns a unique id. Also works on plain http pages, which have no
- * `crypto.randomUUID`. */
+/** Returns a unique id, not a secret. Plain HTTP pages lack `crypto.randomUUID`, and React Native lacks `crypto`. */
 export function randomId() {
-  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  const bytes = new Uint8Array(16).map(() => Math.random() * 256);
+  globalThis.crypto?.getRandomValues?.(bytes);
   return [...bytes].map(byte => byte.toString(16).padStart(2, "0")).join("");
 }

@@ -2,13 +2,14 @@
 
 import { retryWaitMs } from "./backoff.js";
 import { checkedId } from "./checks.js";
-import { CaucusError } from "./errors.js";
+import { CaucusError, throwIfAborted } from "./errors.js";
 import { randomId } from "./timers.js";
 
 const PROGRESS_STEPS = 20;
 const PIECE_BYTES_MIN = 128 * 1024;
 /** The maximum chunk size, which is the largest request body that nginx accepts by default. */
 const PIECE_BYTES_MAX = 1024 * 1024;
+const PIECE_TYPE = "application/offset+octet-stream";
 /** After a request times out, the client queries the upload offset and resumes from there. */
 const REQUEST_TIMEOUT_MS = 60_000;
 const PATIENCE_MS = 10 * 60_000;
@@ -38,7 +39,7 @@ export class Upload {
    * - `fetch`, `timers` and `random`.
    */
   constructor(conv, blob, options) {
-    if (typeof blob?.arrayBuffer !== "function" || !Number.isInteger(blob.size))
+    if (typeof blob?.slice !== "function" || !Number.isInteger(blob.size))
       throw new TypeError("a file must be a Blob or a File");
     this.#blob = blob;
     this.#options = {
@@ -91,20 +92,22 @@ export class Upload {
 
   async #sendPiece() {
     const length = Math.min(PIECE_BYTES_MAX, Math.max(PIECE_BYTES_MIN, Math.ceil(this.#blob.size / PROGRESS_STEPS)));
+    // React Native's Blob has no `arrayBuffer`, and on iOS its type replaces the Content-Type header.
+    const piece = this.#blob.slice(this.#offset, Math.min(this.#offset + length, this.#blob.size), PIECE_TYPE);
     // Read the chunk before calling `fetch`, so that a deleted file is not mistaken for a network error.
-    const body = await this.#blob.slice(this.#offset, this.#offset + length).arrayBuffer();
+    const body = (await piece.arrayBuffer?.()) ?? piece;
     return this.#request("PATCH", {
       body,
       headers: {
         "Upload-Offset": this.#offset,
-        "Content-Type": "application/offset+octet-stream",
+        "Content-Type": PIECE_TYPE,
       },
     });
   }
 
   async #request(method, { headers, body, signal = this.#options.signal } = {}) {
     const { fetch, findTarget } = this.#options;
-    signal?.throwIfAborted();
+    throwIfAborted(signal);
     const target = findTarget();
     const url = `${target.base}/api/v1/uploads${this.#id ? `/${this.#id}` : ""}`;
     const request = new AbortController();
@@ -135,7 +138,7 @@ export class Upload {
 
   async #waitToRetry(error) {
     const { signal, timers, random, patienceMs = PATIENCE_MS } = this.#options;
-    signal?.throwIfAborted();
+    throwIfAborted(signal);
     this.#offset = null;
     this.#stall ??= { since: timers.now(), tries: 0 };
     const waitMs = retryWaitMs(error, this.#stall.tries++, random);

@@ -90,6 +90,7 @@ const MISTAKES = {
   Bot: [() => new sdk.Bot({ key: "k" }), /url/], // process/clients/bots_test.mjs covers its methods
   CursorFile: [() => new sdk.CursorFile(), /needs a path/],
   indexedDbStorage: [() => sdk.indexedDbStorage(), /expected string/],
+  keyValueStores: [() => sdk.keyValueStores("chat"), /getItem/],
   click: [client => sdk.click(client, "c", "yes"), /conv must be/],
   onClick: [client => sdk.onClick(client, "yes", () => {}), /expected function/],
   waitForDecision: [client => sdk.waitForDecision(client, 1), /conv must be/],

@@ -3,6 +3,7 @@
 // always the newer one.
 
 import { changed, isMessage, isOpen, bodyTextOf } from "../entries.js";
+import { bytesOf } from "../json.js";
 
 /** The server's limit on messages per `msg.get` request. */
 const BATCH_MAX = 100;
@@ -10,18 +11,27 @@ const BATCH_MAX = 100;
 const WAITING_MAX = 1000;
 const RETRY_MS = 500;
 
-const encoder = new TextEncoder();
-const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** Caches the UTF-8 length of each body's text, so that an append does not re-encode the whole text. */
 const lengths = new WeakMap();
 
+/** Drops the first `count` UTF-8 bytes. React Native has no TextDecoder. */
+function withoutBytes(text, count) {
+  let [start, dropped] = [0, 0];
+  for (const character of text) {
+    if (dropped >= count) break;
+    dropped += bytesOf(character);
+    start += character.length;
+  }
+  return text.slice(start);
+}
+
 /** Returns the streamed message with a chunk of text appended, or null if an earlier chunk is missing. */
 function withAppend(message, { offset, text }) {
-  const length = lengths.get(message.body) ?? encoder.encode(bodyTextOf(message)).length;
+  const length = lengths.get(message.body) ?? bytesOf(bodyTextOf(message));
   if (offset > length) return null;
-  const added = encoder.encode(text).subarray(length - offset);
-  const body = { ...message.body, text: bodyTextOf(message) + decoder.decode(added) };
-  lengths.set(body, length + added.length);
+  const added = withoutBytes(text, length - offset);
+  const body = { ...message.body, text: bodyTextOf(message) + added };
+  lengths.set(body, length + bytesOf(added));
   return { ...message, body };
 }
 

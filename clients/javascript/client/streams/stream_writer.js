@@ -3,6 +3,7 @@
 
 import { checkedId, checkedOptions, MESSAGE_OPTIONS } from "../checks.js";
 import { CaucusError } from "../errors.js";
+import { bytesOf } from "../json.js";
 import { randomId } from "../timers.js";
 import { resumeMessage } from "./stream_resume.js";
 
@@ -27,18 +28,20 @@ class TextSource {
   #wakeReader = () => {};
 
   constructor(pieces, timers) {
-    const iterate = pieces?.[Symbol.asyncIterator] ?? pieces?.[Symbol.iterator];
+    // Babel uses "@@asyncIterator" in engines that lack the symbol, such as older versions of Hermes.
+    const iterate = pieces?.[Symbol.asyncIterator ?? "@@asyncIterator"] ?? pieces?.[Symbol.iterator];
     if (!iterate) throw new TypeError("stream needs an iterable of strings");
     this.#iterator = iterate.call(pieces);
     this.#timers = timers;
   }
 
   async readAll() {
-    const decoder = new TextDecoder();
+    let decoder; // created only for bytes, because React Native has no TextDecoder
     try {
       while (!this.#hasEnded) {
         const { done, value } = await this.#iterator.next();
         if (done) break;
+        if (typeof value !== "string") decoder ??= new TextDecoder();
         this.#text += typeof value === "string" ? value : decoder.decode(value, { stream: true });
         if (this.#text !== "") this.#wakeWriter();
         while (this.#text.length >= APPEND_LENGTH_MAX)
@@ -46,7 +49,7 @@ class TextSource {
             this.#wakeReader = resolve;
           });
       }
-      this.#text += decoder.decode();
+      this.#text += decoder?.decode() ?? "";
     } catch (error) {
       this.failure = { error };
     }
@@ -107,7 +110,6 @@ function commandsFor(persist, conv, options) {
   };
 }
 
-const bytesOf = text => new TextEncoder().encode(text).length;
 const otherWriterError = () => new CaucusError("conflict", "Another client is streaming to this message.");
 
 /**
