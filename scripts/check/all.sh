@@ -21,6 +21,7 @@ step test --sanitize
 step check package
 step check upgrade
 step check browsers
+step check react-native
 step check s3
 step check keycloak
 step check openapi

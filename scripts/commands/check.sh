@@ -5,7 +5,7 @@
 long="${1:-}"
 long="${long#--}"
 if [ $# -gt 0 ]; then
-  [[ "$long" =~ ^[a-z0-9]+$ && -f "$root/scripts/check/$long.sh" ]] \
+  [[ "$long" =~ ^[a-z0-9-]+$ && -f "$root/scripts/check/$long.sh" ]] \
     || fail "unknown check '$1'; ./dev help lists the checks"
   shift
   # shellcheck source=/dev/null

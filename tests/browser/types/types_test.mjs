@@ -24,6 +24,10 @@ declare const client: import("caucus-chat").CaucusClient;
 declare const conv: string, token: string;
 declare const question: import("caucus-chat").Message;
 declare function askModel(asked: typeof question, written: string): AsyncIterable<string>;
+declare const userId: string, uri: string, installationId: string, pushToken: string;
+declare function renewToken(): Promise<string>;
+declare module "react-native";
+declare module "@react-native-async-storage/async-storage";
 declare const readFile: typeof import("node:fs/promises").readFile;
 `;
 
