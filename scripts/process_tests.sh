@@ -13,7 +13,8 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 
 # Tests that start first. The contract test fills the schema cache for all others. The rest are the
 # slowest tests, which would otherwise leave cores idle at the end.
-first=(process/protocol/contract browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
+first=(process/protocol/contract process/conformance/conformance
+  browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
   process/'*'/{failover,drain,backup,purge,stuck_readers,feed_cluster,presence}
   process/'*'/{bystander,reconnect,entry_points,settings}
   browser/page/{page_written,own_account,page,friends})
