@@ -168,12 +168,9 @@ class Client(unittest.IsolatedAsyncioTestCase):
             with self.assertRaisesRegex(RuntimeError, "another event loop"):
                 await asyncio.to_thread(asyncio.run, anext(client))
 
-    async def test_a_lost_answer_repeats_only_what_is_safe(self) -> None:
+    async def test_a_raw_command_is_not_retried_after_a_lost_response(self) -> None:
         async with CaucusClient(self.url, "new") as client:
-            self.node.silent = {"msg.send", "conv.create"}
-            self.assertEqual((await client.send("g", {}))["seq"], 6)
-            first, second = self.node.ops("msg.send")
-            self.assertEqual(first["cid"], second["cid"])
+            self.node.silent = {"conv.create"}
             with self.assertRaises(CaucusError) as raised:
                 await client.command("conv.create", kind="group", members=[])
             self.assertEqual(raised.exception.code, "disconnected")

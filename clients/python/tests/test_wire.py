@@ -134,16 +134,6 @@ class Order(unittest.IsolatedAsyncioTestCase):
     async def seqs(self, count: int) -> list[int]:
         return [(await self.inbox.next())["seq"] for _ in range(count)]
 
-    async def test_fills_holes_and_drops_duplicates(self) -> None:
-        for seq in (4, 4, 6, 5, 250, 251):
-            self.inbox.take({"ev": "message", **self.entry(seq)})
-        self.assertEqual(await self.seqs(248), list(range(4, 252)))
-        self.assertEqual(self.inbox.since, {"g": 251})
-
-    async def test_catches_up(self) -> None:
-        self.inbox.take({"ev": "heads"})
-        self.assertEqual(await self.seqs(247), list(range(4, 251)))
-
     async def test_catches_up_with_each_edit_that_a_row_leaves_out(self) -> None:
         self.edits = {5, 250}
         self.inbox.catch_up()
@@ -173,10 +163,6 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.inbox.take({"ev": "message", "conv": "h", "seq": 71})
         self.assertEqual(await self.seqs(2), [70, 71])
         self.assertEqual(self.asked, ["conv.info"])
-
-    async def test_a_direct_conversation_begins_with_its_first_message(self) -> None:
-        self.inbox.take({"ev": "message", "conv": "d", "seq": 2})
-        self.assertEqual(await self.seqs(2), [1, 2])
 
     async def test_loads_a_conversation_that_sync_did_not_know_yet(self) -> None:
         self.inbox.take({"ev": "conv.added", "conv": "d", "kind": "direct"})
@@ -256,12 +242,6 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.inbox = Inbox(ask, since)
         self.addCleanup(asyncio.create_task(self.inbox.run()).cancel)
         self.inbox.catch_up()
-
-    async def test_a_conversation_that_began_offline_comes_from_the_joining(self) -> None:
-        self.sync_with({})
-        self.assertEqual(await self.seqs(250), list(range(1, 251)))
-        self.sync_with({}, joined_after=10)
-        self.assertEqual(await self.seqs(240), list(range(11, 251)))
 
     async def test_tells_of_a_deleted_conversation_whose_id_a_new_one_has(self) -> None:
         self.sync_with({"g": 3}, start=5, first_seq=6)

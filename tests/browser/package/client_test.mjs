@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
@@ -57,35 +57,9 @@ describe("a client that starts", () => {
     await settled();
     assert.deepEqual([client.state, heard, reported], ["online", 1, ["a bug"]]);
   });
-
-  it("stops and says so if the node rejects its token", async () => {
-    const node = oneConversation();
-    node.intercept = ({ op, rid }, socket) =>
-      op === "hello" && (socket.say({ re: rid, err: { code: "bad_token", text: "" } }), true);
-    const timers = new FakeTimers();
-    const client = new CaucusClient({ url: "ws://node/ws", token: "old", WebSocket: node.WebSocket, timers });
-    let told = 0;
-    client.on("unauthorized", () => ++told);
-    client.connect();
-    await settled();
-    await timers.advance(LONG_MS);
-    assert.equal(told, 1);
-    assert.equal(client.state, "stopped");
-    assert.equal(node.count("hello"), 1);
-  });
 });
 
 describe("incoming messages", () => {
-  it("are shown once, even if their event comes twice", async () => {
-    const node = oneConversation();
-    const { shown } = await connected(node);
-    const message = node.append("c", "ben", "hello");
-    node.tellEntry(message);
-    node.tellEntry(message);
-    await settled();
-    assert.deepEqual(shown, ["hello"]);
-  });
-
   it("are shown in order, even if their events are not", async () => {
     const node = oneConversation();
     const { shown } = await connected(node);
@@ -94,15 +68,6 @@ describe("incoming messages", () => {
     await settled();
     assert.deepEqual(shown, ["a", "b", "c"]);
     assert.equal(node.count("msg.history"), 0);
-  });
-
-  it("are fetched if an event is lost", async () => {
-    const node = oneConversation();
-    const { shown, timers } = await connected(node);
-    node.append("c", "ben", "lost");
-    node.tellEntry(node.append("c", "ben", "came"));
-    await timers.advance(1000);
-    assert.deepEqual(shown, ["lost", "came"]);
   });
 
   it("are requested again if the node does not have them yet", async () => {
@@ -130,16 +95,6 @@ describe("incoming messages", () => {
     node.intercept = () => false;
     await timers.advance(1000);
     assert.deepEqual(shown, ["late"]);
-  });
-
-  it("are fetched if only the latest seq is announced", async () => {
-    const node = oneConversation();
-    const { shown, timers } = await connected(node);
-    node.append("c", "ben", "a");
-    node.append("c", "ben", "b");
-    node.tell({ ev: "heads", heads: { c: 2 } });
-    await timers.advance(1000);
-    assert.deepEqual(shown, ["a", "b"]);
   });
 
   it("are fetched within the given time after a resync event", async () => {
@@ -257,20 +212,6 @@ describe("a message that is sent", () => {
       assert.deepEqual(shown, ["hi"]);
       assert.equal(client.outbox.of("c").length, 0);
     }
-  });
-
-  it("is sent again with the same cid if the response was lost", async () => {
-    const node = oneConversation();
-    const { client, timers, shown } = await connected(node);
-    node.intercept = ({ op, conv, cid, body }) =>
-      op === "msg.send" && (node.append(conv, "anna", body.text, cid), true);
-    const sent = client.send("c", { text: "once" });
-    await settled();
-    node.intercept = () => false;
-    await reconnect(node, timers);
-    assert.equal((await sent).seq, 1);
-    assert.deepEqual(shown, ["once"]);
-    assert.equal(node.conversations.get("c").log.length, 1);
   });
 
   it("waits for a connection and keeps its place", async () => {

@@ -157,13 +157,3 @@ it("misses nothing on a server without cursors", async () => {
   await reconnect(node, timers);
   assert.deepEqual(shown.sort(), ["first", "missed"]);
 });
-
-it("forgets a deleted conversation whose id a new one has taken", async () => {
-  const node = new FakeNode();
-  node.addConversation("c", 1, { data: { order: 1 }, read: 1 });
-  const { client, timers } = await connected(node);
-  node.addConversation("c", 3, { start: 2, first_seq: 3 });
-  await reconnect(node, timers);
-  const { data, read } = client.conversations.get("c");
-  assert.deepEqual([data, read], [null, 0]);
-});

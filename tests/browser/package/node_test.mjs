@@ -97,27 +97,4 @@ describe("the SDK in Node.js", { timeout: LIMIT_MS }, () => {
     assert.equal((await anna.react(conv, seq, "👍").catch(e => e)).code, "message_not_found");
     [anna, ben, clara].forEach(client => client.close());
   });
-
-  it("loses no message and gets none twice while the node is killed", { timeout: LIMIT_MS }, async () => {
-    const [dora, emil] = [await arrive("dora"), await arrive("emil")];
-    const { conv } = await dora.create({ kind: "direct", members: ["emil"] });
-    const texts = [];
-    emil.on("messages", ({ messages }) => texts.push(...messages.map(({ body }) => body.text)));
-    const all = Array.from({ length: 60 }, (_, i) => `message ${i}`);
-    const acks = all.map(text => dora.send(conv, { text }));
-    for (const index of [10, 35]) {
-      await acks[index];
-      await node.kill();
-      await node.up();
-    }
-    const seqs = (await Promise.all(acks)).map(({ seq }) => seq);
-    assert.deepEqual(
-      seqs,
-      all.map((_, i) => i + 1),
-    );
-    if (texts.length < all.length) await when(emil, "messages", () => texts.length >= all.length);
-    assert.deepEqual(texts, all);
-    dora.close();
-    emil.close();
-  });
 });

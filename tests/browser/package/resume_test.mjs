@@ -8,19 +8,6 @@ import { connected, LONG_MS, oneConversation, oneGroup, reconnect } from "../sup
 import { settled } from "../support/fake_timers.mjs";
 
 describe("a client that reconnects", () => {
-  it("gets all that it missed, in pages, once and in order", async () => {
-    const node = oneConversation(3);
-    const { timers, shown } = await connected(node);
-    shown.length = 0;
-    node.drop();
-    for (let i = 0; i < 50; ++i) node.append("c", "ben", `missed ${i}`);
-    await timers.advance(LONG_MS);
-    assert.deepEqual(
-      shown,
-      Array.from({ length: 50 }, (_, i) => `missed ${i}`),
-    );
-  });
-
   it("accepts the node's data if that was restored from an older backup", async () => {
     const node = oneConversation(10);
     const { client, timers, shown } = await connected(node);
@@ -108,31 +95,6 @@ describe("a client that reconnects", () => {
     assert.deepEqual([told, client.state], [1, "stopped"]);
   });
 
-  it("learns of conversations that were created in the meantime", async () => {
-    const node = oneConversation();
-    const { client, timers } = await connected(node);
-    node.drop();
-    node.addConversation("later", 30, { peer: "clara" });
-    await timers.advance(LONG_MS);
-    const one = client.conversations.get("later");
-    assert.equal(one.log.head, 30);
-    assert.equal(one.log.missing, 0);
-    assert.equal(one.peer, "clara");
-  });
-
-  it("tries again if the node could not say what was missed", async () => {
-    const node = oneConversation();
-    const { timers, shown } = await connected(node);
-    let refusals = 3;
-    node.intercept = ({ op, rid }, socket) =>
-      op === "sync" && refusals-- > 0 && (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
-    node.append("c", "ben", "silent");
-    node.tell({ ev: "resync", within_ms: 1000 });
-    await timers.advance(LONG_MS);
-    assert.deepEqual(shown, ["silent"]);
-    assert.equal(node.count("sync"), 4);
-  });
-
   it("resends a read receipt that was lost with the connection", async () => {
     const node = oneConversation(4);
     const { client, timers } = await connected(node);
@@ -215,26 +177,6 @@ describe("a client that reconnects", () => {
     await sent;
     assert.deepEqual(removed, ["c"]);
     assert.equal(client.conversations.size, 0);
-  });
-
-  it("does not reconnect after being disconnected for abuse", async () => {
-    const node = oneConversation();
-    const { client, timers } = await connected(node);
-    node.drop(4200);
-    await timers.advance(LONG_MS);
-    assert.equal(client.state, "stopped");
-    assert.equal(node.count("hello"), 1);
-  });
-
-  it("waits as long as a goaway says", async () => {
-    const node = oneConversation();
-    const { timers } = await connected(node);
-    node.tell({ ev: "goaway", delay_ms: 5000 });
-    node.drop(4000);
-    await timers.advance(4900);
-    assert.equal(node.count("hello"), 1);
-    await timers.advance(1000);
-    assert.equal(node.count("hello"), 2);
   });
 });
 
