@@ -32,7 +32,7 @@ for await (const event of server.events({ types: ["message", "message.reaction"]
     console.log(event.reaction);
 }
 // @ts-expect-error: there is no such event
-client.on("message", () => {});
+client.on("mesage", () => {});
 // @ts-expect-error: a body is an object
 client.send("a:1", "hi");
 export { ack, CaucusError, login, verifyWebhook };
