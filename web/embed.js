@@ -157,6 +157,12 @@ function reportUnread(count) {
   parent.postMessage(reported, PAGE_ORIGIN);
 }
 
+/**
+ * The error codes reported since the last successful connection. Each is reported once, because a host page may respond
+ * to every message with a token, which would make the client reconnect without backoff.
+ */
+const reportedCodes = new Set();
+
 function reportToHost({ code, message }) {
   parent.postMessage({ caucus: "error", code, message }, PAGE_ORIGIN);
 }
@@ -187,7 +193,11 @@ function makeClient(token, written, signal) {
     roams: false,
     renewToken: () => question.ask("token_needed"),
   });
-  client.on("error", reportToHost);
+  client.on("ready", () => reportedCodes.clear());
+  client.on("error", error => {
+    if (!reportedCodes.has(error.code)) reportToHost(error);
+    reportedCodes.add(error.code);
+  });
   // The server rejected several tokens in a row, so pause before trying again.
   client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
   signal.addEventListener("abort", () => client.close());
