@@ -184,13 +184,11 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
   const bool is_sso = settings.moves.are_same(who.issuer, settings.sso_issuer);
   const auto named = AWAIT(read_row_or_empty(at, {who.user}));
   const bool is_jwt_only = is_hash_of_any(named.tokens.issuer, names);
-  const bool is_shared = is_hash_of_any(named.jwt_issuer, names);
   if (is_jwt_only)
     who.token.issuer = named.tokens.issuer;
-  const auto is_own_identity = [&](const std::string& name) {
-    return named.identity == auth::oidc::identity_of(name, who.subject);
-  };
-  if (is_shared && std::ranges::none_of(names, is_own_identity))
+  // A username can be reassigned, so it opens a linked account only if the JWT
+  // has no `sub`, and the account was created by a JWT of the same issuer.
+  if (who.subject.empty() && is_hash_of_any(named.jwt_issuer, names))
     co_return AWAIT(enter_with_jwt(who, named));
   // A revoked JWT must not link an account.
   if (who.subject.empty()
@@ -210,8 +208,6 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
   // If 1.0.0 has created two accounts for one user, the JWT keeps its own.
   if (link.account && (!is_jwt_only || link.mapped == who.user))
     co_return AWAIT(enter_with_jwt(who, *link.account));
-  if (is_shared)
-    co_return AWAIT(enter_with_jwt(who, named));
   co_return who;
 }
 

@@ -73,7 +73,8 @@ describe("account linking", () => {
     const [first, second] = [jwt("id-ann"), jwt("id-ann")];
     await app.ask("token.renew", { token: first });
     assert.equal((await call(node, first, "POST", "token", {})).status, 403);
-    await backEnd(node, first)("GET", "conversations");
+    const { conv } = await web.ask("conv.create", { kind: "group", title: "Tea", members: [] });
+    await backEnd(node, first)("GET", `conversations/${conv}/messages`);
     await backEnd(node, first)("POST", "logout", {});
     await closes(app);
     await rejectsToken(first);
@@ -104,6 +105,11 @@ describe("account linking", () => {
     await viaJwt("eli", "1", { login: "eli" });
     await viaSso("eli2", "2", "eli");
     await viaSso("eli", "1");
+    await rejectsToken(jwt("3", { login: "eli" }));
+    await viaJwt("eli2", "2", { login: "eli" });
+    await viaJwt("eli", "1", { login: "renamed" });
+    await viaJwt("eli", undefined, { login: "eli" });
+    await rejectsToken(jwt(undefined, { login: "eli2" }));
     await viaJwt("fay", "1", { login: "fay" });
   });
 
