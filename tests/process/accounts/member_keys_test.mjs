@@ -45,30 +45,32 @@ async function newScene(kind) {
   const { conv } = await ann.ask("conv.create", { ...kind, members: ["bob"] });
   const file = await upload(node, ann.token, SECRET, { conv });
   const { seq } = await ann.send(conv, SECRET, { ...poll, files: [{ id: file }] });
-  const { id } = await ann.ask("invite.create", {});
+  const { id } = await shop.ask("invite.create", {});
   const hook = kind.kind === "group" ? await ann.ask("hook.create", { conv, name: SECRET }) : undefined;
   const link = { id, code: "unknown" };
   return { conv, seq, file, link, hook, members: ["bob"], strangers: ["cat"], user: "bob", token: shop.token };
 }
 
-test("every command gives a member key the outcome that it gives a non-member", async () => {
-  const bot = await connectKey("outsider");
-  const user = await connectUser("stranger", { invite: false });
-  for (const kind of [{ kind: "group" }, { kind: "group", open: true }, { kind: "direct" }]) {
-    const scene = await newScene(kind);
-    for (const { op, sender, rank, fields } of [...commands, ...removals]) {
-      const result = await outcome(bot.ask(op, fields(scene)));
-      assert(!JSON.stringify(result).includes(SECRET), op);
-      if (sender !== "all users" || ["conv.join", "account.remove"].includes(op))
-        assert.equal(result.error, "forbidden", op);
-      else assert.equal(result.error, (await outcome(user.ask(op, fields(scene)))).error, `${op} (${rank})`);
-      assert.equal(await bot.refusal(op, { ...fields(scene), as: "ann" }), "forbidden", op);
-    }
-    assert.equal(await addressOf(node, bot.token, scene.file), undefined);
-    await assert.rejects(upload(node, bot.token, "x", { conv: scene.conv }));
-    assert.deepEqual(bot.messages(scene.conv), []);
+async function compareCommands(kind, index) {
+  const bot = await connectKey(`outsider-${index}`);
+  const user = await connectUser(`stranger-${index}`, { invite: false });
+  const scene = await newScene(kind);
+  for (const { op, name, sender, fields } of [...commands, ...removals]) {
+    const run = client => outcome(client.ask(op, fields(scene)));
+    const isForbidden = sender !== "all users" || ["conv.join", "account.remove"].includes(op);
+    const [result, expected] = await Promise.all([run(bot), isForbidden ? { error: "forbidden" } : run(user)]);
+    assert.equal(result.error, expected.error, name);
+    assert(!JSON.stringify(result).includes(SECRET), name);
+    assert.equal(await bot.refusal(op, { ...fields(scene), as: "ann" }), "forbidden", name);
   }
-});
+  assert.equal(await addressOf(node, bot.token, scene.file), undefined);
+  await assert.rejects(upload(node, bot.token, "x", { conv: scene.conv }));
+  assert.deepEqual(bot.messages(scene.conv), []);
+}
+
+// The scenes run concurrently, because the server delays each `conv_not_found` response.
+test("every command gives a member key the outcome that it gives a non-member", () =>
+  Promise.all([{ kind: "group" }, { kind: "group", open: true }, { kind: "direct" }].map(compareCommands)));
 
 test("every REST route gives a member key the status that it gives a non-member", async () => {
   const [bot, user] = [await connectKey("caller"), await connectUser("visitor", { invite: false })];
