@@ -16,7 +16,7 @@ from typing import Any
 from unittest import mock
 
 import caucus_chat
-from caucus_chat import CaucusClient, CaucusError, CaucusServer, CursorFile, account, errors
+from caucus_chat import Bot, CaucusClient, CaucusError, CaucusServer, ClickContext, CursorFile, account, errors
 
 URL, KEY = sys.argv[1:3]
 CONV = "a:mistakes"
@@ -60,7 +60,7 @@ DEVICES = [
 # 1.5 is a wrong value for every parameter except these.
 WRONG = {"patience": "30", "now": "today"}
 # These parameters accept any value.
-UNTYPED = {"command.repeat", "command.fields", "sign_webhook.id", "sign_webhook.timestamp"}
+UNTYPED = {"command.repeat", "sign_webhook.id", "sign_webhook.timestamp"}
 
 
 def functions_of(owner: object) -> list[Any]:
@@ -82,7 +82,7 @@ def taking(name: str) -> list[Any]:
 
 
 async def call(function: Any, **chosen: Any) -> None:
-    """Calls a function with samples for its other arguments. If the result is a client, sends a first request."""
+    """Calls a function with samples for its other arguments. If the result is a client or a bot, connects it."""
     signature = inspect.signature(function)
     bound = signature.bind_partial()
     for name, parameter in signature.parameters.items():
@@ -96,6 +96,9 @@ async def call(function: Any, **chosen: Any) -> None:
         if isinstance(result, (CaucusClient, CaucusServer)):
             async with result:
                 await result.history(CONV)
+        elif isinstance(result, Bot):
+            result.on_message(mock.AsyncMock())
+            await result.run()
         elif inspect.isasyncgen(result):
             await anext(result)
         elif inspect.isawaitable(result):
@@ -134,6 +137,7 @@ class Mistakes(unittest.IsolatedAsyncioTestCase):
 
     async def test_an_error_names_each_wrong_argument(self) -> None:
         members = {
+            "Bot": functions_of(Bot(URL, KEY)),
             "CaucusClient": functions_of(self.client),
             "CaucusServer": functions_of(self.server),
             "CursorFile": functions_of(CursorFile("unused")),
@@ -141,18 +145,22 @@ class Mistakes(unittest.IsolatedAsyncioTestCase):
             "sign_webhook": [],
             "verify_webhook": [],
         }
-        self.assertCountEqual(caucus_chat.__all__, [*members, "CaucusError", "types"])
-        for export, functions in members.items():
-            for function in filter(callable, [getattr(caucus_chat, export), *functions]):
-                for name in inspect.signature(function).parameters:
-                    if f"{function.__name__}.{name}" not in UNTYPED:
-                        pattern = rf"\b{name.rstrip('_')}_?\b|not 1\.5|PathLike"
-                        await self.rejects(pattern, function, **{name: WRONG.get(name, 1.5)})
+        results = ["CaucusError", "ClickContext", "MessageContext", "types"]  # only the SDK creates these
+        self.assertCountEqual(caucus_chat.__all__, [*members, *results])
+        functions = functions_of(ClickContext(self.client, SAMPLES["message"], "reply", mock.Mock()))
+        for export, methods in members.items():
+            functions += filter(callable, [getattr(caucus_chat, export), *methods])
+        for function in functions:
+            for name, parameter in inspect.signature(function).parameters.items():
+                if parameter.kind != parameter.VAR_KEYWORD and f"{function.__name__}.{name}" not in UNTYPED:
+                    pattern = rf"\b{name.rstrip('_')}_?\b|not 1\.5|PathLike"
+                    await self.rejects(pattern, function, **{name: WRONG.get(name, 1.5)})
 
     async def test_common_mistakes(self) -> None:
         for sender in (self.client, self.server):
             await self.rejects("a:", sender.put_conversation, conv="order-1")
             await self.rejects("body", sender.send, body="hello")
+            await self.rejects("source", sender.stream, source=lambda _: "hello", cid="stream", resume="replace")
             await self.rejects("binary mode", sender.upload, content="photo.png")
             await self.rejects("binary mode", sender.download, into=io.StringIO())
             await self.rejects("unknown", sender.command, op="msg.sned")
@@ -183,7 +191,7 @@ class Mistakes(unittest.IsolatedAsyncioTestCase):
         for name in ("token", "key"):
             for function in taking(name):
                 for token in ("wrong", "", None, {}):
-                    await self.rejects("token", function, **{name: token})
+                    await self.rejects("token|key", function, **{name: token})
         client = CaucusClient(URL, "wrong")
         self.addAsyncCleanup(client.close)
         await self.rejects("bad_token", client.__anext__)  # iteration needs no connect()

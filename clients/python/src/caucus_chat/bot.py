@@ -15,7 +15,7 @@ from typing import Any, TypeVar, cast
 
 from .client import CaucusClient
 from .connection import Connection
-from .errors import CaucusError, retry_wait
+from .errors import CaucusError, report_retry, retry_wait
 from .streams import ResumableSource, Resume, Source, StreamResult
 from .types import Ack, Body, Entry, Message, MessageActedEvent
 
@@ -240,7 +240,9 @@ class Bot:
             self._unsaved.pop(conv, None)
             del self._attempts[conv]
             return
-        if not error.retry:
+        if error.retry:
+            report_retry(error)
+        else:
             await self._report(error)
         await asyncio.sleep(retry_wait(error, 1) if error.retry else _PERMANENT_RETRY_S)
         self._schedule(conv)

@@ -46,7 +46,7 @@ async def _read_source(source: Source, pieces: asyncio.Queue[str | Exception]) -
     # A str from JSON can end within a surrogate pair.
     utf16 = codecs.getincrementaldecoder("utf-16-le")("replace")
     try:
-        async for piece in source:
+        async for piece in checked_type(source, AsyncIterable, "source", "an async iterator of str"):
             text = (
                 utf16.decode(piece.encode("utf-16-le", "surrogatepass"))
                 if isinstance(piece, str)
