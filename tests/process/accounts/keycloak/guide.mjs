@@ -1,11 +1,13 @@
 // Runs the commands of the Keycloak and SSO guides against a real Keycloak: ./dev check keycloak.
 // Each test builds on the tests before it.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { after, before, describe, it } from "node:test";
+import { promisify } from "node:util";
 import { Client } from "../../lib/client.mjs";
-import { Node, binary, password, run, tempDir } from "../../lib/node.mjs";
+import { Node, binary, password, tempDir } from "../../lib/node.mjs";
 import { longMs, until } from "../../lib/wait.mjs";
 import { Keycloak } from "./keycloak.mjs";
 
@@ -28,8 +30,7 @@ async function shell(commands) {
     .replaceAll("https://login.example", movedUrl());
   const PATH = [keycloak.bin, dirname(binary), process.env.PATH].join(":");
   const env = { ...process.env, PATH, KC_CLI_PASSWORD: "admin" };
-  const { code, stdout, stderr } = await run(["-ec", script], { program: "bash", cwd: folder, env });
-  assert.equal(code, 0, `${commands}\n${stdout}${stderr}`);
+  await promisify(execFile)("bash", ["-ec", script], { cwd: folder, env, timeout: 5 * longMs });
 }
 
 /// Returns the commands of each code block under a guide's heading.

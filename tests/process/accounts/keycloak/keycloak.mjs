@@ -30,7 +30,7 @@ export class Keycloak {
       "--http-enabled=true",
       "--http-host=127.0.0.1",
       `--http-port=${port}`,
-      `--db-url=jdbc:h2:file:${folder}/keycloakdb`,
+      `--db-url=jdbc:h2:file:${folder}/keycloakdb;NON_KEYWORDS=VALUE`,
     ]);
     this.#closed = once(this.#child, "close");
     let output = "";
