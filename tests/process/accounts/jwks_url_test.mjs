@@ -34,8 +34,8 @@ function rotate(kid) {
 
 const configure = () =>
   adminAt(node, "settings", "jwt-issuer", `issuer=id,jwks_url=http://127.0.0.1:${issuer.address().port}/keys`);
-const statusOf = async (token, path = "users/ann", method = "GET") =>
-  (await fetch(`${node.http}/api/v1/${path}`, { method, headers: { authorization: `Bearer ${token}` } })).status;
+const statusOf = async (token, path = "sync") =>
+  (await fetch(`${node.http}/api/v1/${path}`, { headers: { authorization: `Bearer ${token}` } })).status;
 
 before(async () => {
   await once(issuer.listen(0, "127.0.0.1").unref(), "listening");
@@ -54,7 +54,7 @@ test("the first token with a new key is accepted, and the removed key is rejecte
     statusOf(token),
     statusOf(token, "logins"),
   ]);
-  assert.deepEqual(statuses, [200, 200]);
+  assert.deepEqual(statuses, [200, 403]); // 403: authenticated, but a JWT user has no session list
   assert.doesNotMatch(node.said, /token_refused/);
   assert.equal(await statusOf(old), 401);
   await client.close();

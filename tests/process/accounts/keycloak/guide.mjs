@@ -60,7 +60,7 @@ async function signOn(username) {
 }
 
 async function restStatus(token) {
-  const response = await fetch(`${node.http}/api/v1/users/ann`, { headers: { authorization: `Bearer ${token}` } });
+  const response = await fetch(`${node.http}/api/v1/sync`, { headers: { authorization: `Bearer ${token}` } });
   await response.arrayBuffer();
   return response.status;
 }
