@@ -43,6 +43,10 @@ class Replies {
   reply = (body, options) => {
     if (typeof body !== "string" && (typeof body !== "object" || body === null))
       throw new TypeError("reply needs a string or a message body");
+    // The server would store these as custom fields, so the message would have no buttons, or anyone could approve it.
+    const misplaced = ["actions", "once", "for"].find(name => Object.hasOwn(body, name));
+    if (misplaced)
+      throw new TypeError(`${misplaced} is an option, not a body field: reply(text, { ${misplaced}: ... })`);
     return this.#track(this.#send(typeof body === "string" ? { text: body } : body, this.#withDefaults(options)));
   };
 
@@ -53,7 +57,8 @@ class Replies {
   };
 
   #withDefaults(options = {}) {
-    if (typeof options !== "object" || !options) throw new TypeError("the options must be an object");
+    if (typeof options !== "object" || !options || Array.isArray(options))
+      throw new TypeError("the second argument must be an options object, as in reply(text, { actions })");
     const { seq, thread_only } = this.#message;
     const cid = options.cid ?? `${this.#prefix}-${this.#count++}`;
     return { ...(thread_only && { reply_to: seq, thread_only }), ...options, cid };

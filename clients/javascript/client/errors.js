@@ -68,7 +68,9 @@ export class CaucusError extends Error {
   static cannotConnect(cause) {
     const hint = /wrong version number|packet length too long/.test(cause.message)
       ? "This port does not use TLS. "
-      : "";
+      : /Invalid URL|unknown scheme|URL's protocol|response: 404/.test(cause.message)
+        ? "Use the server's base URL, such as http://127.0.0.1:8080. "
+        : "";
     return new CaucusError("cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }
 

@@ -54,7 +54,7 @@ describe("a wrong URL", () => {
     for (const [url, message] of [
       [`wss://${host}/ws`, /does not use TLS/],
       [`ws://${host}/other`, /response: 200/],
-      ["no address", /Invalid URL/],
+      ["no address", /base URL.*Invalid URL/],
     ]) {
       const client = new CaucusClient({ url, token: "t", WebSocket, timers: new FakeTimers() });
       const states = [];

@@ -20,6 +20,8 @@ async function* words(written) {
 
 bot.onMessage(async ({ text, reply, stream }) => {
   console.log(`handling ${text}`);
+  for (const name of ["actions", "once", "for"]) assert.throws(() => reply({ text, [name]: [] }), /is an option/);
+  assert.throws(() => reply(text, []), /options object/);
   if (text === "throw") throw new Error("permanent");
   if (text === "retry") throw new CaucusError("unavailable", "temporary", { retry: true, retry_after_ms: 1 });
   if (text === "stop") bot.stop();

@@ -1,6 +1,7 @@
 """The bot of bots_test.mjs. Each message's text selects a behaviour. scripted_bot.mjs does the same in JavaScript."""
 
 import asyncio
+import contextlib
 import os
 import unittest
 
@@ -28,6 +29,9 @@ async def words(written):
 @bot.on_message
 async def answer(ctx):
     print("handling", ctx.text, flush=True)
+    for name in ("actions", "once", "for"):
+        with contextlib.suppress(TypeError):
+            await ctx.reply({"text": "a misplaced option was accepted", name: []})
     if ctx.text == "throw":
         raise ValueError("permanent")
     if ctx.text == "retry":

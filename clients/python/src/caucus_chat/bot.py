@@ -54,6 +54,9 @@ class MessageContext:
         """
         if not isinstance(body, (str, dict)):
             raise TypeError("reply needs a str or a message body")
+        # The server would store these as custom fields, so the message would have no buttons, or anyone could approve.
+        if isinstance(body, dict) and body.keys() & {"actions", "once", "for", "for_"}:
+            raise TypeError("actions, once and for_ are options, not body fields: reply(text, actions=...)")
         conv, options = self.message["conv"], self._with_defaults(options)
         try:
             return await self._client.send(conv, {"text": body} if isinstance(body, str) else body, **options)
@@ -106,7 +109,7 @@ _ErrorHandler = Callable[[BaseException, Entry | None], Awaitable[object]]
 
 def _check_handler(handler: object) -> None:
     if not inspect.iscoroutinefunction(handler):
-        raise TypeError("the handler must be an `async def` function")
+        raise TypeError("the handler must be an `async def` function; the decorator takes no arguments")
 
 
 async def _log_error(error: BaseException, entry: Entry | None) -> None:
