@@ -15,6 +15,8 @@ const PAGE = 20;
 const ATTEMPTS_MAX = 5;
 /** How long `stop` waits for running handlers. Unfinished handlers run again at the next start. */
 const STOP_MS = 5000;
+/** The prefix of a reply's idempotency key, in both SDKs. */
+const REPLY_PREFIX = "bot-";
 
 function checkedHandler(handler) {
   if (typeof handler === "function") return handler;
@@ -26,9 +28,20 @@ function logError(error, entry) {
   else console.error(`caucus-chat: ${error.message} (${error.code})`);
 }
 
+/** Records whether the handler has awaited a reply, and can therefore receive the reply's error. */
+class ReplyPromise extends Promise {
+  isAwaited = false;
+
+  // biome-ignore lint/suspicious/noThenProperty: this class is a promise
+  then(...callbacks) {
+    this.isAwaited = true;
+    return super.then(...callbacks);
+  }
+}
+
 /** The replies of one handler call. They are numbered, so that a repeated call uses the same idempotency keys. */
 class Replies {
-  pending = new Set();
+  #promises = [];
   #client;
   #message;
   #prefix;
@@ -56,6 +69,14 @@ class Replies {
     return this.#track(this.#client.stream(this.#message.conv, resumable, { ...others, resume }));
   };
 
+  /** Waits for all replies. Returns the errors of those that the handler did not await. */
+  settle = async () => {
+    const errors = [];
+    for (const { promise, result } of this.#promises)
+      await promise.catch(error => result.isAwaited || errors.push(error));
+    return errors;
+  };
+
   #withDefaults(options = {}) {
     if (typeof options !== "object" || !options || Array.isArray(options))
       throw new TypeError("the second argument must be an options object, as in reply(text, { actions })");
@@ -65,10 +86,10 @@ class Replies {
   }
 
   #track(promise) {
-    const forget = () => this.pending.delete(promise);
-    this.pending.add(promise);
-    promise.then(forget, forget);
-    return promise;
+    const result = ReplyPromise.resolve(promise);
+    Promise.prototype.then.call(result, null, () => {}); // `settle` returns the error
+    this.#promises.push({ promise, result });
+    return result;
   }
 
   async #send(body, options) {
@@ -286,20 +307,29 @@ export class Bot {
     return (ev === "message.acted" ? message?.from === me && from !== me : isNew(message)) && message;
   }
 
+  /** Whether another Bot sent the message as a reply. Two bots would answer each other's replies indefinitely. */
+  async #isBotReply({ from, cid }) {
+    if (from === this.client.me || !cid?.startsWith(REPLY_PREFIX)) return false;
+    // Check the author too, because a user could choose such a `cid` to evade a moderation bot.
+    const { profiles } = await this.client.request("profile.get", { users: [from] });
+    return profiles.some(profile => profile.bot);
+  }
+
   /** Runs an entry's handlers. Throws if they must run again. */
   async #handle(entry) {
     const message = await this.#findMessage(entry);
-    if (!message) return;
+    if (!message || (await this.#isBotReply(message))) return;
     const click = entry.ev === "message.acted" ? entry : undefined;
     const text = bodyTextOf(click && message.decided?.body ? message.decided : message);
     for (const [index, handler] of this.#handlers[click ? "click" : "message"].entries()) {
-      const { reply, stream, pending } = new Replies(this.client, message, `bot-${entry.id}-${index}`);
+      const { reply, stream, settle } = new Replies(this.client, message, `${REPLY_PREFIX}${entry.id}-${index}`);
       try {
         await handler({ message, text, reply, stream, ...(click && { click }) });
-        await Promise.all(pending); // replies that the handler did not await
+        const [error] = await settle();
+        if (error) throw error;
       } catch (error) {
         this.#report(error, entry);
-        await Promise.allSettled(pending);
+        await settle();
         if (!(error instanceof CaucusError && error.retry)) continue;
         const attempts = (this.#attempts.get(entry.conv) ?? 0) + 1;
         this.#attempts.set(entry.conv, attempts);

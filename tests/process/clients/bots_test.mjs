@@ -179,6 +179,29 @@ for (const language of LANGUAGES)
       );
     });
 
+    test("skips another bot's replies, but not its other messages or a user's imitation", async t => {
+      const bot = await install(t, "four");
+      const other = new CaucusServer({ url: node.http, key: await addKey(node, "other", "member") });
+      const chat = await Chat.open(caucus, "four", 0, ["ann", "four", "other"]);
+      bot.start();
+      await other.send(chat.conv, { text: "request" });
+      const [{ cid }] = await chat.expect("re request");
+      await other.send(chat.conv, { text: "reply" }, { cid });
+      await chat.say("imitation", { cid });
+      await chat.expect("re request", "re imitation");
+    });
+
+    // Python itself warns about a coroutine that is never awaited.
+    if (language === "mjs")
+      test("reports an unawaited reply that fails before the handler returns", async t => {
+        const bot = await install(t, "five");
+        const chat = await Chat.open(caucus, "five", 0);
+        for (const text of ["unawaited", "stop"]) await chat.say(text);
+        bot.start();
+        assert.equal(await bot.ends(), 0);
+        assert.deepEqual(bot.output.match(/reported [\w ]+/g), ["reported unknown option misspelt"]);
+      });
+
     test("handles messages that reuse seqs after a rollback of the server", async t => {
       const bot = await install(t, "three");
       const chat = await Chat.open(caucus, "three", 0);

@@ -27,7 +27,11 @@ bot.onMessage(async ({ text, reply, stream }) => {
   if (text === "stop") bot.stop();
   if (text === "ask") await reply("sure?", { actions: [{ id: "yes", label: "Yes" }], once: true });
   else if (text === "stream") await stream(words, { resume: "continue" });
-  else if (text === "twice") {
+  else if (text === "unawaited") {
+    await reply("caught", { caught: true }).catch(() => {});
+    reply("lost", { misspelt: true });
+    await reply("sent");
+  } else if (text === "twice") {
     const { seq } = await reply(`first in ${RUN}`);
     await hangInFirstRun();
     await reply(`second in ${RUN}`, { reply_to: seq });

@@ -26,6 +26,8 @@ _ATTEMPTS_MAX = 5
 _STOP_S = 5.0
 """How long `stop` waits for running handlers. Unfinished handlers run again at the next start."""
 _PERMANENT_RETRY_S = 15.0
+_REPLY_PREFIX = "bot-"
+"""The prefix of a reply's idempotency key, in both SDKs."""
 
 _log = logging.getLogger("caucus_chat")
 
@@ -312,13 +314,20 @@ class Bot:
             return message if message.get("from") == me and entry["from"] != me else None
         return message if "body" in message and message["from"] != me and "imported" not in message else None
 
+    async def _is_bot_reply(self, message: Any) -> bool:
+        """Whether another Bot sent the message as a reply. Two bots would answer each other's replies indefinitely."""
+        if message["from"] == self.client.me or not message.get("cid", "").startswith(_REPLY_PREFIX):
+            return False
+        # Check the author too, because a user could choose such a `cid` to evade a moderation bot.
+        return any(profile.get("bot") for profile in await self.client.profiles([message["from"]]))
+
     async def _handle(self, entry: Any) -> None:
         """Runs an entry's handlers. Raises a CaucusError if they must run again."""
-        if not (message := await self._find_message(entry)):
+        if not (message := await self._find_message(entry)) or await self._is_bot_reply(message):
             return
         is_click = entry.get("ev") == "message.acted"
         for index, handler in enumerate(self._click_handlers if is_click else self._message_handlers):
-            arguments = self.client, message, f"bot-{entry['id']}-{index}"
+            arguments = self.client, message, f"{_REPLY_PREFIX}{entry['id']}-{index}"
             try:
                 await handler(ClickContext(*arguments, entry) if is_click else MessageContext(*arguments))
             except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was cancelled
