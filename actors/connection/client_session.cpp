@@ -14,6 +14,16 @@
 
 namespace caucus {
 
+namespace {
+
+/// Whether the API key alone determines the client's permissions. All other
+/// clients take theirs from the account, which can change.
+bool has_privileged_key(const client_context& client) {
+  return client.has_key && !client.is_bot();
+}
+
+} // namespace
+
 /// The state of a `hello` while its token is being verified.
 struct client_session::pending_hello {
   command_ref ref;
@@ -152,7 +162,7 @@ void client_session::subscribe(expect_session request,
 }
 
 void client_session::check_first_token() {
-  if (client_.is_backend()) // the API key alone determines its permissions
+  if (has_privileged_key(client_))
     return begin_session();
   check_hello(make_token_check(hello_->user));
 }
@@ -287,7 +297,8 @@ void client_session::begin_session() {
     session_up{client_.user, client_.session, client_.node().actors.node, false,
                hello->quiet || client_.is_api_client(), hello->is_active},
     connection_actor{client_.self});
-  if (client_.is_backend()) // load the group subscriptions in the background
+  if (has_privileged_key(
+        client_)) // load the group subscriptions in the background
     recheck_token();
   commands_.answer(hello->ref, make_welcome(*hello));
   released_ = std::move(hello->behind);
@@ -512,12 +523,12 @@ void client_session::on_revoke(const revoke_sessions& revocation) {
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
     return client_.close(net::close_code::unauthorized);
-  awaits_rights_ = !client_.is_backend();
+  awaits_rights_ = !has_privileged_key(client_);
   recheck_token();
 }
 
 void client_session::follow_settings() {
-  if (!denied_ || hello_ || awaits_rights_ || client_.is_backend()
+  if (!denied_ || hello_ || awaits_rights_ || has_privileged_key(client_)
       || denied_ == client_.node().settings.get().denied_rights)
     return;
   awaits_rights_ = true;
@@ -545,13 +556,13 @@ void client_session::recheck_token() {
   close_if_key_ended();
   // A backend needs this request only to refresh its chat group
   // subscriptions. API key revocations arrive through the cluster map.
-  if (client_.closing || (client_.is_backend() && !wants_events()))
+  if (client_.closing || (has_privileged_key(client_) && !wants_events()))
     return;
   client_calls::call check{make_token_check(client_.user), {}};
   check.then = [this, number = ++rechecks_](const frame::reply* reply,
                                             const caf::error& why) {
     follow_groups(reply);
-    if (number != rechecks_ || client_.is_backend())
+    if (number != rechecks_ || has_privileged_key(client_))
       return;
     const bool was_awaited = std::exchange(awaits_rights_, false);
     const auto code = without_reason(to_errc(why));
@@ -566,7 +577,7 @@ void client_session::recheck_token() {
   };
   // Use a separate ordering key, so that a backend's commands do not wait
   // for this request's retries.
-  calls_.begin(client_.is_backend() ? ":groups" : "", std::move(check));
+  calls_.begin(has_privileged_key(client_) ? ":groups" : "", std::move(check));
 }
 
 } // namespace caucus
