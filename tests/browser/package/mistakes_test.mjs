@@ -12,6 +12,7 @@ import WebSocket from "ws";
 import { CLIENT_SIGNATURES, SHARED_SIGNATURES } from "../../../clients/javascript/client/signatures.js";
 import { addKey } from "../../process/lib/back_end.mjs";
 import { Node } from "../../process/lib/node.mjs";
+import { until } from "../../process/lib/wait.mjs";
 import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 import { importHooks } from "../support/hooks.mjs";
@@ -34,11 +35,12 @@ function reportsOf(call = () => {}, onReport = () => {}) {
   return reports;
 }
 
+/** Waits for a matching report, because a late warning from an earlier call can arrive first. */
 async function assertReported(call, pattern, label = String(call)) {
-  let timer;
-  const reports = await new Promise(resolve => {
-    timer = setTimeout(resolve, LONG_MS, []);
-    reportsOf(call, resolve);
+  let timer, reports;
+  await new Promise(resolve => {
+    timer = setTimeout(resolve, LONG_MS);
+    reports = reportsOf(call, all => pattern.test(all.join()) && resolve());
   });
   clearTimeout(timer);
   await settled();
@@ -225,6 +227,7 @@ describe("with a real node", () => {
     server = new CaucusServer({ url: node.ws, key });
     await server.putUser("ann");
     await server.putConversation(conv, { members: ["ann", "shop"] });
+    await until("Ann's group", async () => (await server.asUser("ann").listConversations()).conversations[0]);
     ({ token } = await server.token("ann"));
   });
   after(() => node.remove());

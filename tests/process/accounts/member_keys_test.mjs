@@ -32,7 +32,9 @@ const click = (client, { conv, seq }, more) =>
   outcome(client.ask("msg.act", { conv, seq, action: "yes", cid: randomUUID(), ...more }));
 
 before(async () => {
-  node = await Node.start({ args: ["--link-previews", "all", "--connections-per-user", "8"] });
+  // A bot sends more commands than the user that it is compared with, so a rate limit could affect only the bot.
+  const limits = ["--user-commands-per-second", "0", "--connections-per-user", "8"];
+  node = await Node.start({ args: ["--link-previews", "all", ...limits] });
   operate = backEnd(node, adminToken(node, 3600));
   shop = await connectKey("shop", "service");
   ann = await connectUser("ann");

@@ -209,6 +209,9 @@ for (const language of LANGUAGES)
       bot.start();
       await chat.say("lost");
       await chat.expect("re lost");
+      // The next handler starts once the reply is acknowledged. The bot would resend an unacknowledged reply.
+      await chat.say("throw");
+      await until("the next handler", () => bot.output.includes("handling throw"));
       await rollBack();
       await chat.say("new");
       await chat.expect("re new");

@@ -77,8 +77,6 @@ test("the agent lists, reads, searches and sends only in its own conversations",
   assert.deepEqual(await call("send_message", message), await call("send_message", message));
   const texts = async (...args) => (await call(...args)).messages.flatMap(({ text }) => text ?? []);
   await until("the search index", async () => (await ann.searchMessages({ text: "release" })).messages.length === 2);
-  assert.deepEqual(await texts("search_messages", { text: "release" }), [message.text]);
-  assert.deepEqual(await texts("read_messages", { conv }), [message.text]);
   const { conversations } = await until("the conversation list", async () => {
     const page = await call("list_conversations");
     return page.conversations.length > 0 && page;
@@ -87,6 +85,8 @@ test("the agent lists, reads, searches and sends only in its own conversations",
     conversations.map(row => row.conv),
     [conv],
   );
+  assert.deepEqual(await texts("search_messages", { text: "release" }), [message.text]);
+  assert.deepEqual(await texts("read_messages", { conv }), [message.text]);
   await assert.rejects(call("read_messages", { conv: "a:secret" }), /conversation/);
   await assert.rejects(call("send_message", { ...message, conv: "a:secret" }), /conversation/);
 });

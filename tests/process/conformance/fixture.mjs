@@ -91,8 +91,13 @@ export class Fixture {
 
   // -- the server -------------------------------------------------------------
 
-  async asBackend(op, fields) {
-    return (await backEnd(this.node, this.key)("POST", "commands", { op, ...fields })).ok;
+  /// Runs a command that must succeed. Retries temporary errors, as when a group is still being deleted.
+  asBackend(op, fields) {
+    return this.until(`${op} to succeed`, async () => {
+      const { ok, err } = await backEnd(this.node, this.key)("POST", "commands", { op, ...fields });
+      assert(ok || err.retry, `${op}: ${inspect(err)}`);
+      return ok;
+    });
   }
 
   asPeer(op, fields) {

@@ -23,7 +23,8 @@ async function startFcm(t) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const [url, folder] = [`http://127.0.0.1:${server.address().port}`, tempDir()];
   t.after(() => {
-    server.close().closeAllConnections();
+    server.close();
+    server.closeAllConnections();
     rmSync(folder, { recursive: true });
   });
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
