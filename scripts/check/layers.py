@@ -98,6 +98,7 @@ LIBRARIES = {
     "curses.h": ({CLI}, {".cpp"}),
     "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),
     "libxml": ({"net/outbound"}, {".cpp"}),
+    "md4c.h": ({"net"}, {".cpp"}),
     "hiredis": ({REDIS, CLI}, {".cpp"}),
     "openssl": ({"auth", "storage/files", "net", "net/outbound", "actors", CLI}, NOT_IN_HEADERS),
     "raft.h": ({"cluster/raft"}, {".c", ".h"}),
