@@ -110,7 +110,7 @@ export class CaucusClient extends BatchCommands {
   #active;
   #rights;
   #typists;
-  /** The owner of logged errors. Each connection replaces it, so that a later outage is logged again. */
+  /** The `warnOnce` key for background errors. Each connection replaces the key, so that every outage is logged. */
   #outage = {};
 
   constructor(options) {
@@ -226,7 +226,7 @@ export class CaucusClient extends BatchCommands {
     this.#events.emit(name, detail);
   }
 
-  /** Reports an error that no promise is certain to deliver. */
+  /** Reports a background error, for which the application may not be awaiting a promise. */
   #report = error => {
     if (this.#events.hasHandler("error")) this.emit("error", error);
     else warnOnce(this.#outage, `${error.message} (${error.code})`);
