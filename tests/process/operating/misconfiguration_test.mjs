@@ -28,7 +28,10 @@ async function startService(t) {
     service.serve(request, response);
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  t.after(() => server.close().closeAllConnections());
+  t.after(() => {
+    server.close();
+    server.closeAllConnections();
+  });
   return Object.assign(service, { url: `http://127.0.0.1:${server.address().port}` });
 }
 
