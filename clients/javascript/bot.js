@@ -8,6 +8,7 @@ import { retryWaitMs } from "./client/backoff.js";
 import { bearer, checkedOptions } from "./client/checks.js";
 import { bodyTextOf } from "./client/entries.js";
 import { CaucusError } from "./client/errors.js";
+import { warnOnce } from "./client/warnings.js";
 
 /** After this many entries, a conversation goes to the end of the queue, so that a backlog cannot starve the others. */
 const PAGE = 20;
@@ -95,13 +96,22 @@ class Replies {
   async #send(body, options) {
     const { conv } = this.#message;
     try {
-      return await this.#client.send(conv, body, options);
+      const ack = await this.#client.send(conv, body, options);
+      if (options.for) await this.#checkApprovers(options.for).catch(() => {}); // the reply itself has succeeded
+      return ack;
     } catch (error) {
       if (this.#client.outbox.get(options.cid, conv)) this.#client.discard(options.cid, conv);
       const earlier = error.code === "conflict" && (await this.#findSent(options.cid));
       if (!earlier) throw error;
       return { conv, seq: earlier.seq, id: earlier.id, ts: earlier.ts };
     }
+  }
+
+  /** The server accepts any user ids in `for`, because those users may join later. */
+  async #checkApprovers(users) {
+    const { conv } = this.#message;
+    const { members } = await this.#client.request("conv.members", { conv, users });
+    if (members.length === 0) warnOnce(this.#client, `no member of ${conv} can click buttons that are for ${users}`);
   }
 
   /** Finds the reply that an earlier call of the handler sent with different content. */

@@ -26,6 +26,8 @@ bot.onMessage(async ({ text, reply, stream }) => {
   if (text === "retry") throw new CaucusError("unavailable", "temporary", { retry: true, retry_after_ms: 1 });
   if (text === "stop") bot.stop();
   if (text === "ask") await reply("sure?", { actions: [{ id: "yes", label: "Yes" }], once: true });
+  else if (text.startsWith("for "))
+    await reply(text, { actions: [{ id: "yes", label: "Yes" }], once: true, for: [text.slice(4)] });
   else if (text === "stream") await stream(words, { resume: "continue" });
   else if (text === "unawaited") {
     await reply("caught", { caught: true }).catch(() => {});

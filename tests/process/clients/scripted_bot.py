@@ -40,6 +40,8 @@ async def answer(ctx):
         bot.stop()
     if ctx.text == "ask":
         await ctx.reply("sure?", actions=[{"id": "yes", "label": "Yes"}], once=True)
+    elif ctx.text.startswith("for "):
+        await ctx.reply(ctx.text, actions=[{"id": "yes", "label": "Yes"}], once=True, for_=[ctx.text[4:]])
     elif ctx.text == "stream":
         await ctx.stream(words, resume="continue")
     elif ctx.text == "twice":

@@ -61,11 +61,15 @@ class MessageContext:
             raise TypeError("actions, once and for_ are options, not body fields: reply(text, actions=...)")
         conv, options = self.message["conv"], self._with_defaults(options)
         try:
-            return await self._client.send(conv, {"text": body} if isinstance(body, str) else body, **options)
+            ack = await self._client.send(conv, {"text": body} if isinstance(body, str) else body, **options)
         except CaucusError as error:
             if error.code == "conflict" and (earlier := await self._find_sent(options["cid"])):
                 return earlier
             raise
+        if options.get("for_"):
+            with contextlib.suppress(CaucusError):  # the reply itself has succeeded
+                await self._check_approvers(list(options["for_"]))
+        return ack
 
     async def stream(
         self, source: Source | ResumableSource, *, resume: Resume = "replace", **options: Any
@@ -80,6 +84,12 @@ class MessageContext:
     def _with_defaults(self, options: dict[str, Any]) -> dict[str, Any]:
         thread = {"reply_to": self.message["seq"], "thread_only": True} if "thread_only" in self.message else {}
         return {**thread, **options, "cid": options.get("cid") or next(self._cids)}
+
+    async def _check_approvers(self, users: list[str]) -> None:
+        """The server accepts any user ids in `for`, because those users may join later."""
+        conv = self.message["conv"]
+        if not (await self._client.command("conv.members", conv=conv, users=users))["members"]:
+            _log.warning("no member of %s can click buttons that are for %s", conv, ",".join(users))
 
     async def _find_sent(self, cid: str) -> Ack | None:
         """Finds the reply that an earlier call of the handler sent with different content."""
