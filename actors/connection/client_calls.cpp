@@ -260,7 +260,7 @@ const caf::message& client_calls::message_to_send(ticket id) {
 
 /// Resends an admin's rejected request with admin permissions, like `sudo`.
 /// Only this second attempt is audited, so an admin's ordinary chat activity
-/// stays out of the audit log. Returns true if the request will be resent.
+/// stays out of the audit log. Returns false if `why` still applies.
 bool client_calls::escalate(ticket id, errc why) {
   auto& own = scheduler_.at(id);
   if ((why != errc::conv_not_found && without_reason(why) != errc::forbidden)
@@ -270,7 +270,10 @@ bool client_calls::escalate(ticket id, errc why) {
   call.privileged = true;
   commands_.audit(own.ref, call.op,
                   call.user == client_.user ? user_id{} : call.user);
-  scheduler_.resend(id);
+  if (grants_group_access(call.op) && client_.is_admin_with_old_login())
+    failed(id, caf::make_error(errc::login_too_old));
+  else
+    scheduler_.resend(id);
   return true;
 }
 

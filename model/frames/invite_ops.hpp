@@ -186,7 +186,7 @@ struct invite_info {
     d.optional("code",
                api::when(invite.code.size() > invite_id_size, invite.code),
                "The secret code in the link `BASE/#i=CODE`. Returned only to "
-               "the link's creator.");
+               "the link's creator. A server admin may need a recent login.");
     d.optional("conv", api::when(invite.has_group(), invite.conv));
     d.optional("title", title, api::title);
     d.required("creator", invite.creator);

@@ -60,6 +60,8 @@ reply_task run_in_connection(command_context context,
     context.commands.charge_cost(1);
     const auto creator = AWAIT(read_account(context, info.hook.creator));
     info.is_active = info.is_active && info.hook.is_backed_by(creator);
+    if (context.client.is_admin_with_old_login()) // as for `hook.create`
+      info.hook.token = info.hook.id();
   }
   co_return page;
 }

@@ -15,6 +15,23 @@ invite_policy invite_policy_of(const command_context& context) {
   return context.client.node().settings.get().invites;
 }
 
+/// Whether an admin's invite lets new users register, but a member's would not.
+bool is_invite_for_admins(const invite_policy& policy, bool has_group) {
+  return policy.may_invite(user_role::admin)
+         && !(has_group ? policy.may_register(user_role::member)
+                        : policy.members_invite);
+}
+
+/// Reading an invite code needs a recent login whenever creating it does.
+bool is_code_withheld(const command_context& context,
+                      const invite_row& invite) {
+  const auto policy = invite_policy_of(context);
+  return context.client.is_admin_with_old_login()
+         && (invite.privileged
+             || (policy.mode != registration::open
+                 && is_invite_for_admins(policy, invite.has_group())));
+}
+
 task<frame::invite_info> look_up_invite(command_context context,
                                         std::string code_or_id) {
   const auto reply = AWAIT(context.call_list(
@@ -65,11 +82,8 @@ reply_task run_in_connection(command_context context,
                           policy.mode == registration::closed
                             ? "registration is closed on this server"
                             : "only admins may invite users to this server");
-  // An invite that lets new users register is an audited admin action, unless
-  // members may create such invites too.
-  if (context.by.role == user_role::admin && policy.may_invite(context.by.role)
-      && !(has_group ? policy.may_register(user_role::member)
-                     : policy.members_invite)) {
+  if (context.by.role == user_role::admin
+      && is_invite_for_admins(policy, has_group)) {
     context.audit(request);
     if (policy.mode != registration::open
         && context.client.is_admin_with_old_login())
@@ -107,6 +121,8 @@ reply_task run_in_connection(command_context context,
     }
     auth::decrypt_secret(*context.client.services->tokens, invite.secret,
                          invite.code);
+    if (is_code_withheld(context, invite))
+      invite.code = invite_id(invite.code);
     if (!invite_policy_of(context).allows(invite, creators[invite.creator]))
       info.mark_revoked();
   }
