@@ -25,13 +25,16 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                                   net::caller from,
                                   std::optional<token_facts> by) {
   const auto now = steps.services().now();
+  const bool stores_key
+    = steps.services().settings.cluster_version() >= version_1_1;
   const record_login change{who.user,
                             {.id = who.token.hash,
                              .began_ms = who.login_ms,
                              .renewed_ms = now,
                              .expires_ms = who.expires_ms,
                              .address = net::address_text(from.address),
-                             .agent = printable_agent(from.agent)},
+                             .agent = printable_agent(from.agent),
+                             .key_id = stores_key ? who.key_id : std::nullopt},
                             who.token.epoch,
                             by};
   const auto applied = AWAIT(steps.commit(shard_of(who.user), change));
@@ -96,6 +99,7 @@ account_task make_login_token(account_steps& steps,
                                           ? services.settings.session_lifetime()
                                           : limits::token_lifetime;
   who.expires_ms = whole_seconds(now + in_ms(lifetime));
+  who.key_id = services.token_keys->newest().id;
   if (row.lists_all_logins
       || services.settings.cluster_version() >= version_1_0) {
     const auto by = renewed ? std::optional{who.token} : std::nullopt;
@@ -118,6 +122,9 @@ account_task make_login_token(account_steps& steps,
   auto answer = account_success(who.user);
   answer.expires_ms = who.expires_ms;
   answer.token = steps.tokens().issue(who, now);
+  // The session list would omit a session that is recorded with a revoked key.
+  if (steps.tokens().has_key_ended(who.key_id, now))
+    co_return error_with(errc::unavailable);
   co_return answer.token.empty() ? account_refusal(errc::internal) : answer;
 }
 
@@ -152,6 +159,9 @@ account_task read_logins(account_steps& steps, auth::claims who,
   AWAIT(require_listed(steps, who, row, from));
   auto found = AWAIT(steps.ask_router(read_user_logins{who.user}));
   const auto now = steps.services().now();
+  for (auto& state : found.all)
+    if (steps.tokens().has_key_ended(state.login.key_id, now))
+      state.login.expires_ms = state.login.renewed_ms;
   std::erase_if(found.all,
                 [now](const login_state& state) { return state.is_over(now); });
   for (auto& state : found.all)

@@ -6,6 +6,7 @@
 #include "support/version_marks.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,6 +32,9 @@ struct login_info {
   /// True if this login session began before the server started recording
   /// sessions. Its first token therefore has no `token_facts::serial`.
   bool is_adopted = false;
+  std::optional<unix_ms> key_id{}; // the signing key of the latest token
+
+  static constexpr std::tuple added_fields{added_field{&login_info::key_id, 4}};
 
   bool operator==(const login_info&) const = default;
 };

@@ -74,6 +74,7 @@ struct login_commands : state_machine {
     } else {
       login.began_ms = before.front().began_ms;
       login.is_adopted = before.front().is_adopted;
+      login.key_id = std::max(login.key_id, before.front().key_id);
       login.expires_ms = std::max(login.expires_ms, before.front().expires_ms);
     }
     all.push_back(login);

@@ -41,6 +41,23 @@ task<frame::invite_info> look_up_invite(command_context context,
   co_return error_with(errc::forbidden, unknown_invite_text);
 }
 
+/// The code derives from `cid` and the signing key, so that a retry finds its
+/// link. The first attempt may have used the previous signing key.
+task<std::string> choose_invite_code(command_context context, invite_row invite,
+                                     std::string cid) {
+  const auto keys = context.client.node().token_keys->all();
+  if (!cid.empty() && keys.size() > 1) {
+    const auto earlier = auth::make_invite_code(
+      auth::token_authority{keys[1].bytes}, invite, cid);
+    const auto reply = AWAIT(context.call_list(
+      make_invite_lookup(earlier, context.by.user, context.now())));
+    if (invite_in(reply) != nullptr)
+      co_return earlier;
+  }
+  co_return auth::make_invite_code(*context.client.services->tokens, invite,
+                                   cid);
+}
+
 reply_task store_invite(command_context context, frame::invite_create request) {
   const auto creator = AWAIT(read_account(context, context.by.user));
   const auto& client = context.client;
@@ -56,7 +73,7 @@ reply_task store_invite(command_context context, frame::invite_create request) {
   if (request.expires_s != 0)
     invite.expires_ms = invite.created_ms + unix_ms{request.expires_s} * 1000;
   const auto& tokens = *client.services->tokens;
-  const auto code = auth::make_invite_code(tokens, invite, request.cid);
+  const auto code = AWAIT(choose_invite_code(context, invite, request.cid));
   invite.code = invite_id(code);
   invite.secret = auth::encrypt_secret(tokens, code);
   const auto make = [invite, rights = context.by.rights](bool privileged) {

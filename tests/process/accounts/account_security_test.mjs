@@ -158,6 +158,15 @@ test("session-lifetime applies to password logins and old signing keys, but not 
   assert.equal(daysUntil(Number(readFileSync(join(node.data, "token.key")).subarray(-8).readBigUInt64LE())), 90);
 });
 
+test("after a signing key is revoked, its sessions are not listed, and a retry finds its invite link", async () => {
+  const invite = async () => (await post("commands", { op: "invite.create", cid: "once" }, key)).ok.code;
+  const code = await invite();
+  await operate("POST", "admin/token-key/rotate", { now: true });
+  assert.equal(await invite(), code);
+  const { token } = await node.login("root");
+  assert.equal((await backEnd(node, token)("GET", "logins")).logins.length, 1);
+});
+
 test("at the cluster version of 1.0.0, tokens last 7 days and the new features must wait", async t => {
   const old = await Node.start({ program: `${binary}-older`, wrap: ["env", "PRETEND_VERSION=3"] });
   t.after(() => old.remove());
