@@ -105,6 +105,7 @@ struct token_authority::grants {
   std::uint64_t login_id = 0; // the session id; requires `serial`
   std::uint64_t serial = 0;
   std::string created_by{};
+  bool is_unlisted = false;
 };
 
 token_authority::token_authority(std::string secret_bytes,
@@ -143,7 +144,8 @@ std::string token_authority::issue(const claims& who, unix_ms now) const {
                .login_ms = who.login_ms,
                .login_id = who.token.hash,
                .serial = who.token.serial,
-               .created_by = who.created_by.value()},
+               .created_by = who.created_by.value(),
+               .is_unlisted = who.token.is_unlisted},
               now);
 }
 
@@ -175,10 +177,11 @@ errc token_authority::verify(std::string_view token, unix_ms now, claims& out,
     return note(errc::bad_token, token_fault::role,
                 "an operator token or an activation link cannot authenticate a "
                 "user connection");
-  out = claims{user_id{found.user},
-               found.expires_ms,
-               {found.serial != 0 ? found.login_id : hash_of(token),
-                found.epoch, found.issued_ms, 0, found.serial}};
+  out
+    = claims{user_id{found.user},
+             found.expires_ms,
+             {found.serial != 0 ? found.login_id : hash_of(token), found.epoch,
+              found.issued_ms, 0, found.serial, found.is_unlisted}};
   out.login_ms = found.login_ms;
   out.key_id = found.key_id;
   out.created_by = user_id{found.created_by};
@@ -376,6 +379,8 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   if (grants.login_ms != 0)
     jwt_add_grant_int(raw, "auth_time",
                       static_cast<long>(grants.login_ms / 1000));
+  if (grants.is_unlisted)
+    jwt_add_grant_int(raw, "unlisted", 1);
   if (grants.serial != 0) {
     jwt_add_grant(raw, "sid", std::to_string(grants.login_id).c_str());
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
@@ -434,7 +439,8 @@ errc token_authority::open(std::string_view token, unix_ms now,
          signer->id,
          leading_number(text_in(found, "sid")),
          static_cast<std::uint64_t>(number("serial")),
-         text_in(found, "client_id")};
+         text_in(found, "client_id"),
+         number("unlisted") != 0};
   return out.expires_ms <= now ? errc::token_expired : errc::none;
 }
 

@@ -83,6 +83,22 @@ task<> require_listed(account_steps& steps, auth::claims who,
     AWAIT(put_into_list(steps, who, from, who.token));
 }
 
+account_task sign_login(account_steps& steps, auth::claims who,
+                        bool only_listed, unix_ms now) {
+  who.token.is_unlisted
+    = who.token.serial == 0
+      && steps.services().settings.cluster_version() >= version_1_1;
+  if (who.token.serial == 0 && !who.token.is_unlisted && only_listed)
+    co_return error_with(errc::unavailable, "The server's disk is full.");
+  auto answer = account_success(who.user);
+  answer.expires_ms = who.expires_ms;
+  answer.token = steps.tokens().issue(who, now);
+  // The session list would omit a session that is recorded with a revoked key.
+  if (steps.tokens().has_key_ended(who.key_id, now))
+    co_return error_with(errc::unavailable);
+  co_return answer.token.empty() ? account_refusal(errc::internal) : answer;
+}
+
 /// Records the session and signs its token. File-local, so that callers cannot
 /// bypass the 2FA check in `issue_token`.
 account_task make_login_token(account_steps& steps,
@@ -117,15 +133,7 @@ account_task make_login_token(account_steps& steps,
     else if (!is_leader_behind)
       co_return serial.error();
   }
-  if (who.token.serial == 0 && row.tokens.only_listed)
-    co_return error_with(errc::unavailable, "The server's disk is full.");
-  auto answer = account_success(who.user);
-  answer.expires_ms = who.expires_ms;
-  answer.token = steps.tokens().issue(who, now);
-  // The session list would omit a session that is recorded with a revoked key.
-  if (steps.tokens().has_key_ended(who.key_id, now))
-    co_return error_with(errc::unavailable);
-  co_return answer.token.empty() ? account_refusal(errc::internal) : answer;
+  co_return AWAIT(sign_login(steps, who, row.tokens.only_listed, now));
 }
 
 } // namespace

@@ -28,9 +28,13 @@ struct token_facts {
   /// session, and so on (`token_rule::last_serial`). 0 if the token belongs to
   /// no recorded session.
   std::uint64_t serial = 0;
+  /// True if the token has no recorded session although sessions were already
+  /// tracked: an SSO account's JWT, or a token issued while the disk was full.
+  bool is_unlisted = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&token_facts::serial, 3}};
+    added_field{&token_facts::serial, 3},
+    added_field{&token_facts::is_unlisted, 4}};
 
   bool operator==(const token_facts&) const = default;
 };
@@ -76,8 +80,8 @@ struct token_rule {
   std::vector<std::uint64_t> login_ids{};
   std::uint64_t last_serial = 0; // the number of sessions ever recorded
   /// True if the user has revoked the tokens that predate session tracking
-  /// (those without a `token_facts::serial`). Only tokens in `login_ids` are
-  /// then valid.
+  /// (those without a `token_facts::serial`). Only tokens in `login_ids`, and
+  /// those with `token_facts::is_unlisted`, are then valid.
   bool only_listed = false;
 
   static constexpr std::tuple added_fields{
@@ -98,7 +102,8 @@ struct token_rule {
   [[nodiscard]] bool allows(const token_facts& token) const {
     return !disabled && token.issuer == issuer && is_current(token)
            && std::ranges::count(ended, token.hash, &ended_token::hash) == 0
-           && ((token.serial == 0 && !only_listed) || lists(token));
+           && ((token.serial == 0 && (token.is_unlisted || !only_listed))
+               || lists(token));
   }
 
   /// Like `allows`, but for a cached copy of the revocation state, which may be

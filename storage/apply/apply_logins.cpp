@@ -152,7 +152,8 @@ struct login_commands : state_machine {
       for (const auto& device : rows.devices.all)
         if (device.login == login.id)
           outbox_rows += run(unregister_device{rows.user, device.device});
-      if (login.is_adopted && !rows.credentials.tokens.only_listed)
+      if (login.is_adopted
+          && (version_ >= version_1_1 || !rows.credentials.tokens.only_listed))
         outbox_rows
           += run(end_token{rows.user, login.id, login.expires_ms, now_ms});
     }

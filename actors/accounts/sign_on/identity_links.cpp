@@ -76,6 +76,7 @@ task<auth::claims> enter_with_jwt(auth::claims who,
   who.user = account.user;
   who.token.issuer = 0;
   who.token.epoch = account.tokens.epoch;
+  who.token.is_unlisted = true;
   co_return who;
 }
 
