@@ -142,8 +142,10 @@ struct conv_remove {
     d.required("conv", conv);
     d.required("members", members, api::people_change);
     d.error(errc::conflict, "The group would be left without an owner.");
-    d.error(errc::not_member, "None of the users in `members` is a current or "
-                              "known former member of the group.");
+    d.error(errc::not_member,
+            "None of the users in `members` is a current or "
+            "known former member of the group. For a group admin, one unknown "
+            "user is enough to fail the command.");
   }
 
   void named_rights(auto& need) const {

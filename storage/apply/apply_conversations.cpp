@@ -308,10 +308,12 @@ struct conversation_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (auto verdict = check_remove(command, at); verdict.error != errc::none)
       return verdict;
-    if (has_sanctions() && at.is_admin() && names_only_non_members(command))
-      return refused(errc::not_member,
-                     "This group has no record of this user. To ban them, "
-                     "first time them out, and then remove them.");
+    if (has_sanctions() && at.is_admin())
+      if (const auto* user = find_unbannable(command))
+        return refused(
+          errc::not_member,
+          "This group has no record of " + user->value()
+            + ". To ban them, first time them out, and then remove them.");
     auto& row = at.conv->row;
     const bool was_large = uses_channel(row);
     const auto users = remove_members(command, at);
@@ -570,26 +572,38 @@ struct conversation_commands : state_machine {
 
   // -- former members --------------------------------------------------------
 
-  /// Whether all users to remove are unknown to the chat group, as either
-  /// current or former members. The group has no record of authors of imported
-  /// messages, or of members who left under 1.0.0-rc.1 (cluster version 2).
-  bool names_only_non_members(const remove_people& command) {
-    return std::ranges::none_of(command.users, [&](const user_id& user) {
-      return user == command.from
-             || view_.member(keys_, command.conv, user) != nullptr
-             || view_.exists(keys_.mute(command.conv, user));
-    });
+  /// Whether the command may store bans of users unknown to the group. A group
+  /// admin's may not, because the daily write quota does not limit removals.
+  [[nodiscard]] bool bans_unknown_users(const remove_people& command) const {
+    return version_ >= version_1_1 && command.privileged;
+  }
+
+  /// Returns a user who makes the removal fail by being neither a current nor a
+  /// known former member, or null. The group has no record of authors of
+  /// imported messages, or of members who left under 1.0.0-rc.1.
+  const user_id* find_unbannable(const remove_people& command) {
+    const auto is_unknown = [&](const user_id& user) {
+      return user != command.from
+             && view_.member(keys_, command.conv, user) == nullptr
+             && !view_.exists(keys_.mute(command.conv, user));
+    };
+    if (std::ranges::all_of(command.users, is_unknown))
+      return &command.users.front();
+    if (version_ < version_1_1 || bans_unknown_users(command))
+      return nullptr;
+    const auto found = std::ranges::find_if(command.users, is_unknown);
+    return found == command.users.end() ? nullptr : &*found;
   }
 
   /// Records that a user left the chat group, so that leaving neither ends a
   /// moderation timeout nor evades a ban. `member` is null if the user has
-  /// already left. Nothing is stored for users unknown to the group, because
-  /// the daily write quota does not limit removals.
+  /// already left, or has never joined.
   void note_departure(const remove_people& command, const user_id& user,
                       const apply_view::cached_member* member, bool by_admin) {
     const auto key = keys_.mute(command.conv, user);
     mute_row former;
-    if (!view_.read(key, former) && member == nullptr)
+    if (!view_.read(key, former) && member == nullptr
+        && !bans_unknown_users(command))
       return;
     if (user == command.from && view_.exists(keys_.sweep(user)))
       return view_.erase(key); // the account has been deleted

@@ -162,8 +162,7 @@ TEST_CASE_FIXTURE(club, "only removal by an admin bans a former member") {
   remove(cat, {bob});
   CHECK(add(bob, {bob}).fresh);
   remove(bob, {bob});
-  remove(ann, {bob, dan});
-  CHECK_FALSE(row<mute_row>(keys.mute(group, dan))); // Dan was never a member
+  remove(ann, {bob});
   for (const unix_ms until_ms : {INT64_MAX, unix_ms{0}})
     run(mute_member{group, ann, bob, until_ms, next()});
   CHECK(add(bob, {bob}).error == errc::forbidden);
@@ -201,6 +200,20 @@ TEST_CASE_FIXTURE(club, "a removal fails if the member could simply rejoin") {
   run(mute_member{group, ann, bob, 1, next()});
   CHECK(remove(ann, {bob}) == apply_result{});
   CHECK(add(bob, {bob}).error == errc::forbidden);
+}
+
+TEST_CASE_FIXTURE(club, "a removal bans all of its users, or fails") {
+  open(ann);
+  CHECK(remove(ann, {bob, dan}).error == errc::not_member);
+  CHECK(member(bob));
+  cluster_version = version_1_0;
+  CHECK(remove(ann, {cat, dan}).fresh);
+  CHECK_FALSE(row<mute_row>(keys.mute(group, dan))); // Dan was never a member
+  cluster_version = newest_version;
+  remove_people by_backend{group, user_id{"shop"}, {bob, dan}, next()};
+  by_backend.privileged = true;
+  CHECK(run(by_backend).fresh);
+  CHECK(add(dan, {dan}).error == errc::forbidden);
 }
 
 TEST_CASE_FIXTURE(club, "a timed-out last owner can leave") {
