@@ -198,22 +198,25 @@ struct account_commands : state_machine {
       view_.erase(keys_.logins(user));
       note_removed_text(account.credentials.tokens.since_ms);
     }
+    const auto rows = note_newcomer(user, account);
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.credentials);
     index_user(user, account.row);
-    const auto rows = note_newcomer(user, account);
     return rows + (account.loses_devices ? store_devices(user, {}) : 0);
   }
 
   /// Queues a newly activated user to join the server's default chat groups,
-  /// however the account was created. Returns the number of tasks queued in the
-  /// cross-shard outbox.
-  std::uint32_t note_newcomer(const user_id& user,
-                              const account_rows& account) {
+  /// once the account is neither restricted nor disabled. Returns the number of
+  /// tasks queued in the cross-shard outbox.
+  std::uint32_t note_newcomer(const user_id& user, account_rows& account) {
     const auto& row = account.row;
-    if (version_ < version_1_0 || account.was_claimed || row.unclaimed
-        || row.restricted || row.disabled
-        || account.credentials.tokens.issuer == key_issuer())
+    auto& is_waiting = account.credentials.awaits_default_groups;
+    if (version_ < version_1_0 || (account.was_claimed && !is_waiting)
+        || row.unclaimed || account.credentials.tokens.issuer == key_issuer())
+      return 0;
+    const bool may_join = !row.restricted && !row.disabled;
+    is_waiting = !may_join && version_ >= version_1_1;
+    if (!may_join)
       return 0;
     return put_outbox({{.user = user, .work = newcomer{}}});
   }

@@ -65,12 +65,15 @@ struct credentials_row {
   /// Set if an external JWT created this SSO account: the hash of the issuer,
   /// whose JWTs can also access the account by username.
   std::uint64_t jwt_issuer = 0;
+  /// True if the account has been restricted or disabled since its activation.
+  bool awaits_default_groups = false;
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
     added_field{&credentials_row::lists_all_logins, 3},
     added_field{&credentials_row::second_factor, 3},
-    added_field{&credentials_row::jwt_issuer, 4}};
+    added_field{&credentials_row::jwt_issuer, 4},
+    added_field{&credentials_row::awaits_default_groups, 4}};
 };
 
 struct logins_row {
