@@ -27,13 +27,26 @@ bool client_commands::admit(const frame::op& op) {
   return true;
 }
 
+audit_event client_commands::make_audit_event(const frame::op& op,
+                                              const user_id& as) const {
+  return {client_.user.value(),
+          client_.is_operator ? "operator" : to_string(client_.role),
+          audit_text(op, as), name_credential(client_.token),
+          net::address_text(client_.out ? client_.out->address() : 0)};
+}
+
+void client_commands::audit_denial(const frame::command& command) const {
+  const auto event = make_audit_event(command.op, command.as);
+  if (!client_.node().audit.add_limited(event, errc::forbidden,
+                                        stable_hash(event.by), client_.now()))
+    client_.node().events.add(log_level::warning, "audit_lines_dropped", {},
+                              "too many denied commands, the last from "
+                                + event.by);
+}
+
 void client_commands::audit(command_ref ref, const frame::op& op,
                             const user_id& as) {
-  const audit_event event{
-    client_.user.value(),
-    client_.is_operator ? "operator" : to_string(client_.role),
-    audit_text(op, as), name_credential(client_.token),
-    net::address_text(client_.out ? client_.out->address() : 0)};
+  const auto event = make_audit_event(op, as);
   audited_.emplace_front(std::piecewise_construct, std::tie(ref.ticket),
                          std::tie(client_.node().audit, event));
 }

@@ -59,6 +59,10 @@ public:
   /// finishes. `as` is the user on whose behalf the command runs, or empty.
   void audit(command_ref ref, const frame::op& op, const user_id& as);
 
+  /// Logs a command that the caller's server role does not allow. These lines
+  /// are rate-limited, because any user can trigger them.
+  void audit_denial(const frame::command& command) const;
+
   /// Each of these sends the response and finishes the command, so call exactly
   /// one. An error without a message gets the default message for its code.
   void answer(command_ref ref, const frame::reply& reply);
@@ -76,6 +80,8 @@ public:
   }
 
 private:
+  [[nodiscard]] audit_event make_audit_event(const frame::op& op,
+                                             const user_id& as) const;
   [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
   void end_command(command_ref ref, errc code, std::size_t answer_bytes);
 

@@ -300,11 +300,13 @@ private:
       return {is_authenticated ? errc::already_hello : errc::none, {}};
     if (!is_authenticated)
       return {errc::hello_required, {}};
-    if (auto why = refusal_of_as(client_.role, command); why.code != errc::none)
-      return why;
-    if (auto why = refusal_by_role(client_.role, command.op);
-        why.code != errc::none)
-      return why;
+    auto denial = refusal_of_as(client_.role, command);
+    if (denial.code == errc::none)
+      denial = refusal_by_role(client_.role, command.op);
+    if (denial.code == errc::forbidden)
+      commands_.audit_denial(command);
+    if (denial.code != errc::none)
+      return denial;
     if (visit([this](const auto& one) { return is_behind(one); }, command.op)) {
       ++client_.node().metrics.frames.sends_refused;
       return {errc::rate_limited, "the node is overloaded"};

@@ -80,6 +80,7 @@ struct node_metrics {
   read_counts histories;
   std::atomic<std::uint64_t> units_paid{0}; // total rate-limit cost charged
   std::atomic<std::uint64_t> wrong_password_count{0};
+  std::atomic<std::uint64_t> wrong_otp_count{0};
   frame_counts frames;
   command_stats commands;
   hook_post_counts hook_posts;

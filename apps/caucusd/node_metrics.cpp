@@ -138,6 +138,8 @@ void node::append_state(std::string& out) const {
       services_->audit.ordinary},
      {"caucus_wrong_passwords_total", "Attempts with an incorrect password.",
       services_->metrics.wrong_password_count},
+     {"caucus_wrong_otps_total", "Rejected 2FA codes and recovery codes.",
+      services_->metrics.wrong_otp_count},
      {"caucus_work_units_total", "Rate-limit cost units charged to clients.",
       services_->metrics.units_paid}});
 }

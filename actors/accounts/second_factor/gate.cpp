@@ -69,6 +69,8 @@ second_factor_check::of_code(account_steps& steps,
   const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
   auto answer
     = answer_to_code(credentials.user, get<otp_result>(applied.content));
+  if (answer.error != errc::none)
+    ++steps.services().metrics.wrong_otp_count;
   answer.second_factor.checked_code
     = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
   co_return second_factor_check{answer, attempt.secret};

@@ -205,6 +205,11 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
       link = *made;
     else if (!is_jwt_only || code_of(made) != errc::overloaded) // a full disk
       co_return made.error();
+    // The account has no `sub` to compare with, so let operators review this.
+    if (is_jwt_only && link.account && link.mapped == who.user)
+      at.services->audit.add(
+        {.role = "jwt", .action = "op=sso.link user=" + who.user.value()},
+        errc::none);
   }
   // If 1.0.0 has created two accounts for one user, the JWT keeps its own.
   if (link.account && (!is_jwt_only || link.mapped == who.user))

@@ -42,6 +42,8 @@ test("a denied admin request is audited", async () => {
   await logged(/msg=audit by=bob op=key.add credential=login:\d+ address=127.0.0.1 outcome=forbidden/);
   await logged(/msg=audit by=shop op=key.add credential=key address=127.0.0.1 outcome=forbidden/);
   await logged(/msg=audit op=key.add address=127.0.0.1 outcome=bad_token/);
+  await post("commands", { op: "user.put", user: "bob", role: "admin" }, (await node.login("bob")).token);
+  await logged(/msg=audit by=bob role=member op=user.put user=bob new_role=admin .* outcome=forbidden/);
 });
 
 test("a flood of anonymous failures is rate-limited, and hides no wrong code or 2FA change", async () => {
@@ -58,6 +60,7 @@ test("a flood of anonymous failures is rate-limited, and hides no wrong code or 
   assert.match(node.said, /op=second_factor.enable user=ann .* outcome=ok/);
   assert.match(node.said, /op=account.login user=ann otp=recovery_code credential=login:\d+ .* outcome=ok/);
   assert.equal(node.said.match(/user=ann otp=totp address=127.0.0.1 outcome=(bad_otp|rate_limited)/g).length, 10);
+  assert.equal(await node.metric("caucus_wrong_otps_total"), 10);
   for (const text of [password, secret, ...recovery_codes]) assert(!node.said.includes(text));
 });
 

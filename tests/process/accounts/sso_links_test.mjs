@@ -103,6 +103,7 @@ describe("account linking", () => {
     await viaJwt("fay", "1", { login: "fay" });
     await enableSso();
     await viaJwt("eli", "1", { login: "eli" });
+    await until("the audit line", () => node.said.includes("msg=audit role=jwt op=sso.link user=eli "));
     await viaSso("eli2", "2", "eli");
     await viaSso("eli", "1");
     await rejectsToken(jwt("3", { login: "eli" }));
