@@ -37,7 +37,7 @@ caucus_library(replication PUBLIC caucus_model PRIVATE CRaft::raft)
 caucus_library(storage PUBLIC caucus_model PRIVATE RocksDB::rocksdb)
 caucus_library(auth PUBLIC caucus_model
                PRIVATE PkgConfig::sodium PkgConfig::jwt OpenSSL::Crypto
-                       nlohmann_json::nlohmann_json unistring)
+                       nlohmann_json::nlohmann_json unistring zxcvbn)
 caucus_library(net PUBLIC caucus_model
                PRIVATE Boost::headers OpenSSL::SSL Threads::Threads
                        nlohmann_json::nlohmann_json unistring PkgConfig::md4c)

@@ -14,6 +14,7 @@
 #include <tuple>
 #include <uninorm.h>
 #include <unistr.h>
+#include <zxcvbn.h>
 
 namespace caucus::auth {
 
@@ -60,8 +61,17 @@ int compare_cost(const std::string& hash) {
                                         crypto_pwhash_MEMLIMIT_INTERACTIVE);
 }
 
-/// A short blocklist that covers only an online attacker's first guesses. Rate
-/// limits slow down further guessing.
+/// Whether zxcvbn, which knows common passwords, names and words, ranks the
+/// password among an attacker's first 2^15 guesses. Rate limits slow down
+/// further guessing. Long passwords are skipped, because they are slow to rank.
+bool is_guessed_early(const std::string& password) {
+  constexpr std::size_t bytes_max = 32;
+  constexpr double bits_min = 15;
+  return password.size() <= bytes_max && password.find('\0') == password.npos
+         && ZxcvbnMatch(password.c_str(), nullptr, nullptr) < bits_min;
+}
+
+/// These words are rejected even with added digits and punctuation.
 constexpr std::string_view common_password_words[]{
   "abc",      "abcd",     "admin",    "administrator", "asdf",   "baseball",
   "caucus",   "changeme", "computer", "contrasena",    "dragon", "football",
@@ -148,16 +158,17 @@ std::string_view find_password_problem(std::string_view password,
   auto spelled = normal; // undo substitutions, as in "P@$$word"
   std::ranges::replace(spelled, '@', 'a');
   std::ranges::replace(spelled, '$', 's');
+  bool is_common = is_short_repetition(normal) || is_guessed_early(normal);
   for (const auto& folded : {fold_password(normal), fold_password(spelled)}) {
     const auto matches
       = [&](std::string_view word) { return is_variation_of(word, folded); };
     if (std::ranges::any_of(names, matches))
       return "This password is too similar to your name. Choose another one.";
-    if (std::ranges::any_of(common_password_words, matches)
-        || is_key_sequence(folded) || is_short_repetition(normal))
-      return "This password is too easy to guess. Choose another one.";
+    is_common |= std::ranges::any_of(common_password_words, matches)
+                 || is_key_sequence(folded);
   }
-  return {};
+  return is_common ? "This password is too easy to guess. Choose another one."
+                   : "";
 }
 
 std::string hash_password(std::string_view password) {

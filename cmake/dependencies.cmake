@@ -68,6 +68,7 @@ need_module(ncursesw ncursesw)
 
 need_library(unistring uninorm.h)
 need_library(cctz cctz/time_zone.h)
+need_library(zxcvbn zxcvbn.h)
 
 unset(rocksdb_LIBRARY CACHE) # CAUCUS_STATIC_ROCKSDB may have changed
 if(CAUCUS_STATIC_ROCKSDB)

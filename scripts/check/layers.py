@@ -99,6 +99,7 @@ LIBRARIES = {
     "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),
     "libxml": ({"net/outbound"}, {".cpp"}),
     "md4c.h": ({"net"}, {".cpp"}),
+    "zxcvbn.h": ({"auth"}, {".cpp"}),
     "hiredis": ({REDIS, CLI}, {".cpp"}),
     "openssl": ({"auth", "storage/files", "net", "net/outbound", "actors", CLI}, NOT_IN_HEADERS),
     "raft.h": ({"cluster/raft"}, {".c", ".h"}),

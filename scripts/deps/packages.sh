@@ -20,7 +20,7 @@ packages_of() {
       echo 'librocksdb-dev>=7.8' nlohmann-json3-dev doctest-dev libbenchmark-dev
       echo libsodium-dev libssl-dev libjwt-dev libcli11-dev libspdlog-dev libfmt-dev libncurses-dev liburing-dev
       echo libcurl4-openssl-dev libunistring-dev libzip-dev libhiredis-dev 'libsqlite3-dev>=3.40'
-      echo libxml2-dev libmimalloc-dev libcctz-dev libzstd-dev libmd4c-dev
+      echo libxml2-dev libmimalloc-dev libcctz-dev libzstd-dev libmd4c-dev libzxcvbn-dev
       # Debian 12's default is Boost 1.74, whose Beast is too old for Caucus.
       echo 'libboost-dev>=1.81|libboost1.81-dev'
       ;;

@@ -94,7 +94,8 @@ TEST_CASE("a new password is neither common nor the user's name") {
        {"password", "Password1!", "P@ssw0rd", "ｐａｓｓｗｏｒｄ",
         "passwordpassword", "12345678", "87654321", "qwertyuiop", "aaaaaaaa",
         "        ", "123123123", "z.miller@example.org", "Z.Miller2027",
-        "zoe weissmuller", "Weißmüller"})
+        "liverpool", "Michael1990", "starwars1", "zoe weissmuller",
+        "Weißmüller"})
     CHECK_MESSAGE(!problem_of(weak).empty(), weak);
   for (const std::string good :
        {"correct horse", "a new password", "zoe rides at dawn", "83920174650",
