@@ -125,6 +125,10 @@ token_authority::token_authority(std::shared_ptr<const key_ring> ring,
     others_(std::move(others)), refusals_(std::move(refusals)),
     keys_(std::move(keys)) {}
 
+unix_ms token_authority::newest_key_id() const {
+  return ring_->newest().id;
+}
+
 bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
                                     unix_ms now) const {
   return key_id && *key_id < ring_->oldest_valid_id(now);

@@ -107,6 +107,8 @@ public:
                   std::shared_ptr<token_refusals> refusals = nullptr,
                   std::shared_ptr<key_registry> keys = nullptr);
 
+  [[nodiscard]] unix_ms newest_key_id() const;
+
   /// Whether a token's signing key has expired since `verify`. Call this after
   /// an asynchronous wait.
   [[nodiscard]] bool has_key_ended(std::optional<unix_ms> key_id,

@@ -115,7 +115,7 @@ account_task make_login_token(account_steps& steps,
                                           ? services.settings.session_lifetime()
                                           : limits::token_lifetime;
   who.expires_ms = whole_seconds(now + in_ms(lifetime));
-  who.key_id = services.token_keys->newest().id;
+  who.key_id = steps.tokens().newest_key_id();
   if (row.lists_all_logins
       || services.settings.cluster_version() >= version_1_0) {
     const auto by = renewed ? std::optional{who.token} : std::nullopt;
