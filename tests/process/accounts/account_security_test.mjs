@@ -60,7 +60,7 @@ test("a flood of anonymous failures is rate-limited, and hides no wrong code or 
   assert.match(node.said, /op=second_factor.enable user=ann .* outcome=ok/);
   assert.match(node.said, /op=account.login user=ann otp=recovery_code credential=login:\d+ .* outcome=ok/);
   assert.equal(node.said.match(/user=ann otp=totp address=127.0.0.1 outcome=(bad_otp|rate_limited)/g).length, 10);
-  assert.equal(await node.metric("caucus_wrong_otps_total"), 10);
+  assert.deepEqual(await node.counters("wrong_otps"), [10]);
   for (const text of [password, secret, ...recovery_codes]) assert(!node.said.includes(text));
 });
 

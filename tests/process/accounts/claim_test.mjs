@@ -94,6 +94,11 @@ test("every way of claiming an account joins the default groups", async () => {
     (await bot.ask("conv.members", { conv })).members.map(({ user }) => user).filter(user => user.startsWith("new-"));
   await until("the joins", async () => (await joined()).length >= wanted.length);
   assert.deepEqual(await joined(), wanted);
+  await shop("PUT", path("new-paused"), { password_hash, restricted: false, disabled: true });
+  for (const user of ["new-customer", "new-paused"]) {
+    await shop("PUT", path(user), { restricted: false, disabled: false });
+    await until(`${user} to join`, async () => (await joined()).includes(user));
+  }
   bot.terminate();
 });
 

@@ -30,6 +30,7 @@ export const poll = {
 /// A scene is the test data that a command runs against:
 /// - `conv`: a group with the users `members` and the message `seq`, which is a `poll`
 /// - `strangers`: users who are not in the group
+/// - `known` (optional): current and former members
 /// - `user`: a user whom a backend manages
 /// - `link`: an invite link to the group, if the case sets `needsLink`
 /// - `hook`: an incoming webhook in the group, if the case sets `needsHook`
@@ -87,7 +88,7 @@ const cases = {
   },
   "conv.delete": { fields: ({ conv }) => ({ conv }) },
   "conv.add": { fields: s => ({ conv: s.conv, members: s.strangers }), undo: "conv.remove" },
-  "conv.remove": { fields: s => ({ conv: s.conv, members: [...s.strangers, ...s.members] }), undo: "conv.add" },
+  "conv.remove": { fields: s => ({ conv: s.conv, members: s.known ?? s.members }), undo: "conv.add" },
   "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
   "conv.leave": { fields: ({ conv }) => ({ conv }) },
   "conv.mute": { fields: ({ conv, members }) => ({ conv, user: members[0], until: 4e12 }) },

@@ -59,9 +59,8 @@ test("invariants 3 and 7: members can delete only their own account, and every d
         const { error } = await outcome(client.ask(op, { ...fields({ user }), as: isOwnSession ? undefined : who }));
         const isPrivilege = sender !== "all users";
         assert.equal(error, isPrivilege && role === "member" ? "forbidden" : undefined);
-        if (!isOwnSession || !error)
-          // A command that a backend sends on a user's behalf (`as`) is audited even if it is denied.
-          expected.push(`${isOwnSession ? who : "shop"} ${op}`);
+        // Denied commands are audited too.
+        expected.push(`${isOwnSession ? who : "shop"} ${op}`);
       }
   const mark = await newUser();
   await until("the audit log", () => node.said.includes(`user=${mark} `));

@@ -208,6 +208,17 @@ TEST_CASE_FIXTURE(from_rc1, "a token that predates the session list is revoked "
   CHECK(rule().allows(old_token));
 }
 
+TEST_CASE_FIXTURE(from_rc1, "an unlisted token survives the end of the earlier "
+                            "sessions, but not its own") {
+  const token_facts jwt{.hash = 4711, .is_unlisted = true};
+  log_in(1);
+  run(end_login{ann, earlier_logins_id, 20});
+  CHECK(rule().allows(jwt));
+  log_in(jwt.hash, 30, jwt);
+  run(end_login{ann, jwt.hash, 40});
+  CHECK_FALSE(rule().may_allow(jwt));
+}
+
 TEST_CASE_FIXTURE(from_rc1, "a new token epoch removes all earlier sessions") {
   run(end_all_tokens{ann, 8});
   log_in(1);
