@@ -165,6 +165,7 @@ function showConversations(remembered) {
   });
   client.persist = withReauthentication(session, client.persist.bind(client));
   const operate = withReauthentication(session, (...request) => operatorRequest(session.token, ...request));
+  store.withRecentLogin = withReauthentication(session, action => action());
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   followEntryLinks(ended.signal);
   client.on("ready", () => showResetNotice(client.hello.password_reset));

@@ -3,6 +3,7 @@
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
+import { loadSecret } from "../logins/reauthenticate.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
@@ -35,13 +36,14 @@ function showAddress({ name, path }) {
   );
 }
 
-function rowOf(hook, { profiles, me }, onRevoke) {
-  const { name, creator, created, active, path, refused, refusal } = hook;
+function rowOf(hook, { profiles, me }, onShow, onRevoke) {
+  const { name, creator, created, active, groupName, refused, refusal } = hook;
   return h(
     "li",
     {},
     recordText(
       name,
+      groupName,
       shortTimeOf(created),
       creator !== me && t("by {name}", { name: profiles.nameOf(creator) }),
       !active && t("disabled: its creator no longer has permission"),
@@ -50,14 +52,37 @@ function rowOf(hook, { profiles, me }, onRevoke) {
     h(
       "span",
       { class: "record-actions" },
-      active && path && textButton(t("Show"), () => showAddress(hook)),
+      active && creator === me && textButton(t("Show"), onShow),
       textButton(t("Revoke"), onRevoke, "quiet danger"),
     ),
   );
 }
 
-function hookList(store, conv) {
-  const revoke = async ({ id, name }) => {
+async function loadHooks({ client }, conv) {
+  const { hooks } = await client.persist("hook.list", { conv });
+  return hooks.map(hook => ({ ...hook, conv }));
+}
+
+/** Lists the incoming webhooks that the user has created in the groups that they manage. */
+export function ownHookList(store) {
+  return hookList(store, async () => {
+    await store.client.loadAllConversations();
+    const hooks = [];
+    for (const group of [...store.client.conversations.values()])
+      if (group.kind === "group" && group.role !== "member")
+        for (const hook of await loadHooks(store, group.conv))
+          if (hook.creator === store.me) hooks.push({ ...hook, groupName: nameOf(group) });
+    return hooks;
+  });
+}
+
+function hookList(store, load) {
+  const show = async hook => {
+    const reload = async () => (await loadHooks(store, hook.conv)).find(({ id }) => id === hook.id);
+    const found = hook.path ? hook : await loadSecret(store, "path", reload);
+    return found ? showAddress(found) : list.reload();
+  };
+  const revoke = async ({ conv, id, name }) => {
     if (
       !(await ask({
         title: t("Revoke “{name}”?", { name }),
@@ -72,9 +97,15 @@ function hookList(store, conv) {
   const list = new PagedList({
     label: t("Incoming webhooks"),
     empty: t("No incoming webhooks yet."),
-    rowOf: hook => rowOf(hook, store, () => list.attempt(() => revoke(hook))),
+    rowOf: hook =>
+      rowOf(
+        hook,
+        store,
+        () => list.attempt(() => show(hook)),
+        () => list.attempt(() => revoke(hook)),
+      ),
     load: async () => {
-      const { hooks } = await store.client.hooks(conv);
+      const hooks = await load();
       await store.profiles.load(hooks.map(({ creator }) => creator));
       return { items: hooks.sort((a, b) => b.created - a.created) };
     },
@@ -84,7 +115,7 @@ function hookList(store, conv) {
 }
 
 export function showHooks(store, group) {
-  const list = hookList(store, group.conv);
+  const list = hookList(store, () => loadHooks(store, group.conv));
   const name = h("input", { required: true, maxlength: 64, autocomplete: "off", placeholder: t("Alerts") });
   const create = async () => {
     showAddress(await store.client.createHook(group.conv, name.value));

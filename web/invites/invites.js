@@ -1,6 +1,7 @@
 // Creates, lists and revokes invite links to the server or to a group.
 
 import { t } from "../i18n/i18n.js";
+import { loadSecret } from "../logins/reauthenticate.js";
 import { nodes } from "../nodes.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
@@ -78,7 +79,18 @@ async function revoke(invite, client, list) {
   list.update(invites => invites.map(other => (other.id === invite.id ? { ...other, state: "revoked" } : other)));
 }
 
-function rowOf(invite, { client, profiles, me }, list) {
+async function findInvite(client, wanted, after) {
+  const { invites, next } = await client.invites({ conv: wanted.conv, after });
+  return invites.find(({ id }) => id === wanted.id) ?? (next && findInvite(client, wanted, next));
+}
+
+async function show(invite, store, list) {
+  const found = invite.code ? invite : await loadSecret(store, "code", () => findInvite(store.client, invite));
+  return found ? showLink(found) : list.reload();
+}
+
+function rowOf(invite, store, list) {
+  const { client, profiles, me } = store;
   const { creator, state } = invite;
   return h(
     "li",
@@ -93,7 +105,7 @@ function rowOf(invite, { client, profiles, me }, list) {
       { class: "record-actions" },
       state === "active"
         ? [
-            invite.code && textButton(t("Show"), () => showLink(invite)),
+            creator === me && textButton(t("Show"), () => list.attempt(() => show(invite, store, list))),
             textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)), "quiet danger"),
           ]
         : h("span", { class: "role" }, endedTexts()[state]),
@@ -130,8 +142,7 @@ function inviteForm(client, conv, onCreated) {
   );
 }
 
-/** The invite form and the list of existing links. Without `conv`, lists all links that the user may see. */
-export function invitesPanel(store, conv) {
+export function inviteList(store, conv, isWanted = () => true) {
   const { client, profiles } = store;
   const list = new PagedList({
     label: t("Invite links"),
@@ -140,10 +151,17 @@ export function invitesPanel(store, conv) {
     load: async after => {
       const { invites, next } = await client.invites({ conv, after });
       await profiles.load(invites.map(({ creator }) => creator));
-      return { items: invites.sort((a, b) => b.created - a.created), next };
+      return { items: invites.filter(isWanted).sort((a, b) => b.created - a.created), next };
     },
   });
   list.reload();
+  return list;
+}
+
+/** The invite form and the list of existing links. Without `conv`, lists all links that the user may see. */
+export function invitesPanel(store, conv) {
+  const { client } = store;
+  const list = inviteList(store, conv);
   return h(
     "div",
     { class: "stacked" },

@@ -1,7 +1,9 @@
 // The "Active sessions" dialog, where users review and revoke their sessions.
 
 import { endLogin, logins } from "../client/logins.js";
+import { ownHookList } from "../hooks/hooks.js";
 import { t } from "../i18n/i18n.js";
+import { inviteList } from "../invites/invites.js";
 import { nodes } from "../nodes.js";
 import { showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -26,7 +28,22 @@ function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, no
   return lines.filter(Boolean).map(line => h("span", {}, line));
 }
 
-export function showLogins({ client }, session) {
+/** Shows the lasting access that a stolen session may have created. */
+function showOwnLinks(store) {
+  showDialog(
+    t("Review invite links and webhooks"),
+    h(
+      "div",
+      { class: "stacked" },
+      h("p", { class: "hint" }, t("These keep working after a logout. Revoke any that you do not recognise.")),
+      inviteList(store, undefined, ({ creator }) => creator === store.me).element,
+      ownHookList(store).element,
+    ),
+  );
+}
+
+export function showLogins(store, session) {
+  const { client } = store;
   const end = id =>
     list.attempt(async () => {
       await endLogin(nodes, { token: session.token, id });
@@ -77,6 +94,7 @@ export function showLogins({ client }, session) {
       { class: "stacked" },
       h("p", { class: "hint" }, t("If you do not recognise a session, log it out and change your password.")),
       list.element,
+      textButton(t("Review invite links and webhooks"), () => showOwnLinks(store)),
     ),
   );
   list.reload();

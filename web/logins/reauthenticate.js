@@ -33,3 +33,12 @@ export function withReauthentication(session, send) {
       return send(...request);
     });
 }
+
+/** Returns the row that `load` finds, with its secret `field`. The server withholds secrets from admins with an old login. */
+export function loadSecret(store, field, load) {
+  return store.withRecentLogin(async () => {
+    const row = await load();
+    if (!row || row[field]) return row;
+    throw Object.assign(new Error(t("This action needs a recent login.")), { reason: "login_too_old" });
+  });
+}

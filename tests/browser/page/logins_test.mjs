@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { login } from "../../../clients/javascript/caucus.js";
+import { backEnd } from "../../process/lib/back_end.mjs";
 import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { PASSWORD, Person } from "../support/person.mjs";
@@ -89,6 +90,24 @@ withNode("active sessions", scene => {
     await enterPassword(PASSWORD);
     await page.getByText("Reset link for").waitFor();
     assert.equal((await (await listLogins(old)).json()).logins.length, 1);
+
+    const api = backEnd({ http: new URL(scene.node.url).origin }, await olga.storedToken());
+    const run = async (op, fields) => (await api("POST", "commands", { op, ...fields })).ok;
+    const { conv } = await run("conv.create", { kind: "group", title: "Board", members: [] });
+    await run("invite.create", { conv });
+    const { path } = await run("hook.create", { conv, name: "Backdoor" });
+    await olga.storedToken(old);
+    await page.goto(scene.node.url);
+    await until("a renewal", async () => (await olga.storedToken()) !== old);
+    await olga.chooseSetting("Active sessions");
+    await page.getByRole("button", { name: "Review invite links and webhooks" }).click();
+    await page.getByRole("list", { name: "Invite links" }).getByText("Board").waitFor();
+    const show = page.getByRole("list", { name: "Incoming webhooks" }).getByRole("button", { name: "Show" });
+    await show.waitFor();
+    await checkScreen(page, "own_links");
+    await show.click();
+    await enterPassword(PASSWORD);
+    assert((await page.getByLabel("URL").inputValue()).endsWith(path));
     await scene.leave(olga);
   });
 
