@@ -90,6 +90,8 @@ withNode("two-factor authentication", scene => {
     await zoe.page.getByLabel("New password").fill("another one");
     await zoe.page.keyboard.press("Enter");
     await enter(zoe, "Code from your authenticator app", zoe.codes[0]);
+    await zoe.page.getByText("Recovery codes left: 9").waitFor();
+    await press(zoe, "OK");
     await zoe.connected();
   });
 
