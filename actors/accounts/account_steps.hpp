@@ -40,6 +40,7 @@ public:
       passwords_(self, services_, std::move(hashers)) {}
 
   [[nodiscard]] const node_services& services() const { return *services_; }
+  [[nodiscard]] auto& metrics() const noexcept { return services_->metrics; }
   [[nodiscard]] const auth::token_authority& tokens() const { return *tokens_; }
   [[nodiscard]] password_queue& passwords() { return passwords_; }
   [[nodiscard]] link_context links() const { return {self_, services_}; }

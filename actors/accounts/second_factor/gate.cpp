@@ -70,7 +70,7 @@ second_factor_check::of_code(account_steps& steps,
   auto answer
     = answer_to_code(credentials.user, get<otp_result>(applied.content));
   if (answer.error != errc::none)
-    ++steps.services().metrics.wrong_otp_count;
+    ++steps.metrics().wrong_otp_count;
   answer.second_factor.checked_code
     = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
   co_return second_factor_check{answer, attempt.secret};
