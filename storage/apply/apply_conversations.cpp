@@ -603,7 +603,7 @@ struct conversation_commands : state_machine {
     const auto key = keys_.mute(command.conv, user);
     mute_row former;
     if (!view_.read(key, former) && member == nullptr
-        && !bans_unknown_users(command))
+        && (user == command.from || !bans_unknown_users(command)))
       return;
     if (user == command.from && view_.exists(keys_.sweep(user)))
       return view_.erase(key); // the account has been deleted

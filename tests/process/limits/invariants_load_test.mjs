@@ -138,6 +138,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   // Apply `conv.mute` to only one member, because the others must still be able to add reactions.
   if (op === "conv.mute") scene.members = [crowd[1]];
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
+  if (undo === "conv.remove") await shop.ask("conv.add", { conv, members: strangers });
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
   return scene;
