@@ -105,9 +105,12 @@ struct sweep_row {
 struct dedupe_row {
   message_seq seq;
   message_id id;
-  std::uint64_t body_hash = 0;   // `content_hash`, or 0 if the text is deleted
+  std::uint64_t body_hash = 0;   // `content_hash`; see `forget_hash`
   std::uint32_t log_seconds = 0; // the shard's `log_clock` when stored
   unix_ms ts = 0;                // the command's timestamp
+
+  /// A `body_hash` up to this value is only the checksum of removed text.
+  static constexpr std::uint64_t checksum_max = 255;
 
   /// Whether the idempotency key has expired at `now`, in seconds on the
   /// shard's deterministic `log_clock`.

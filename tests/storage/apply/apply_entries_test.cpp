@@ -224,9 +224,7 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(again == apply_result{.content = test::position_in(done)});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  // Reusing the idempotency key "e1" with another body counts as a retry,
-  // because the second edit erased the hash of the first edit's text.
-  CHECK(edit_as("e1", "{\"a\":4}") == again);
+  CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
 }
 
 TEST_CASE_FIXTURE(

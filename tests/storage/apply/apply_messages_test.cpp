@@ -106,8 +106,8 @@ TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
 TEST_CASE_FIXTURE(chat, "no retry brings a deleted message back") {
   const auto first = test::position_in(run(said(ann, "c1", R"({"a":1})")));
   run(delete_message{group, ann, first.seq, first.id});
-  for (const auto* body : {R"({"a":1})", R"({"a":2})"})
-    CHECK(run(said(ann, "c1", body)) == apply_result{.content = first});
+  CHECK(run(said(ann, "c1", R"({"a":1})")) == apply_result{.content = first});
+  CHECK(run(said(ann, "c1", R"({"a":2})")).error == errc::conflict);
 }
 
 TEST_CASE_FIXTURE(chat, "each sender has its own cids") {
