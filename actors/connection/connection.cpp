@@ -165,7 +165,10 @@ private:
   /// between them.
   void dispatch() {
     watches_.enforce_permissions();
-    while (client_.out
+    const bool must_wait = client_.out && client_.out->may_be_abandoned();
+    if (must_wait)
+      client_.arm_tick(mono_now(client_.self) + in_ms(limits::stall_hold_time));
+    while (client_.out && !must_wait
            && (send_due_calls() || start_next_command() || run_released())) {
     }
     client_.command_bytes.set(commands_.order().bytes()

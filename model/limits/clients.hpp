@@ -84,6 +84,11 @@ inline constexpr auto command_timeout = 15s;
 /// If the process was frozen for longer than this, it discards all client input
 /// from that period, and the clients reconnect.
 inline constexpr auto hang_time_max = 30s;
+/// After a shorter freeze of over `stall_time_max`, commands wait for
+/// `stall_hold_time`, and are discarded if their client has disconnected. The
+/// SDKs give up on a node after 5 s at the earliest.
+inline constexpr auto stall_time_max = 4s;
+inline constexpr auto stall_hold_time = 500ms;
 /// How long the node retries a command internally before returning
 /// `unavailable`, and the range of the retry delay.
 inline constexpr auto command_retry_time = 10s;

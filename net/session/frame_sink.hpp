@@ -95,6 +95,10 @@ public:
   /// Initially unlimited.
   virtual void set_read_limit(std::uint64_t /*messages*/) {}
 
+  /// True just after the process has stalled. The client may have given up, and
+  /// its close frame is queued behind its commands, so no command may start.
+  [[nodiscard]] virtual bool may_be_abandoned() const { return false; }
+
   /// False for a connection that only runs commands and needs no events.
   [[nodiscard]] virtual bool wants_events() const noexcept { return true; }
 

@@ -10,6 +10,7 @@
 #include "net/http/proxy_problems.hpp"
 #include "net/socket/growing_body.hpp"
 #include "net/socket/http_context.hpp"
+#include "net/socket/tcp_progress.hpp"
 #include "net/socket/ws_session.ipp"
 #include "net/transfer/http_transfer.hpp"
 #include "support/parsed_url.hpp"
@@ -263,7 +264,11 @@ private:
     reading_ = false;
     if (over_)
       return;
-    if (context_.io.has_hung_since(opened_))
+    // A client that gave up during a stall may since have made newer changes
+    // through another node.
+    if (context_.io.has_hung_since(opened_)
+        || (context_.io.has_stalled_within(limits::hang_time_max)
+            && tcp_peer_has_closed(descriptor())))
       return cut();
     context_.io.counters().http_requests.add(error ? 0 : 1);
     if (error)

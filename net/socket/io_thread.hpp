@@ -15,6 +15,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <ctime>
 #include <memory>
 #include <random>
 #include <string>
@@ -108,14 +109,17 @@ public:
   /// `timer_wheel::step_ms`.
   void start_ticker() {
     is_ticking_ = true;
+    ticked_at_ = boot_ms();
     ticker_.expires_after(std::chrono::milliseconds{timer_wheel::step_ms});
     ticker_.async_wait([this](boost::system::error_code error) {
       // A tick that was due before the cancellation arrives without an error.
       if (error || stopping_)
         return;
       const auto time = monotonic_ms();
-      if (is_after_hang(time))
+      if (is_tick_older_than(limits::hang_time_max))
         hang_end_ = time;
+      if (is_tick_older_than(limits::stall_time_max))
+        stall_end_ = time;
       wheel_.advance(time);
       start_ticker();
     });
@@ -126,7 +130,15 @@ public:
   /// failed over to another node, so a buffered command could undo a newer one,
   /// such as disabling an account.
   [[nodiscard]] bool has_hung_since(mono_ms opened) const {
-    return opened < hang_end_ || (is_ticking_ && is_after_hang(monotonic_ms()));
+    return opened < hang_end_ || is_tick_older_than(limits::hang_time_max);
+  }
+
+  /// Whether a stall of over limits::stall_time_max ended in the last `period`.
+  [[nodiscard]] bool
+  has_stalled_within(std::chrono::milliseconds period) const {
+    const auto end = stall_end_ + period.count();
+    return (now() < end && monotonic_ms() < end)
+           || is_tick_older_than(limits::stall_time_max);
   }
 
   /// Closes idle HTTP connections now, and the others after their next
@@ -157,8 +169,15 @@ public:
   }
 
 private:
-  [[nodiscard]] bool is_after_hang(mono_ms time) const {
-    return time - now() > in_ms(limits::hang_time_max);
+  /// Unlike `monotonic_ms`, includes the time that the machine was suspended.
+  [[nodiscard]] static mono_ms boot_ms() {
+    timespec time{};
+    ::clock_gettime(CLOCK_BOOTTIME, &time);
+    return mono_ms{time.tv_sec} * 1000 + time.tv_nsec / 1'000'000;
+  }
+
+  [[nodiscard]] bool is_tick_older_than(std::chrono::milliseconds age) const {
+    return is_ticking_ && boot_ms() - ticked_at_ > age.count();
   }
 
   void schedule_sweep() {
@@ -191,8 +210,10 @@ private:
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;
   std::minstd_rand random_;
-  mono_ms hang_end_ = INT64_MIN; // when the last stall ended
-  bool is_ticking_ = false;      // false in tests that advance time manually
+  mono_ms hang_end_ = INT64_MIN;  // see limits::hang_time_max
+  mono_ms stall_end_ = INT64_MIN; // see limits::stall_time_max
+  mono_ms ticked_at_ = 0;         // by `boot_ms`
+  bool is_ticking_ = false;       // false in tests that advance time manually
   bool draining_ = false;
   bool stopping_ = false;
 };

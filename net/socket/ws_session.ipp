@@ -127,6 +127,12 @@ public:
       resume_reading();
   }
 
+  [[nodiscard]] bool may_be_abandoned() const override {
+    // The closing handshake can take longer than limits::stall_hold_time.
+    return ws_.is_open() ? io_.has_stalled_within(limits::stall_hold_time)
+                         : io_.has_stalled_within(limits::hang_time_max);
+  }
+
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
     return queue_.waiting_bytes();
   }
