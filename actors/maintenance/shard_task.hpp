@@ -18,7 +18,10 @@ struct task_context : maintenance_deps {
   std::array<std::string, limits::shard_count> file_problems{};
 
   /// The current time for expiry decisions, protected against clock jumps.
-  unix_ms trusted_now() { return clock.read(services->now(), mono_now(self)); }
+  unix_ms trusted_now() {
+    return clock.read(services->now(), mono_now(self),
+                      services->status.clocks.correction());
+  }
 };
 
 /// Tasks do not persist their position. Leadership can change at any moment, so

@@ -307,6 +307,9 @@ struct link_ack {
 /// Heartbeat on a cluster link.
 struct link_ping {
   std::uint64_t epoch = 0;
+  unix_ms now_ms = 0; // the sender's wall clock; 0 to or from a 1.0.0 node
+
+  static constexpr std::tuple added_fields{added_field{&link_ping::now_ms, 4}};
 };
 
 /// Closes the cluster link after a failure, or because the sender is stopping.

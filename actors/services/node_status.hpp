@@ -4,6 +4,7 @@
 #include "actors/messages/operator_messages.hpp"
 #include "actors/services/deferral_clock.hpp"
 #include "actors/services/overload_signal.hpp"
+#include "actors/services/peer_clocks.hpp"
 #include "actors/services/presence_directory.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_health.hpp"
@@ -103,6 +104,7 @@ struct node_status {
 
   overload_signal overload;
   deferral_clock deferral;
+  peer_clocks clocks;
 
   /// Detects a rolled-back data directory and quarantines the node, which
   /// closes its cluster links and pauses its replicas.

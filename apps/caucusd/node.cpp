@@ -360,9 +360,15 @@ void node::start_disk(unix_ms horizon_ms) {
   }
   services_->actors.log_writer
     = keep(spawn_log_writer(*system_, &db.log(), log_stats_, die));
+  // Messages expire by the time in their ids, so a clock that is behind the
+  // peers' clocks must not set that time.
+  const auto id_clock
+    = [now = services_->now, &clocks = services_->status.clocks] {
+        return now() + std::max<unix_ms>(clocks.correction(), 0);
+      };
   services_->actors.sequencer = keep(
-    spawn_sequencer(*system_, {services_->actors.node, services_->now,
-                               horizon_ms, mark_writer, &services_->events}));
+    spawn_sequencer(*system_, {services_->actors.node, id_clock, horizon_ms,
+                               mark_writer, &services_->events}));
   services_->actors.snapshot_source
     = keep(spawn_snapshot_source(*system_, &db.snapshots()));
   services_->actors.snapshot_fetch = keep(spawn_snapshot_fetch(

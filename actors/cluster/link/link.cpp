@@ -62,7 +62,7 @@ public:
     return {
       [this](const link_batch& batch) { on_batch(batch); },
       [this](const link_ack& ack) { on_ack(ack); },
-      [this](const link_ping& ping) { (void)note_sign_of_life(ping.epoch); },
+      [this](const link_ping& ping) { on_ping(ping); },
       [this](const link_bye& bye) {
         if (is_current(bye.epoch))
           down("the peer closed the link");
@@ -265,6 +265,12 @@ private:
     session_->heard(now);
     pulse_.heard();
     return true;
+  }
+
+  void on_ping(const link_ping& ping) {
+    if (note_sign_of_life(ping.epoch) && ping.now_ms > 0)
+      deps_.services->status.clocks.put(peer_.node,
+                                        ping.now_ms - deps_.services->now());
   }
 
   void on_batch(const link_batch& batch) {
@@ -523,6 +529,7 @@ private:
     if (!session_)
       return;
     deps_.services->actors.links.drop(peer_.node);
+    deps_.services->status.clocks.drop(peer_.node);
     if (!via_) {
       self_->demonitor(remote_);
       if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
@@ -563,7 +570,9 @@ private:
       seek_third_node();
       return;
     }
-    const auto ping = caf::make_message(link_ping{session_->epoch()});
+    const auto ping = caf::make_message(link_ping{
+      session_->epoch(),
+      peer_format_.highest >= version_1_1 ? deps_.services->now() : 0});
     send_to_peer(ping);
     if (pulse_.suspects_peer())
       send_via_all(ping);
@@ -679,7 +688,7 @@ private:
   /// link's current route, the peer is not receiving this node's traffic.
   void on_relayed_ping(node_id via, const link_ping& ping) {
     if (via_ == via)
-      return (void)note_sign_of_life(ping.epoch);
+      return on_ping(ping);
     if (!is_current(ping.epoch) || !pulse_.steady(mono_now(self_)))
       return;
     send_via(via, caf::make_message(link_bye{ping.epoch}));

@@ -30,8 +30,13 @@ public:
     if (!has_past_)
       follow_shards(steady);
     const auto behind = context_.services->now() - context_.trusted_now();
-    if (has_past_ && behind > in_ms(limits::clock_jump_wait)
-        && steady >= warn_at_) {
+    const bool has_jumped
+      = has_past_ && behind > in_ms(limits::clock_jump_wait);
+    if (const auto problem = find_problem(has_jumped))
+      context_.services->status.problems.set("clock", *problem);
+    else
+      context_.services->status.problems.clear("clock");
+    if (has_jumped && steady >= warn_at_) {
       warn_at_ = steady + in_ms(limits::clock_warning_interval);
       context_.services->events.add(
         log_level::warning, "clock_jumped", {},
@@ -49,6 +54,26 @@ public:
 
 private:
   static constexpr std::string_view fact = "retention_clock";
+
+  [[nodiscard]] std::optional<node_problem>
+  find_problem(bool has_jumped) const {
+    const auto& services = *context_.services;
+    if (const auto correction = services.status.clocks.correction())
+      return node_problem{std::string{"the system clock is over a minute "}
+                            + (correction < 0 ? "ahead of" : "behind")
+                            + " the other nodes",
+                          "synchronise the clocks of all nodes with NTP"};
+    if (!has_jumped)
+      return std::nullopt;
+    // Long downtime also looks like a jump, so it causes a warning only if all
+    // messages are at stake.
+    const bool has_retention
+      = services.settings.get().keep_messages.count() > 0;
+    return node_problem{
+      has_retention ? "the date has jumped forward by over a day" : "",
+      "check the system date: a node's clock has jumped, or the node was down "
+      "for over a day. Retention will use the new date within a day"};
+  }
 
   /// Initialises the retention clock from the newest timestamp in the shards'
   /// data when no time is stored: on a new node, after a restore, or with rc.1

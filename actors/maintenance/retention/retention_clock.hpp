@@ -28,12 +28,14 @@ public:
     read_at_ = steady;
   }
 
-  unix_ms read(unix_ms wall, mono_ms steady) {
+  /// A negative `correction` means that the peers' clocks are that far behind
+  /// `wall`. Their time is then the upper bound, and no jump is accepted.
+  unix_ms read(unix_ms wall, mono_ms steady, unix_ms correction = 0) {
     const auto elapsed = steady - read_at_.value_or(steady);
     auto& [now, jump, waited] = state_;
     now = read_at_ ? now + elapsed : wall;
     read_at_ = steady;
-    waited += elapsed;
+    waited = correction < 0 ? 0 : waited + elapsed;
     if (waited >= in_ms(limits::clock_jump_wait))
       state_ = {now + jump};
     if (wall - now <= in_ms(limits::clock_jump_max))
@@ -42,7 +44,7 @@ public:
       state_ = {now, wall - now};
     else // an additional jump gets its own waiting period
       jump = std::min(jump, wall - now);
-    return now;
+    return std::min(now, wall + correction);
   }
 
   /// Returns the clock's state as of the last call to `read`.

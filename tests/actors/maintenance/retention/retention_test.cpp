@@ -5,6 +5,7 @@
 #include "actors/maintenance/retention/retention_clock.hpp"
 #include "actors/reading/history.hpp"
 #include "actors/reading/reader_queries.hpp"
+#include "actors/services/peer_clocks.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>
@@ -183,6 +184,21 @@ TEST_CASE("retention ignores a jump of the clock until it has lasted a day") {
   CHECK(clock.read(900, 6) == 900);
   CHECK(clock.read(year, 7) == 901);
   CHECK(clock.read(year + day, 7 + day) == year + day);
+}
+
+TEST_CASE("retention never follows a clock that the peers contradict") {
+  constexpr auto year = in_ms(365 * 24h);
+  constexpr auto day = in_ms(limits::clock_jump_wait);
+  peer_clocks peers;
+  peers.put(node_id{1}, -year);
+  CHECK(retention_clock{}.read(year, 0, peers.correction()) == 0);
+  retention_clock clock;
+  clock.read(0, 0);
+  for (const auto time : {day, 2 * day, 3 * day})
+    CHECK(clock.read(year + time, time, peers.correction()) == time);
+  peers.put(node_id{2}, 5); // outvotes the first peer
+  CHECK(peers.correction() == 0);
+  CHECK(clock.read(year + 3 * day, 3 * day) == 3 * day);
 }
 
 TEST_CASE("a long stop counts as a jump, and its wait survives restarts") {
