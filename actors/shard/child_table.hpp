@@ -38,6 +38,12 @@ public:
     return i == by_key_.end() ? nullptr : &i->second->handle;
   }
 
+  /// Returns the key of a child, or null if the child is unknown.
+  [[nodiscard]] const Key* find_key(child_id id) const {
+    const auto i = by_id_.find(id);
+    return i == by_id_.end() ? nullptr : &i->second->key;
+  }
+
   /// Adds a child actor for a new key, with a request count of 0.
   void add(const Key& key, Handle handle, child_id id, mono_ms now) {
     children_.push_back({key, std::move(handle), id, 0, now});

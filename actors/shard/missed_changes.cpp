@@ -105,7 +105,22 @@ task<> find_missed_changes(takeover job,
     on_users(changed.take_users());
 }
 
+/// Waits for the Raft commands in flight first.
+task<> tell_final_heads(takeover job, std::vector<conv_id> convs) {
+  const auto shard = job.leadership.shard;
+  AWAIT(
+    ask(job.self, job.actors.replicas.at(shard.value()), read_barrier{shard}));
+  AWAIT(tell_heads(job, convs));
+}
+
 } // namespace
+
+void announce_head(shard_actor::pointer self, const actor_registry& actors,
+                   const frame_origin& leadership, const conv_id& conv) {
+  // An error means a failover, after which the new leader does the same.
+  tell_final_heads({self, actors, {}, leadership, [] { return true; }}, {conv})
+    .detach();
+}
 
 void announce_missed_changes(shard_actor::pointer self,
                              const actor_registry& actors, wall_clock now,

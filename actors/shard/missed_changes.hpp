@@ -28,6 +28,11 @@ void announce_missed_changes(shard_actor::pointer self,
                              std::function<bool()> serves,
                              std::function<void(std::set<user_id>)> on_users);
 
+/// Republishes the latest seq of a conversation whose actor has crashed,
+/// possibly between committing a change and notifying the members.
+void announce_head(shard_actor::pointer self, const actor_registry& actors,
+                   const frame_origin& leadership, const conv_id& conv);
+
 /// Extracts from Raft log entries the distinct conversations that changed
 /// (created, or with new history, streamed text or receipts), and the users
 /// whose presence changed.

@@ -101,12 +101,17 @@ private:
   /// Handles a child actor's crash or normal exit. CAF fails the calls left in
   /// its mailbox, and the next call spawns a replacement.
   void on_down(const caf::down_msg& down) {
-    if (down.reason && down.reason != caf::exit_reason::user_shutdown)
+    const bool has_failed
+      = down.reason && down.reason != caf::exit_reason::user_shutdown;
+    if (has_failed)
       services_->events.add(log_level::warning, "actor_failed",
                             {"shard", shard_.value()},
                             "a conversation or presence actor failed, and "
                             "restarts on the next request: "
                               + caf::to_string(down.reason));
+    if (const auto* conv = conversations_.find_key(down.source.id());
+        conv != nullptr && has_failed)
+      announce_head(self_, services_->actors, {shard_, term_}, *conv);
     if (!conversations_.forget(down.source.id()))
       users_.fallen(down.source.id());
   }
