@@ -110,6 +110,28 @@ public:
     enqueue(call, stage::held);
   }
 
+  /// Lets the queued requests with this ordering key bypass admission, because
+  /// a chat message has to wait for them.
+  void expedite(std::string_view key) {
+    for (auto* call : find_unadmitted()) {
+      if (call->key != key)
+        continue;
+      call->needs.admission = call->needs.keeps_lease = false;
+      if (call->at != stage::admission)
+        continue;
+      std::erase_if(queue_, [call](auto& one) { return one.second == call; });
+      enqueue(*call, stage::resumed);
+      if (!first(stage::admission))
+        shared_.admission.cancel(waiter_);
+    }
+  }
+
+  /// Invokes `visit(Call)` for each request that has yet to pass admission.
+  void each_unadmitted(auto visit) const {
+    for (const auto* call : find_unadmitted())
+      visit(call->payload);
+  }
+
   /// Sends a request again without a backoff.
   void resend(ticket id) { enqueue(end_attempt(id), stage::resumed); }
 
@@ -278,6 +300,15 @@ private:
     if (call)
       queue_.erase(seek({at, key}));
     return call;
+  }
+
+  [[nodiscard]] std::vector<entry*> find_unadmitted() const {
+    std::vector<entry*> found;
+    for (auto i = queue_.begin();
+         i != queue_.end() && i->first.at <= stage::admission; ++i)
+      if (i->second->needs.admission)
+        found.push_back(i->second);
+    return found;
   }
 
   void resume_all(stage at, std::string_view key = {}) {

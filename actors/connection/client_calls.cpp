@@ -138,6 +138,16 @@ void client_calls::end_typing() {
   }
 }
 
+void client_calls::flush_receipts() {
+  scheduler_.each_unadmitted([this](const call& queued) {
+    // Errors are ignored, because the client is gone.
+    if (queued.message.match_elements<conv_call>()
+        && is_mark(queued.message.get_as<conv_call>(0).op))
+      client_.services->route(client_.self, client_.node(), queued.message)
+        .detach();
+  });
+}
+
 void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
                              continuation then) {
   call_own_user(ref, {user}, std::move(op), std::move(then));

@@ -47,6 +47,11 @@ public:
   void cancel_reads() { cancel_token_.leave(); }
   /// Clears this connection's typing indicators without waiting for responses.
   void end_typing();
+  /// Sends the receipts that overload has delayed, because a browser tab sends
+  /// its last receipts as it closes. Does not wait for responses.
+  void flush_receipts();
+  /// Call this when a message is queued, which waits for the earlier requests.
+  void expedite(const conv_id& conv) { scheduler_.expedite(conv.value()); }
 
   /// Sends a command to the conversation `conv`.
   void call_conversation(command_ref ref, const acting_user& by, conv_id conv,

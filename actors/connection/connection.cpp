@@ -156,6 +156,8 @@ private:
   void on_socket_closed() {
     calls_.cancel_reads();
     calls_.end_typing();
+    if (!client_.closing) // not after a revocation
+      calls_.flush_receipts();
     client_.out = nullptr;
     client_.closing = true;
   }
@@ -354,6 +356,8 @@ private:
         choice != nullptr && choice->status == presence_status::invisible
         && user == client_.user)
       client_.status = choice->status; // applies to the next command already
+    if (const auto* send = get_if<frame::msg_send>(&command.op))
+      calls_.expedite(send->conv);
     auto subject
       = visit([&](const auto& request) { return subject_of(request, user); },
               command.op);
