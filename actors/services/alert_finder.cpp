@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "storage/format/mention_position.hpp"
 
 namespace caucus {
 
@@ -26,6 +27,16 @@ std::optional<alert> alert_finder::find(const member_row& member) {
   };
   for (const auto cause : list_causes(member))
     consider(cause);
+  // A mention that does not notify, such as one by a blocked user or in an open
+  // stream, may have displaced an earlier mention from `mentioned_by`.
+  const auto search = [&](const user_id& user, const author_list& listed) {
+    const auto after = std::max(newest.cause, member.read);
+    if (!listed.empty() && listed.back().seq > after)
+      for (const auto cause : read_mentions(user, after))
+        consider(cause);
+  };
+  search(member.user, member.mentioned_by);
+  search(storage::all_members, conv_.mentioned_by);
   auto steps = level == notify_level::all && may_have_unread(member)
                  ? limits::alert_search_max
                  : 0;
@@ -36,8 +47,10 @@ std::optional<alert> alert_finder::find(const member_row& member) {
     const auto* entry = read_entry(seq);
     if (entry == nullptr || entry->ordinal <= member.read_ordinal)
       break;
-    if (!entry->is_counted())
+    if (!entry->is_counted()) {
+      seq = skip_uncounted(*entry);
       continue;
+    }
     if (snowflake::display_time(entry->id, entry->ts) < filter_.since_ms)
       break;
     consider(seq);
@@ -66,6 +79,40 @@ std::vector<message_seq> alert_finder::list_causes(const member_row& member) {
       causes.push_back(close);
   std::ranges::sort(causes, std::greater{});
   return causes;
+}
+
+/// Returns the seqs of the user's mentions in the messages after `after`,
+/// newest first.
+std::vector<message_seq> alert_finder::read_mentions(const user_id& user,
+                                                     message_seq after) {
+  const auto [at, is_new] = mention_positions_.try_emplace(user);
+  if (is_new)
+    at->second
+      = store_.positions(shard_of(conv_.conv),
+                         {storage::data_table::mention,
+                          conv_.conv.value() + '\0' + user.value() + '\0'},
+                         {}, limits::alert_search_max);
+  std::vector<message_seq> causes;
+  for (const auto& position : at->second) {
+    if (storage::parse_mention_position(position).second <= after)
+      break;
+    if (const auto row = store_.mention(conv_.conv, user, position))
+      causes.push_back(row->mention.seq);
+  }
+  return causes;
+}
+
+/// Moves back from `entry`, in doubling steps, over entries that do not count
+/// as unread, such as reactions. Returns the seq of such an entry.
+message_seq alert_finder::skip_uncounted(const conv_entry& entry) {
+  auto seq = entry.seq.value();
+  for (std::uint64_t step = 1; step < seq; seq -= step, step *= 2) {
+    const auto* earlier = read_entry(message_seq{seq - step});
+    if (earlier == nullptr || earlier->is_counted()
+        || earlier->ordinal != entry.ordinal)
+      break;
+  }
+  return message_seq{seq};
 }
 
 attention alert_finder::alert_reason(message_seq cause,

@@ -30,6 +30,9 @@ private:
   [[nodiscard]] bool may_have_unread(const member_row& member) const;
   const conv_entry* read_entry(message_seq seq);
   std::vector<message_seq> list_causes(const member_row& member);
+  std::vector<message_seq> read_mentions(const user_id& user,
+                                         message_seq after);
+  message_seq skip_uncounted(const conv_entry& entry);
   attention alert_reason(message_seq cause, const member_row& member);
 
   storage::state_store& store_;
@@ -37,6 +40,7 @@ private:
   const alert_filter& filter_;
   message_seq after_;
   std::map<message_seq, std::optional<conv_entry>> entries_;
+  std::map<user_id, std::vector<std::string>> mention_positions_;
 };
 
 } // namespace caucus

@@ -239,6 +239,12 @@ std::optional<mute_row> state_store::mute(const conv_id& conv,
   return find<data_table::mute>(shard_of(conv), conv, user);
 }
 
+std::optional<mention_row> state_store::mention(const conv_id& conv,
+                                                const user_id& user,
+                                                const std::string& position) {
+  return find<data_table::mention>(shard_of(conv), conv, user, position);
+}
+
 std::optional<authors_row> state_store::authors(const conv_id& conv,
                                                 message_seq seq) {
   return find<data_table::authors>(shard_of(conv), conv,

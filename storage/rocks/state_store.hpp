@@ -199,6 +199,9 @@ public:
   // -- invite links, incoming webhooks and reports ----------------------------
 
   std::optional<invite_row> invite(std::string_view id);
+  /// Reads the mention at a key position that `positions()` has returned.
+  std::optional<mention_row> mention(const conv_id& conv, const user_id& user,
+                                     const std::string& position);
   std::optional<hook_row> hook(std::string_view id);
   /// Whether any of these API keys has been revoked.
   bool is_fenced(shard_id shard, const key_list& provenance);

@@ -32,6 +32,33 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(waiting() == 0);
 }
 
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "later entries that do not notify the user do not suppress a push") {
+  append_message later{tea, ann, "", "{}", {}, {}};
+  const auto post = [&] {
+    later.cid = std::to_string(++said);
+    later.id = message_id{said};
+    run_at(home, later);
+  };
+  SUBCASE("a mention in an open stream") {
+    run_at(home, set_notify{tea, bob, notify_level::mentions});
+    later.mentions = {bob};
+    post();
+    later.stream.emplace();
+    post();
+  }
+  SUBCASE("many replies in a thread") {
+    post();
+    later.reply_to = message_seq{1};
+    later.is_thread_only = true;
+    while (said <= limits::alert_search_max + 1)
+      post();
+  }
+  settle();
+  CHECK(sender->requests.size() == 1);
+}
+
 TEST_CASE_FIXTURE(pusher_fixture, "an active user causes no Raft command, and "
                                   "gets the push once after leaving") {
   const auto set_active = [this](bool is_active) {
