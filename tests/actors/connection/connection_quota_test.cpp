@@ -71,6 +71,23 @@ TEST_CASE_FIXTURE(
   CHECK(has(answer(conn, mark), R"("ok")"));
 }
 
+TEST_CASE_FIXTURE(
+  fixture,
+  "a full admission queue holds back neither a message nor a last receipt") {
+  const auto conn = enter("ann", out);
+  const auto time = in_ms(system().clock().now().time_since_epoch());
+  for (std::uint64_t user = 1; conn_services->admission->try_enter(user, time);)
+    ++user;
+  say(conn, R"({"op":"mark.read","rid":2,"conv":"g:2","seq":1})");
+  say(conn, R"({"op":"msg.history","rid":3,"conv":"g:1"})");
+  REQUIRE(script.conv_calls.empty());
+  say(conn, send(1));
+  REQUIRE(script.conv_calls.size() == 2);
+  tell(conn, socket_closed{});
+  run();
+  CHECK(script.conv_calls.size() == 3);
+}
+
 TEST_CASE_FIXTURE(fixture, "a connection with too many commands must wait") {
   client_limits limits;
   limits.commands_per_second = 1; // a burst of two

@@ -107,7 +107,8 @@ TEST_CASE_FIXTURE(with_room, "a failed conversation is replaced") {
   CHECK(post("c1") == 1);
   kill_proposer();
   CHECK(post("c2") == 2);
-  CHECK(disk->conversation_reads == 2);
+  CHECK(events("heads").size() == 1); // in case members missed the last commit
+  CHECK(disk->conversation_reads == 3); // two loads, and one read for `heads`
 }
 
 TEST_CASE_FIXTURE(with_room,
