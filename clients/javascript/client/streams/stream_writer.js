@@ -91,17 +91,26 @@ class TextSource {
 /** Returns the streaming commands, bound to the conversation and options of one `stream` call. */
 function commandsFor(persist, conv, options) {
   const shared = { conv, ...authorOf(options) };
+  let id; // of the message sent last; unlike its seq, not reused after a server rollback
+  async function write(op, fields) {
+    try {
+      if (id) return await persist(op, { ...shared, ...fields, id });
+    } catch (error) {
+      // A server rejects `id` until its upgrade from 1.0 is finished.
+      if (error.code !== "bad_request" && error.code !== "upgrade_pending") throw error;
+      id = undefined;
+    }
+    return persist(op, { ...shared, ...fields });
+  }
   return {
-    send: fields =>
-      persist("msg.send", {
-        ...options,
-        ...fields,
-        conv,
-        stream: true,
-        body: { ...options.body, text: "" },
-      }),
-    append: (seq, fields) => persist("msg.append", { ...shared, seq, ...fields }),
-    close: (seq, status, fields) => persist("msg.close", { ...shared, seq, status, ...fields }),
+    async send(fields) {
+      const body = { ...options.body, text: "" };
+      const ack = await persist("msg.send", { ...options, ...fields, conv, stream: true, body });
+      id = ack.id;
+      return ack;
+    },
+    append: (seq, fields) => write("msg.append", { seq, ...fields }),
+    close: (seq, status, fields) => write("msg.close", { seq, status, ...fields }),
     delete: seq => persist("msg.delete", { conv, seq }),
     async readText(seq) {
       const { messages } = await persist("msg.get", { conv, seqs: [seq], seen: seq });

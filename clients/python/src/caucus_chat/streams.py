@@ -5,7 +5,7 @@ import codecs
 import contextlib
 import functools
 from collections.abc import AsyncGenerator, AsyncIterable, Awaitable, Callable, Iterable, Mapping
-from typing import Any, Literal
+from typing import Any, Literal, TypeVar
 
 from .checks import checked_id, checked_list, checked_type
 from .commands import Commands
@@ -31,6 +31,7 @@ ResumableSource = Callable[[str], Source]
 """Receives the text streamed so far, and returns the remaining chunks."""
 Resume = Literal["continue", "replace"]
 _Send = Callable[..., Awaitable[Ack]]
+_Result = TypeVar("_Result")
 
 
 class StreamResult(StreamClosed):
@@ -104,6 +105,26 @@ async def _is_cid_used(send: _Send, cid: str) -> bool:
     return True  # the `cid` of a deleted message may be accepted as a duplicate despite other content
 
 
+class _Message:
+    """Addresses a streamed message by its id too, because a server that was rolled back reuses seqs."""
+
+    def __init__(self, conv: str, ack: Ack, author: str | None) -> None:
+        self.conv = conv
+        self.seq = ack["seq"]
+        self._id: str | None = ack.get("id")
+        self._author = author
+
+    async def call(self, command: Callable[..., Awaitable[_Result]], *args: Any, **options: Any) -> _Result:
+        try:
+            return await command(self.conv, self.seq, *args, id=self._id, author=self._author, **options)
+        except CaucusError as error:
+            # A server rejects `id` until its upgrade from 1.0 is finished.
+            if self._id is None or error.code not in ("bad_request", "upgrade_pending"):
+                raise
+        self._id = None
+        return await self.call(command, *args, **options)
+
+
 class StreamCommands(Commands):
     """Methods for streamed messages, whose text is delivered incrementally."""
 
@@ -162,23 +183,23 @@ class StreamCommands(Commands):
         if resume is None:
             if not isinstance(source, AsyncIterable):
                 raise TypeError("source must be an async iterator of str")
-            seq = (await send(cid=cid))["seq"]
-            return await self._write_all(conv, seq, body["text"], source, author, is_shared=False)
+            message = _Message(conv, await send(cid=cid), author)
+            return await self._write_all(message, body["text"], source, is_shared=False)
         if resume not in ("continue", "replace"):
             raise TypeError('resume must be "continue" or "replace"')
         # Resuming needs a function that receives the text so far. A plain iterator would restart and duplicate the
         # text.
         if not cid or not callable(source) or body["text"]:
             raise TypeError("resume needs a cid, a function that returns the source, and a body without `text`")
-        seq, found = await self._resume_message(conv, send, cid, resume, author)
+        message, found = await self._resume_message(conv, send, cid, resume, author)
         if not isinstance(found, str):
-            return {"conv": conv, "seq": seq, "status": found["status"], "length": found["length"]}
-        return await self._write_all(conv, seq, found, source(found), author, is_shared=True)
+            return {"conv": conv, "seq": message.seq, "status": found["status"], "length": found["length"]}
+        return await self._write_all(message, found, source(found), is_shared=True)
 
     async def _resume_message(
         self, conv: str, send: _Send, cid: str, resume: Resume, author: str | None
-    ) -> tuple[int, str | StreamClosed]:
-        """Returns the message's seq, plus its text if the stream is open, or its final status if it is closed.
+    ) -> tuple[_Message, str | StreamClosed]:
+        """Returns the message, plus its text if the stream is open, or its final status if it is closed.
 
         A closed stream cannot be reopened, so a failed message is replaced by a new one. The replacement's `cid` is
         derived from the failed message's seq, so every backend instance finds the same replacement, whether it uses
@@ -186,17 +207,17 @@ class StreamCommands(Commands):
         """
         failed_seq = None
         while True:
-            seq = (await send(cid=cid))["seq"]
+            message = _Message(conv, await send(cid=cid), author)
             # Delete the failed message only once its replacement exists. Otherwise a crash here would look like a
             # deliberate deletion, which is never resumed.
             if failed_seq:
                 await self._delete_if_allowed(conv, failed_seq)
-            cid = f"replaces-{seq}"
+            cid = f"replaces-{message.seq}"
             try:
-                found = await self._continue_or_close(conv, seq, resume, author)
+                found = await self._continue_or_close(message, resume)
                 if isinstance(found, str) or found["status"] != "failed":
-                    return seq, found
-                failed_seq = seq
+                    return message, found
+                failed_seq = message.seq
             except CaucusError as error:
                 if error.code != "message_not_found" or not await _is_cid_used(send, cid):
                     raise
@@ -210,24 +231,22 @@ class StreamCommands(Commands):
             if error.code != "forbidden":
                 raise
 
-    async def _continue_or_close(self, conv: str, seq: int, resume: Resume, author: str | None) -> str | StreamClosed:
+    async def _continue_or_close(self, message: _Message, resume: Resume) -> str | StreamClosed:
         try:
             # Append an empty string to get the current text length. A retried `msg.send` only repeats its original
             # response.
-            if (await self.append(conv, seq, 0, "", author=author))["length"] == 0:
+            if (await message.call(self.append, 0, ""))["length"] == 0:
                 return ""
             if resume == "continue":
-                page = await self._persist("msg.get", conv=conv, seqs=[seq], seen=seq)
-                return "".join(message.get("body", {}).get("text", "") for message in page["messages"])
+                page = await self._persist("msg.get", conv=message.conv, seqs=[message.seq], seen=message.seq)
+                return "".join(found.get("body", {}).get("text", "") for found in page["messages"])
         except CaucusError as error:
             if error.code != "closed":
                 raise
         # The server keeps the status of the first close, so a stream that a reader has cancelled stays cancelled.
-        return await self.close_message(conv, seq, "failed", author=author)
+        return await message.call(self.close_message, "failed")
 
-    async def _write_all(
-        self, conv: str, seq: int, text: str, source: Source, author: str | None, *, is_shared: bool
-    ) -> StreamResult:
+    async def _write_all(self, message: _Message, text: str, source: Source, *, is_shared: bool) -> StreamResult:
         """Appends `source` after the existing `text`, then closes the stream.
 
         `is_shared` means that another backend instance may be writing to the message, or may resume it later.
@@ -240,7 +259,7 @@ class StreamCommands(Commands):
             async with contextlib.aclosing(_join_pieces(source)) as pieces:
                 async for piece in pieces:
                     try:
-                        answer = await self.append(conv, seq, length, piece, author=author)
+                        answer = await message.call(self.append, length, piece)
                     except CaucusError as error:
                         if error.code == "closed":
                             return False
@@ -261,16 +280,14 @@ class StreamCommands(Commands):
                 raise
             with contextlib.suppress(CaucusError, TimeoutError):
                 async with asyncio.timeout(_ABORT_S):
-                    await self.close_message(
-                        conv,
-                        seq,
+                    await message.call(
+                        self.close_message,
                         "cancelled" if is_cancelled else "failed",
-                        author=author,
                         length=length if is_shared else None,
                     )
             raise
         # The `length` precondition prevents closing the stream if another writer has appended more text.
-        end = await self.close_message(conv, seq, "done", author=author, length=length if is_shared else None)
+        end = await message.call(self.close_message, "done", length=length if is_shared else None)
         if is_shared and end["status"] == "done" and (not is_complete or end["length"] != length):
             raise CaucusError("conflict", _OTHER_WRITER)
-        return {"conv": conv, "seq": seq, "status": end["status"], "length": end["length"]}
+        return {"conv": message.conv, "seq": message.seq, "status": end["status"], "length": end["length"]}
