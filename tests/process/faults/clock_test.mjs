@@ -98,6 +98,9 @@ test("a leader whose clock is 8 days ahead stores no message twice", async () =>
     await cluster.ready();
     await cluster.balanced();
     const [second, , ahead] = cluster.nodes;
+    await until("the skew in the status", async () =>
+      /clock is over a minute ahead/.test(JSON.stringify(await cluster.status())),
+    );
     const [ann] = await second.accounts("ann");
     const client = await Client.open(second, ann);
     const sent = [];

@@ -11,6 +11,14 @@ import { Node } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const hangMs = 31000; // exceeds `limits::hang_time_max`, after which a node discards buffered client input
+const stallMs = 4100; // exceeds `limits::stall_time_max`
+
+const allThreadsStopped = node =>
+  until("all threads to stop", () =>
+    readdirSync(`/proc/${node.pid}/task`).every(id =>
+      /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8")),
+    ),
+  );
 
 test("a node that wakes from a hang runs none of the stale commands", async t => {
   const node = await Node.start();
@@ -22,11 +30,7 @@ test("a node that wakes from a hang runs none of the stale commands", async t =>
   process.kill(node.pid, "SIGSTOP");
   let answer;
   try {
-    await until("all threads to stop", () =>
-      readdirSync(`/proc/${node.pid}/task`).every(id =>
-        /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8")),
-      ),
-    );
+    await allThreadsStopped(node);
     shop.raw(JSON.stringify({ rid: 99, op: "user.put", user: "eve", disabled: false }));
     answer = once(
       request(`${node.http}/api/v1/users/eve`, {
@@ -48,4 +52,31 @@ test("a node that wakes from a hang runs none of the stale commands", async t =>
   await shop.end();
   await node.ready();
   assert.equal((await call(node, key, "GET", "users/eve")).body.disabled, true);
+});
+
+test("after a short stall, a node runs only the commands of clients that still wait", async t => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const shop = { user: "shop", token: await addKey(node, "shop") };
+  const [patient, impatient] = await Promise.all([Client.open(node, shop), Client.open(node, shop)]);
+  const conv = "a:1";
+  await patient.ask("conv.put", { conv });
+
+  process.kill(node.pid, "SIGSTOP");
+  let pending;
+  try {
+    await allThreadsStopped(node);
+    impatient.raw(JSON.stringify({ op: "msg.send", conv, cid: "c", body: { text: "abandoned" } }));
+    pending = Promise.all([impatient.close(), patient.send(conv, "awaited")]);
+    await rest(stallMs);
+  } finally {
+    process.kill(node.pid, "SIGCONT");
+  }
+
+  await pending;
+  const { messages } = await patient.ask("msg.history", { conv, linearizable: true });
+  assert.deepEqual(
+    messages.flatMap(({ body }) => body?.text ?? []),
+    ["awaited"],
+  );
 });
