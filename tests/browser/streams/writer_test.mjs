@@ -25,7 +25,9 @@ describe("a writer", () => {
       const reply =
         command.op === "msg.close"
           ? { ok: { status: (status ??= command.status), length: 0 } }
-          : command.op === "msg.append" && refusal && { err: refusal };
+          : command.op === "msg.get"
+            ? { ok: { messages: [] } }
+            : command.op === "msg.append" && refusal && { err: refusal };
       if (reply) socket.say({ re: command.rid, ...reply });
       return reply;
     };
