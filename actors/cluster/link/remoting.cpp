@@ -7,7 +7,7 @@
 // - Automatic connections open a plaintext port on all interfaces, so they are
 //   disabled.
 // - CAF aborts a handshake that coincides with its heartbeat tick.
-//   middleman.cpp closes the socket, and the link retries.
+//   middleman.cpp prevents that.
 // - Messages that CAF's I/O thread has not read at shutdown leak. end_remoting
 //   waits for the thread.
 // - connect(2) blocks, and handshakes have no timeout. `dial` bounds both.

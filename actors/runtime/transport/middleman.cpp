@@ -72,17 +72,34 @@ void give_up_in_time(int socket) {
 /// Implements `remove_from_loop` for a scribe (CAF's connection object). If a
 /// socket is added and removed in the same event loop iteration, CAF 0.18.7
 /// skips both and reports no removal, which leaks the scribe and its socket.
-/// This happens when a handshake coincides with a heartbeat.
 void leave_loop(mux::stream& stream) {
   stream.passivate();
   if ((stream.eventbf() & mux::input_mask) == 0)
     stream.removed_from_loop(mux::operation::read);
 }
 
+/// Gives the handshake of an outgoing connection limits::remoting_timeout to
+/// finish. CAF 0.18.7 leaves `last_seen` at zero until the first bytes arrive,
+/// so its next heartbeat would close the connection as timed out.
+void start_handshake_timeout(caf::io::scribe& connection) {
+  auto* broker = dynamic_cast<caf::io::basp_broker*>(connection.parent());
+  if (broker == nullptr)
+    return;
+  if (const auto i = broker->ctx.find(connection.hdl()); i != broker->ctx.end())
+    i->second.last_seen = broker->clock().now();
+}
+
 /// A connection without TLS.
 class plain_scribe : public mux::scribe_impl {
 public:
   using scribe_impl::scribe_impl;
+
+  void configure_read(caf::io::receive_policy::config how) override {
+    if (!launched_)
+      start_handshake_timeout(*this);
+    scribe_impl::configure_read(how);
+  }
+
   void remove_from_loop() override { leave_loop(stream_); }
 };
 
@@ -240,6 +257,7 @@ public:
     else
       stream_.configure_read(how);
     if (!std::exchange(launched_, true)) {
+      start_handshake_timeout(*this);
       stream_.start(this);
       // Makes the event loop poll for writing, which the TLS handshake needs.
       stream_.force_empty_write(this);

@@ -5,6 +5,7 @@
 #include "tests/fixtures/cluster/untrusted_peer.hpp"
 
 #include <caf/io/middleman.hpp>
+#include <caf/io/network/default_multiplexer.hpp>
 #include <doctest/doctest.h>
 #include <sys/socket.h>
 
@@ -118,7 +119,7 @@ TEST_CASE(
 }
 
 /// Adds a connection to the event loop of CAF's I/O thread and removes it
-/// before the loop runs. This happens when a handshake races with a heartbeat.
+/// before the loop runs.
 void come_and_go(caf::actor_system& system, int socket) {
   std::promise<void> gone;
   system.middleman().backend().post([&] {
@@ -141,6 +142,26 @@ TEST_CASE("a connection that is given up immediately closes its socket") {
   CHECK(::poll(&end, 1, 10'000) == 1);
   CHECK((end.revents & POLLHUP) != 0);
   ::close(sockets[1]);
+}
+
+TEST_CASE("a heartbeat does not abort a slow handshake") {
+  namespace mux = caf::io::network;
+  cluster_files files;
+  auto options = on_loopback();
+  SUBCASE("without TLS") {}
+  SUBCASE("with TLS") {
+    options.tls = files.node("n0");
+  }
+  gate_node node{options};
+  // The kernel accepts connections to this socket, and nothing ever responds.
+  const fd silent{*mux::new_tcp_acceptor_impl(0, "127.0.0.1", true)};
+  const auto port = std::to_string(*mux::local_port_of_fd(silent.raw()));
+  const auto begin = std::chrono::steady_clock::now();
+  CHECK_FALSE(dial(node.system, "127.0.0.1:" + port));
+  // This is a lower bound, so a slow machine cannot fail the test.
+  const bool has_waited
+    = std::chrono::steady_clock::now() - begin >= limits::link_hello_timeout;
+  CHECK(has_waited);
 }
 
 TEST_CASE("plaintext beyond loopback is refused before the port opens") {
