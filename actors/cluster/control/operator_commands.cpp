@@ -3,6 +3,7 @@
 
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
+#include "cluster/node_label.hpp"
 #include "model/limits/back_ends.hpp"
 
 #include <algorithm>
@@ -131,7 +132,31 @@ task<errc> operator_commands::make_key_user(service_key key) {
                                                           : code_of(owner);
 }
 
+/// Returns a connected node that does not respond now. The cluster link to a
+/// hung node stays up for limits::link_timeout.
+task<std::optional<node_id>> operator_commands::find_silent_node() {
+  std::vector<std::pair<node_id, task<replica_status>>> requests;
+  for (const auto& row : core_.map().nodes)
+    if (const auto link = core_.services().actors.links.find(row.node);
+        link && row.state != node_state::removed)
+      requests.emplace_back(row.node,
+                            ask(core_.self(), link, read_status{control_shard},
+                                limits::diagnosis_step_time));
+  std::optional<node_id> silent;
+  for (auto& request : requests) {
+    const auto status = AWAIT_RESULT(std::move(request.second));
+    if (!status)
+      silent = request.first;
+  }
+  co_return silent;
+}
+
 task<admin_answer> operator_commands::finish_upgrade() {
+  const auto silent = AWAIT(find_silent_node());
+  if (silent)
+    co_return error_with(errc::conflict,
+                         cluster::node_label(*silent)
+                           + " does not respond: restart it, or remove it");
   if (raises_version_)
     co_return error_with(errc::unavailable,
                          "a cluster version upgrade is in progress; try again");

@@ -22,6 +22,7 @@ private:
   task<admin_answer> change_key(admin_call call);
   task<admin_answer> rotate_token_key(bool ends_older);
   task<errc> make_key_user(service_key key);
+  task<std::optional<node_id>> find_silent_node();
   task<admin_answer> finish_upgrade();
   task<admin_answer> commit(command change);
   task<admin_answer> answer(errc outcome) const;

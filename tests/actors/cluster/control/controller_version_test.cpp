@@ -31,9 +31,14 @@ struct older_node : controller_node {
     run();
   }
 
-  caf::expected<admin_answer> finish() {
-    return ask<admin_answer>(controller,
-                             admin_call{admin_op::finish_upgrade, {}});
+  /// The other nodes reply to the controller's request with `response`.
+  caf::expected<admin_answer> finish(const caf::message& response
+                                     = caf::make_message(replica_status{})) {
+    got->answer = [response](const caf::message&) { return response; };
+    auto result
+      = ask<admin_answer>(controller, admin_call{admin_op::finish_upgrade, {}});
+    got->answer = nullptr;
+    return result;
   }
 };
 
@@ -87,6 +92,19 @@ TEST_CASE_FIXTURE(older_node,
   services->now = [end_ms] { return end_ms; };
   REQUIRE(finish());
   CHECK(written().plain_cursors_end_ms == end_ms);
+}
+
+TEST_CASE_FIXTURE(older_node, "an upgrade is not finished while a node hangs") {
+  const auto other = admit(11);
+  link(other);
+  services->settings.program.highest = version_1_1;
+  report_from(other, services->settings.program);
+  advance(2 * limits::control_interval);
+  CHECK(error_in(finish(caf::make_message(caf::make_error(errc::timeout))))
+        == errc::conflict);
+  CHECK(written().format.version < version_1_1);
+  REQUIRE(finish());
+  CHECK(written().format.version == version_1_1);
 }
 
 TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node id") {
