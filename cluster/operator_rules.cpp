@@ -73,6 +73,11 @@ refusal may_remove_dead(const operator_facts& facts) {
 
 refusal validate_admin_op(admin_op op, const operator_facts& facts) {
   const auto* row = find_node(facts.map, facts.node);
+  // A node that self-healing has replaced holds no replicas, and only the state
+  // machine still has a record of it.
+  if (row == nullptr && op == admin_op::remove
+      && facts.map.format.version >= version_1_1)
+    return {};
   if (row == nullptr)
     return {errc::node_not_found, "there is no " + node_label(facts.node)};
   if (row->state == node_state::removed)

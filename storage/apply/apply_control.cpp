@@ -140,6 +140,11 @@ struct control_commands : state_machine {
   }
 
   apply_result on(const set_node_state& command) {
+    // List a replaced node again, so that all nodes learn of its removal.
+    if (node_record found; version_ >= version_1_1
+                           && command.state == node_state::removed
+                           && view_.read(keys_.node(command.node), found))
+      (void)readmit(std::move(found));
     return change_node(command.node,
                        [&](node_row& row) { row.state = command.state; });
   }

@@ -220,7 +220,7 @@ private:
     deps_.services->events.add(
       log_level::info, "node_forgotten", {"node", node.value()},
       "the node was dropped from the cluster map after its shards were "
-      "re-replicated; it can rejoin at any time");
+      "re-replicated; it can rejoin unless you run `caucus admin remove`");
   }
 
   // -- node status reports ----------------------------------------------------

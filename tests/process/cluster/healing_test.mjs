@@ -41,9 +41,14 @@ test("the surviving nodes share the leaders, and a wiped node replaces its old i
       "the survivors to lead half each",
       async () => (await cluster.status()).nodes.filter(one => one.leaders >= 32).length === 2,
     );
+    const replaced = victim.number;
     rmSync(victim.data, { recursive: true });
     await victim.up();
     await settled(cluster, "wipe", 3);
+    const stateOfReplaced = async () => (await cluster.status()).nodes.find(one => one.node === replaced)?.state;
+    await until("the old identity to leave the node list", async () => !(await stateOfReplaced()));
+    await cluster.operate(replaced, "remove");
+    await until("the old identity to be locked out", async () => (await stateOfReplaced()) === "removed");
   }));
 
 test("a zone fails, its replicas are rebuilt elsewhere, and it returns with its old disks", async t => {

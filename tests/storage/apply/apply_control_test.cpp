@@ -91,6 +91,21 @@ TEST_CASE_FIXTURE(
   CHECK(row<node_record>(keys.node(node_id{9}))->row.since_ms > 0);
 }
 
+TEST_CASE_FIXTURE(of_control, "a forgotten node can be removed permanently") {
+  const admit_node join{"a:1", "", node_id{0}, 5, 42};
+  run(join);
+  run(forget_node{node_id{0}, version()});
+  const set_node_state remove{node_id{0}, node_state::removed};
+  cluster_version = version_1_0;
+  CHECK(run(remove).error == errc::node_not_found);
+  cluster_version = version_1_1;
+  CHECK(run(remove).fresh);
+  CHECK(row<node_record>(keys.node(node_id{0}))->is_listed());
+  run(join);
+  CHECK(row<node_record>(keys.node(node_id{0}))->row.state
+        == node_state::removed);
+}
+
 TEST_CASE_FIXTURE(of_control, "a forgotten node returns under its number") {
   const admit_node join{"a:1", "", node_id{0}, 5, 42};
   run(join);
