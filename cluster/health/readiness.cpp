@@ -39,6 +39,20 @@ std::string find_readiness_obstacle(const readiness_facts& facts) {
              "also waits until the nodes that are down return or are replaced";
 }
 
+/// Whether a node that started with an empty disk must wait until a dead voter
+/// returns or is replaced. That voter may be this machine under its old node
+/// id, so a rolling update must not stop the next node. Paused self-healing
+/// replaces no node, so then only a voter whose address was taken over counts.
+bool awaits_dead_voter(const group_condition& group, const cluster_map& map,
+                       const readiness_facts& facts) {
+  return std::ranges::any_of(group.voters, [&](const voter_condition& voter) {
+    const auto* row = find_node(map, voter.node);
+    return voter.state == voter_state::down
+           && (!facts.is_healing_paused || row == nullptr
+               || row->is_superseded);
+  });
+}
+
 } // namespace
 
 readiness evaluate_readiness(const readiness_facts& facts) {
@@ -99,10 +113,7 @@ bool catch_up_watch::update(const readiness_facts& facts,
     } else if (is_empty_) {
       waits |= std::ranges::count(nodes_of(map, shard), self_) > 0;
     }
-    // If this node started with an empty disk, a voter that is down may be this
-    // same machine under its old node id. Wait until that voter returns or is
-    // replaced.
-    waits |= is_empty_ && group.count(voter_state::down) > 0;
+    waits |= is_empty_ && awaits_dead_voter(group, map, facts);
   }
   return !waits;
 }

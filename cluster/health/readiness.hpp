@@ -29,6 +29,7 @@ struct readiness_facts {
   /// True if the process cannot write its log output. This blocks logins and
   /// the commands that must be written to the audit log.
   bool has_stalled_log = false;
+  bool is_healing_paused = false;
 };
 
 struct readiness {

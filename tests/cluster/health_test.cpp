@@ -255,4 +255,17 @@ TEST_CASE_FIXTURE(
   CHECK(watch.update(here, groups, map, patience));
 }
 
+TEST_CASE_FIXTURE(
+  trio, "without self-healing, an empty node waits only for a wiped voter") {
+  here.is_healing_paused = true;
+  set_state(2, voter_state::down);
+  map.placement = {{shard_id{0}, {one, two, three}}};
+  map.nodes = {{.node = three, .is_superseded = true}};
+  catch_up_watch watch{four, true};
+  for (const auto now : {mono_ms{0}, patience})
+    CHECK_FALSE(watch.update(here, groups, map, now));
+  map.nodes[0].is_superseded = false;
+  CHECK(watch.update(here, groups, map, patience));
+}
+
 } // namespace health_test

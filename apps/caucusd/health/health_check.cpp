@@ -101,6 +101,7 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
   facts.has_heard_controller = services.settings.map_lease_end != 0
                                && services.settings.map.format().version != 0;
   facts.has_caught_up = services.status.has_caught_up;
+  facts.is_healing_paused = services.settings.get().replace_after.count() == 0;
   facts.has_low_disk = services.status.space_level != disk_space_level::enough;
   facts.has_stalled_disk
     = services.status.pending_write_ms >= in_ms(limits::disk_stalled);
