@@ -208,20 +208,39 @@ private:
     // replica placement, so all self-healing depends on it.
     for (auto i = facts_.led.rbegin(); i != facts_.led.rend(); ++i)
       if (copying.size() < limits::heals_at_a_time
-          && replace_overdue(rows_.at(i->first.value())))
+          && (replace_full_target(rows_.at(i->first.value()), i->second.voters)
+              || replace_overdue(rows_.at(i->first.value()))))
         copying.insert(i->first);
+  }
+
+  /// Reassigns a new replica whose node ran out of disk space before it became
+  /// a voter. Returns whether it did. A move that only balances the load keeps
+  /// waiting: aborting it frees space, so the move would start again and again.
+  bool replace_full_target(nodes& row, const nodes& voters) {
+    const auto staying = std::ranges::count_if(
+      voters, [this](node_id node) { return has(present_, node); });
+    const auto full = std::ranges::find_if(row, [&](node_id node) {
+      return active(node) && facts_.low_disks.contains(node)
+             && !has(voters, node);
+    });
+    // Leaders of 1.0.0-rc.1 report no voters.
+    return !voters.empty() && staying < std::ssize(row) && full != row.end()
+           && move_away(row, *full);
   }
 
   /// Replaces at most one dead node in `row`, a Raft group's node list. Returns
   /// whether it did.
   bool replace_overdue(nodes& row) {
     const auto lost = find_worst(row);
-    if (is_reachable(lost) || !is_overdue(lost))
-      return false;
-    const auto to = find_target(all_but(row, lost));
+    return !is_reachable(lost) && is_overdue(lost) && move_away(row, lost);
+  }
+
+  /// Returns false if no other node can take the replica of `from`.
+  bool move_away(nodes& row, node_id from) {
+    const auto to = find_target(all_but(row, from));
     if (!to || !can_take_copy(*to))
       return false;
-    move(row, lost, *to);
+    move(row, from, *to);
     return true;
   }
 

@@ -263,4 +263,28 @@ TEST_CASE("any history of nodes ends in an even placement") {
   }
 }
 
+TEST_CASE("self-healing picks another node if its target runs out of space") {
+  toy five{5};
+  five.plan();
+  const shard_id shard{0};
+  const auto before = nodes_of(five.map, shard);
+  const std::vector<node_id> voters(before.begin(), before.end());
+  const auto plan_target = [&] {
+    five.plan();
+    for (const auto node : nodes_of(five.map, shard))
+      if (std::ranges::count(voters, node) == 0)
+        return node;
+    return voters[2];
+  };
+  five.facts.led[shard] = {voters[0], voters};
+  five.facts.reachable.erase(voters[2]);
+  five.facts.overdue.insert(voters[2]);
+  const auto first = plan_target();
+  five.facts.low_disks = {first, voters[1]};
+  const auto second = plan_target();
+  CHECK(second != first);
+  CHECK(second != voters[2]);
+  CHECK(std::ranges::count(nodes_of(five.map, shard), voters[1]) == 1);
+}
+
 } // namespace placement_planner_test
