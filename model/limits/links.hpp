@@ -48,7 +48,7 @@ inline constexpr auto link_ping_interval = 500ms;
 inline constexpr auto link_timeout = 3s;
 /// If a peer is unreachable or a shard is leaderless for longer than this,
 /// clients are asked to fetch missed events (`resync`) once all shards have a
-/// leader.
+/// leader. If that takes as long again, they are also asked then.
 inline constexpr auto resync_absence = 2 * link_timeout;
 inline constexpr auto link_hello_timeout = 2s;
 /// The TCP connect timeout, needed because a host that is down sends no reset.

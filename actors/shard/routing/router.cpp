@@ -251,10 +251,24 @@ private:
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       if (const shard_id shard{i}; !leaders_.server(shard))
         unserved_.try_emplace(shard, now);
-      else if (const auto gap = unserved_.extract(shard); !gap.empty())
-        cut_off_ |= now - gap.mapped() > in_ms(limits::resync_absence);
+      else if (const auto gap = unserved_.extract(shard);
+               !gap.empty()
+               && now - gap.mapped() > in_ms(limits::resync_absence))
+        require_resync();
     if (unserved_.empty() && std::exchange(cut_off_, false))
       resync();
+  }
+
+  /// Makes clients resync once every shard has a leader. If a shard stays
+  /// leaderless, they also resync before that, to catch up on the other shards.
+  void require_resync() {
+    cut_off_ = true;
+    if (!std::exchange(is_resync_scheduled_, true))
+      self_->run_delayed(limits::resync_absence, [this] {
+        is_resync_scheduled_ = false;
+        if (cut_off_ && leaders_.served() > 0)
+          resync();
+      });
   }
 
   // -- cluster links ----------------------------------------------------------
@@ -264,7 +278,8 @@ private:
   void note_missing(node_id peer) {
     if (missed_.insert(peer).second)
       self_->run_delayed(limits::resync_absence, [this, peer] {
-        cut_off_ |= missed_.contains(peer);
+        if (missed_.contains(peer))
+          require_resync();
         count_served();
       });
   }
@@ -347,6 +362,7 @@ private:
   /// Set if a shard or peer was unreachable long enough to require a client
   /// resync.
   bool cut_off_ = false;
+  bool is_resync_scheduled_ = false;
 };
 
 } // namespace

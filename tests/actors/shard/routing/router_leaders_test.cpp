@@ -146,5 +146,19 @@ TEST_CASE_FIXTURE(router_and_peer,
   CHECK(here.got->all<resync_clients>().size() == 2);
 }
 
+TEST_CASE_FIXTURE(router_and_peer,
+                  "clients resync after a crash although a shard is lost") {
+  for (std::uint16_t i = 1; i < limits::shard_count; ++i)
+    tell(router, leadership{shard_id{i}, true, true, log_term{1}});
+  tell(router, leader_report{peer, {}});
+  link(false);
+  for (int i = 0; i < 4; ++i)
+    advance(limits::resync_absence);
+  CHECK(here.got->all<resync_clients>().size() == 2); // one for each relay
+  tell(router, leadership{shard_id{0}, true, true, log_term{1}});
+  run();
+  CHECK(here.got->all<resync_clients>().size() == 4);
+}
+
 } // namespace
 } // namespace caucus::test::router_leaders_test
