@@ -522,9 +522,23 @@ private:
   }
 
   caf::result<admin_answer> on_admin(const admin_call& call) {
-    if (!ready())
+    if (!ready() && deps_.link_manager)
       return pass_on<admin_answer>(call);
-    return respond_with(self_, operators_.run(call));
+    return respond_with(self_, run_when_ready(call));
+  }
+
+  /// A standalone node passes /readyz just before its controller is ready, so
+  /// an early request waits instead of failing.
+  task<admin_answer> run_when_ready(admin_call call) {
+    const auto until = mono_now(self_) + in_ms(limits::command_retry_time);
+    while (!ready() && mono_now(self_) < until) {
+      ask_who_leads();
+      AWAIT(delay(self_, limits::command_retry_min));
+    }
+    if (!ready())
+      co_return error_with(errc::unavailable,
+                           "the control group has no leader; try again");
+    co_return AWAIT(operators_.run(call));
   }
 
   node_addresses addresses_{*this};

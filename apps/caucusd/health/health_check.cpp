@@ -120,6 +120,8 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
       facts.has_healthy_peer
         |= row.state == node_state::active && !obstacles.contains(row.node);
     }
+  if (facts.nodes == 1 && !services.actors.leaders.server(control_shard))
+    facts.has_heard_controller = false;
   return facts;
 }
 

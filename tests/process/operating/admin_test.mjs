@@ -50,6 +50,13 @@ describe("an operator", () => {
     );
   });
 
+  test("is served as soon as a restarted node is ready", async () => {
+    await node.stop();
+    await node.up();
+    assert.equal((await ask("/api/v1/admin/nodes/0/undrain", adminToken(node), "POST")).status, 200);
+    await settled();
+  });
+
   test("is told why the last node cannot be drained", async () => {
     const { status, body } = await ask("/api/v1/admin/nodes/0/drain", adminToken(node), "POST");
     assert.equal(status, 409);
