@@ -117,6 +117,9 @@ inline constexpr std::chrono::milliseconds replica_lag_poll{250};
 /// frequently while catching up after start-up.
 inline constexpr std::chrono::seconds health_interval{10};
 inline constexpr std::chrono::milliseconds catch_up_interval{500};
+/// A node that has found its cluster waits this long for open HTTP requests,
+/// such as a health probe. It then closes their connections.
+inline constexpr std::chrono::seconds startup_request_grace{1};
 /// How long a starting node that can reach most nodes waits for the rest. It
 /// then reports ready, even if some shards have no quorum.
 inline constexpr std::chrono::seconds startup_grace{10};

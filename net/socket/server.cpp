@@ -132,12 +132,12 @@ public:
 
 private:
   void on_accept(error_code error, serving_thread& thread, tcp_socket socket) {
+    if (!error)
+      hand_over(thread, std::move(socket));
     if (stopped_)
       return;
     if (error && error != asio::error::connection_aborted)
       return pause();
-    if (!error)
-      hand_over(thread, std::move(socket));
     accept();
   }
 
@@ -258,6 +258,8 @@ struct server::impl {
     // Refresh the timer wheel's cached time, because startup may have taken a
     // while.
     serving.io.wheel().advance(io_thread::monotonic_ms());
+    if (is_temporary)
+      serving.io.drain(); // turns keep-alive off
     serving.io.start_ticker();
     serving.thread = std::thread([&io = serving.io, index] {
       name_this_thread("io-" + std::to_string(index));
@@ -276,6 +278,7 @@ struct server::impl {
   std::optional<listener> client_port; // destroyed before the contexts it uses
   bool running = false;
   bool accepting = false;
+  bool is_temporary = false; // see `server::bind`
 };
 
 server::server(server_options options, http_service& service,
@@ -289,6 +292,7 @@ server::~server() {
 
 expected<std::uint16_t> server::bind(server* owner) {
   auto& in = *impl_;
+  in.is_temporary = owner != nullptr;
   auto error = in.listen(owner);
   if (!error.empty()) {
     in.client_port.reset();
@@ -326,7 +330,10 @@ void server::stop_accepting() {
     return;
   run_on(in.io(0), [&in] { in.client_port->stop(); });
   for (auto& serving : in.threads)
-    run_on(serving->io, [&serving] { serving->io.drain(); });
+    run_on(serving->io, [&serving] {
+      if (!serving->io.draining())
+        serving->io.drain();
+    });
 }
 
 void server::stop(std::chrono::milliseconds grace) {

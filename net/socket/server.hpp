@@ -65,7 +65,8 @@ public:
   /// Starts listening, and returns the port number. Connections queue until
   /// `start`. Fails if the address cannot be bound or the certificate is
   /// invalid. If `owner` is set, shares the socket of that bound but not yet
-  /// started server.
+  /// started server. This server is then temporary: it closes each connection
+  /// after one response, and `stop` waits for requests that have yet to arrive.
   [[nodiscard]] expected<std::uint16_t> bind(server* owner = nullptr);
 
   /// Reloads the certificate and key for new connections. On failure, returns

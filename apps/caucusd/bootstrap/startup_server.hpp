@@ -1,6 +1,7 @@
 // Serves the client port while the node is waiting for a cluster.
 #pragma once
 
+#include "model/limits/node.hpp"
 #include "net/http/http_service.hpp"
 #include "net/session/session_events.hpp"
 #include "net/socket/server.hpp"
@@ -21,6 +22,8 @@ public:
     : server_(std::move(options), *this, [](std::string_view) {
         return std::optional<net::static_file>{};
       }) {}
+
+  ~startup_server() { server_.stop(limits::startup_request_grace); }
 
   /// Serves on the listening socket of `owner`, which must not be started until
   /// this object is destroyed. Returns an error message on failure.

@@ -41,7 +41,9 @@ describe("bootstrap", { concurrency: true }, () => {
     const [first, second] = [await launch(0), await launch(1)];
     const waits = /waiting for a cluster, or 1 more of 3 empty nodes; found 127.0.0.1:\d+ \(empty\)/;
     await says(first, waits);
-    assert.equal((await fetch(`${first.http}/healthz`)).status, 200);
+    // The node would close a kept-alive connection when it joins, which could fail the next probe.
+    const probe = await fetch(`${first.http}/healthz`);
+    assert.deepEqual([probe.status, probe.headers.get("connection")], [200, "close"]);
     assert.match(await first.readiness(), waits);
     assert.match((await status(first)).text, waits);
 
