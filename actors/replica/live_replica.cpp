@@ -54,6 +54,7 @@ live_replica::live_replica(replica_actor::pointer self,
 
 void live_replica::start(const shard_log& found) {
   tables_ = table_progress{found};
+  retention_.loaded(found);
   services_->status.reads.showing(shard_, found.applied);
   carry_out(raft_.start(found, mono_now(self_)));
   arm_timer();

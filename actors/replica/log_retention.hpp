@@ -38,11 +38,17 @@ struct log_bounds {
 /// several times cheaper. The first entry is therefore dropped once the log
 /// outgrows one snapshot chunk, which makes Raft send a snapshot instead.
 ///
-/// Entries loaded at startup have an unknown size and count as 0 bytes, so the
+/// Entries loaded at startup otherwise count as 0 bytes, so the
 /// log can temporarily reach twice its byte limit.
 class log_retention {
 public:
   explicit log_retention(log_bounds bounds = {}) : bounds_(bounds) {}
+
+  /// Call this at startup. Release 1.0.0 kept the first entry of a long log.
+  void loaded(const shard_log& log) {
+    if (!log.entries.empty() && log.entries.front().index == log_index{1})
+      replayable_bytes_ = log.payload_bytes;
+  }
 
   void appended(const log_entry& entry) {
     bytes_ += entry.payload->size();
@@ -81,7 +87,8 @@ public:
     return applied > snapshot
            && (applied.value() - snapshot.value() >= bounds_.every_entries
                || bytes_above(snapshot.value()) >= bounds_.every_bytes
-               || (snapshot == log_index{} && is_too_long_to_replay(applied)));
+               || ((snapshot == log_index{} || replayable_bytes_ > 0)
+                   && is_too_long_to_replay(applied)));
   }
 
   /// Returns how many Raft log entries to retain, counting back from the
@@ -94,6 +101,7 @@ public:
     const auto at = snapshot.value();
     const auto usual = first_within(at, count, bounds_.trailing_bytes);
     auto first = usual == 1 && is_too_long_to_replay(snapshot) ? 2 : usual;
+    replayable_bytes_ = 0;
     if (held != log_index{}) {
       const auto limit
         = first_within(at, bounds_.backup_entries, bounds_.backup_bytes);
@@ -138,7 +146,8 @@ private:
   static constexpr std::uint64_t mark_bytes = 128 * 1024;
 
   [[nodiscard]] bool is_too_long_to_replay(log_index applied) const {
-    return applied.value() > 1 && bytes_ > limits::snapshot_chunk_bytes;
+    return applied.value() > 1
+           && replayable_bytes_ + bytes_ > limits::snapshot_chunk_bytes;
   }
 
   /// Estimates the Raft log's size after `index`, starting from the last size
@@ -171,6 +180,9 @@ private:
   log_bounds bounds_;
   std::deque<mark> marks_; // ascending by index
   std::uint64_t bytes_ = 0;
+  /// The log's size at startup if it had its first entry, until the next
+  /// snapshot.
+  std::uint64_t replayable_bytes_ = 0;
   std::map<replica_id, progress> followers_;
 };
 

@@ -87,6 +87,7 @@ struct shard_log {
   /// only for membership changes; all other payloads are empty, but not null.
   std::vector<log_entry> entries{};
   log_index applied{};
+  std::uint64_t payload_bytes = 0; // the size of all payloads on disk
 };
 
 } // namespace caucus

@@ -182,6 +182,7 @@ io_status log_store::load(shard_id shard, shard_log& out) {
          entry.kind == entry_kind::change
            ? std::make_shared<const std::string>(entry.payload)
            : nothing});
+      out.payload_bytes += entry.payload.size();
       return !has_gap;
     });
   return has_gap ? damaged(shard,

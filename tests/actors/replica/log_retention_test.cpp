@@ -158,4 +158,14 @@ TEST_CASE("entries stay until they are backed up, within the limits") {
   CHECK(log.backup_target(log_index{2100}) == log_index{2091});
 }
 
+TEST_CASE("a long log from 1.0.0 loses its first entry without new writes") {
+  log_retention log;
+  shard_log found{.payload_bytes = 2 * limits::snapshot_chunk_bytes};
+  found.entries.emplace_back().index = log_index{1};
+  log.loaded(found);
+  CHECK(log.due(log_index{9000}, log_index{8192}));
+  CHECK(first(log, 9000) == 2);
+  CHECK_FALSE(log.due(log_index{9001}, log_index{9000}));
+}
+
 } // namespace log_retention_test
