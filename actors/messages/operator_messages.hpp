@@ -51,6 +51,11 @@ struct node_notices {
     added_field{&node_notices::problems, 4}};
 };
 
+/// Asks an upgraded peer for its `node_notices` during an upgrade from 1.0.0.
+struct read_notices {
+  static constexpr version_number added_in = 4;
+};
+
 /// A node, as an operator sees it.
 struct admin_node {
   node_row row;

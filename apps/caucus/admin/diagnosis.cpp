@@ -26,6 +26,11 @@ constexpr std::chrono::seconds status_retry_time{7};
 /// the 10 s timeout of monitoring systems.
 constexpr std::chrono::seconds status_answer_time{2};
 
+constexpr const char* undetected_stall
+  = "this node runs 1.0.0, which cannot detect a stalled disk: query an "
+    "upgraded "
+    "node, or check the disks yourself";
+
 /// Prints the error to stdout, whose first line monitoring systems display.
 int print_missing_status(const admin_options& options, bool is_critical,
                          const std::string& problem) {
@@ -58,6 +63,16 @@ std::string ask_status(const admin_options& options) {
         || steady_clock::now() >= until)
       return text;
   }
+}
+
+/// Replaces an `ok` from a node of release 1.0.0 with a warning.
+std::string flag_unverified_status(const std::string& text) {
+  auto status = json::parse(text);
+  if (status.at("health") != "ok" || status.contains("detects_stalls"))
+    return text;
+  status["health"] = "warning";
+  status["problems"].push_back(undetected_stall);
+  return status.dump();
 }
 
 /// Fails the upgrade check if another node is lagging. In release 1.0.0, the
@@ -110,7 +125,7 @@ int print_status(const admin_options& options) {
       // Validate --data first, so that a wrong path is reported as UNKNOWN
       // rather than CRITICAL.
       (void)authority_of(options.data);
-    const auto text = ask_status(options);
+    const auto text = flag_unverified_status(ask_status(options));
     const auto answer = json::parse(text);
     const auto health = answer.at("health").get<std::string>();
     std::cout << (options.json
@@ -135,15 +150,16 @@ int check_upgrade(const admin_options& options) {
                          ? std::string{"the next node"}
                          : "node " + std::to_string(options.node_to_stop);
   for (std::string said;; std::this_thread::sleep_for(limits::admin_poll)) {
-    const auto answer = ask_stop_check(options);
-    const auto may_stop = answer.at("may_stop").get<bool>();
+    auto answer = ask_stop_check(options);
+    const bool is_final = answer.at("may_stop") == true;
+    const bool may_stop = is_final && answer.contains("probed");
+    if (is_final && !may_stop) {
+      answer["may_stop"] = false;
+      answer["obstacles"].push_back(undetected_stall);
+    }
     const auto line = line_of_stop_check(answer, subject);
-    if (may_stop || steady_clock::now() >= until) {
+    if (is_final || steady_clock::now() >= until) {
       std::cout << (options.json ? answer.dump() + '\n' : line);
-      if (may_stop && !answer.contains("probed") && !options.json)
-        std::cout << "note: this node's release cannot detect a stalled disk "
-                     "in an idle cluster; if a node is upgraded already, ask "
-                     "that one\n";
       return may_stop ? 0 : 1;
     }
     if (std::exchange(said, line) != line)

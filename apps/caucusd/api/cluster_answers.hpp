@@ -120,6 +120,9 @@ struct cluster_state : admin_answer {
     d.required("health", health.level,
                "`critical` means that some users cannot send messages, or may "
                "be connected to a second cluster with the same name.");
+    d.optional("detects_stalls", true,
+               "Whether `health` accounts for stalled disks. Absent if the "
+               "responding node runs 1.0.0.");
     d.required("survives", fault_tolerance{health.survives});
     d.required("summary", health.summary,
                "A human-readable summary of the cluster's fault tolerance.");

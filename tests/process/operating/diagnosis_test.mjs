@@ -183,6 +183,15 @@ test("a yes from a node of 1.0.0 does not count while another node lags", async 
   assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
 });
 
+test("a node of 1.0.0 passes neither the status nor the upgrade check", async () => {
+  const answer = JSON.stringify({ health: "ok", may_stop: true, obstacles: [], controller: 0, nodes: [] });
+  for (const command of [["status"], ["upgrade", "check", "--wait", "600"]]) {
+    const { code, text } = await askStatusOf((_, response) => response.end(answer), command);
+    assert.equal(code, 1, text);
+    assert.match(text, /cannot detect a stalled disk/);
+  }
+});
+
 test("the status does not wait for a node that rejects and then hangs", async () => {
   // The server rejects requests for 5 s, then hangs until 13 s have passed. A retry must not reset
   // the CLI's 9 s deadline.
