@@ -5,9 +5,13 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 #include "model/limits/file_store.hpp"
+#include "storage/files/orphans.hpp"
 #include "storage/files/store_url.hpp"
+#include "storage/rocks/database.hpp"
+#include "support/encoding/base64.hpp"
 
 namespace caucus {
 
@@ -22,16 +26,18 @@ admin_call layout_change(const store_layout& before,
   return call;
 }
 
-class store_monitor_state {
+class store_monitor_state : actor_scoped {
 public:
   static inline const char* name = "store_keeper";
 
   store_monitor_state(store_monitor_actor::pointer self, services_ptr services,
                       files::manager_options options,
-                      std::shared_ptr<files::guarded_store> store)
+                      std::shared_ptr<files::guarded_store> store,
+                      storage::database* db)
     : self_(self), services_(std::move(services)), store_(std::move(store)),
       option_url_(options.option_url),
-      manager_(std::move(options), store_, services_->status.stopping) {}
+      manager_(std::move(options), store_, services_->status.stopping),
+      db_(*db) {}
 
   store_monitor_actor::behavior_type make_behavior() {
     return {[this](const move_files& request) { return begin_move(request); },
@@ -94,9 +100,65 @@ private:
     if (services_->status.stopping) // shutdown interrupted the step
       return;
     log_changes(*before, *store_->view());
+    if (manager_.is_settled() && !unscanned_store_.empty() && begun >= scan_at_
+        && services_->status.shards_ready >= limits::shard_count)
+      for (const auto view = store_->view();
+           const auto& [row, objects] : view->stores)
+        if (row.id == unscanned_store_ && objects)
+          scan_store(objects).detach();
     if (wanted != map->files)
       ask_controller(layout_change(map->files, wanted),
                      [](const admin_answer*) {});
+  }
+
+  /// Scans the old cluster's file store once, after a restore has made this
+  /// cluster its owner.
+  task<> scan_store(files::object_store_ptr objects) {
+    const auto id = std::exchange(unscanned_store_, {});
+    const auto count = AWAIT_RESULT(expire_orphans(objects));
+    if (!count) {
+      unscanned_store_ = id;
+      scan_at_ = mono_now(self_) + in_ms(limits::orphan_scan_retry);
+      if (!services_->status.stopping)
+        services_->events.add(log_level::warning, "orphan_scan_failed", {},
+                              caf::to_string(count.error()));
+      co_return;
+    }
+    // If this write fails, the scan is repeated after a restart.
+    (void)db_.node().put(files::fact_unscanned_store, "");
+    if (*count > 0)
+      services_->events.add(
+        log_level::info, "orphaned_files", {},
+        std::to_string(*count) + " uploads in " + objects->url()
+          + " are not part of the restored data, and will be deleted in "
+          + std::to_string(limits::orphan_lifetime.count()) + " days");
+  }
+
+  /// Returns the number of orphans. Lists one hash prefix at a time, to limit
+  /// memory use and let health checks run in between.
+  task<std::size_t> expire_orphans(files::object_store_ptr objects) {
+    std::size_t count = 0;
+    for (int byte = 0; byte <= 0xff; ++byte) {
+      std::vector<std::string> names;
+      const auto prefix = to_hex(std::string(1, static_cast<char>(byte)));
+      if (const auto listed = objects->list({}, prefix, names); !listed.ok())
+        co_return error_with(errc::unavailable, listed.problem);
+      for (const auto& name : names) {
+        // This local read only saves work: the state machine decides.
+        const auto id = files::parse_object_name(name);
+        if (!id || db_.state().file(*id))
+          continue;
+        const command orphan
+          = begin_file{files::make_orphan_row(name, services_->now())};
+        const auto result = AWAIT_RESULT(commit_command(
+          self_, services_->actors.router, shard_of(*id), orphan));
+        if (!result && code_of(result) != errc::conflict)
+          co_return result.error();
+        count += result && result->fresh ? 1 : 0;
+      }
+      AWAIT(delay(self_, std::chrono::milliseconds{1}));
+    }
+    co_return count;
   }
 
   static std::string url_in_use(const files::store_view& view) {
@@ -151,6 +213,10 @@ private:
   std::shared_ptr<files::guarded_store> store_;
   std::string option_url_;
   files::store_manager manager_;
+  storage::database& db_;
+  std::string unscanned_store_
+    = db_.node().get(files::fact_unscanned_store).value_or("");
+  mono_ms scan_at_ = 0;
   std::uint64_t map_version_ = 0; // cluster map version at the last step
   mono_ms check_at_ = 0;
   bool is_asking_ = false;
@@ -161,10 +227,11 @@ private:
 store_monitor_actor
 spawn_store_monitor(caf::actor_system& system, services_ptr services,
                     files::manager_options options,
-                    std::shared_ptr<files::guarded_store> store) {
+                    std::shared_ptr<files::guarded_store> store,
+                    storage::database* db) {
   return spawn_blocking<
     store_monitor_actor::stateful_impl<store_monitor_state>>(
-    system, std::move(services), std::move(options), std::move(store));
+    system, std::move(services), std::move(options), std::move(store), db);
 }
 
 } // namespace caucus

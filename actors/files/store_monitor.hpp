@@ -7,6 +7,10 @@
 
 namespace caucus {
 
+namespace storage {
+class database;
+}
+
 /// STORE MONITOR: one per node. Passes the cluster state to a
 /// files::store_manager, and commits the file store configuration changes that
 /// it proposes.
@@ -22,6 +26,7 @@ using store_monitor_actor = caf::typed_actor<
 store_monitor_actor
 spawn_store_monitor(caf::actor_system& system, services_ptr services,
                     files::manager_options options,
-                    std::shared_ptr<files::guarded_store> store);
+                    std::shared_ptr<files::guarded_store> store,
+                    storage::database* db);
 
 } // namespace caucus

@@ -690,7 +690,7 @@ void node::start_store_monitor() {
     {services_->actors.node, identity_.cluster,
      (options_.data / files::local_folder).string(),
      files::complete_url(options_.files).value_or(""), decrypt, options_.proxy},
-    services_->file_store));
+    services_->file_store, db_.get()));
 }
 
 /// Starts accepting connections and join requests from other nodes.

@@ -26,6 +26,11 @@ inline constexpr std::chrono::seconds store_answer_time{90};
 /// and how long it runs between health checks.
 inline constexpr std::size_t store_move_batch = 1000;
 inline constexpr std::chrono::seconds store_move_slice{1};
+/// How long an upload whose metadata was lost in a restore stays in the file
+/// store, so that the operator can still recover from newer data.
+inline constexpr std::chrono::days orphan_lifetime{7};
+/// The retry delay after a failed scan for such uploads.
+inline constexpr std::chrono::minutes orphan_scan_retry{10};
 /// Maximum file stores: the current store plus those still being migrated.
 /// Exceeding the limit returns `conflict`.
 inline constexpr std::size_t stores_max = 4;

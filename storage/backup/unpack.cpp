@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "storage/files/marker.hpp"
+#include "storage/files/orphans.hpp"
 #include "storage/rocks/database.hpp"
 #include "support/stop_with.hpp"
 
@@ -52,10 +53,10 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
 /// A backup lists a deleted file until the shard's next full backup. A restored
 /// node would never remove such a file, because no row refers to it.
 bool is_deleted_upload(storage::state_store& tables, const stored_file& file) {
-  const file_id id{file.name.substr(file.name.rfind('-') + 1)};
-  if (!valid_file_id(id.value()))
+  const auto id = files::parse_object_name(file.name);
+  if (!id)
     return false;
-  const auto row = tables.file(id);
+  const auto row = tables.file(*id);
   return !row || row->is_released();
 }
 

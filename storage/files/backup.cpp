@@ -8,7 +8,7 @@
 
 namespace caucus::files {
 
-result restore_files(const std::vector<std::string>& copies,
+result restore_files(const std::vector<upload_source>& copies,
                      const std::string& data, node_id self,
                      store_layout& layout) {
   if (layout.empty())
@@ -17,14 +17,15 @@ result restore_files(const std::vector<std::string>& copies,
   bool has_any = false;
   bool has_last = false;
   for (const auto& copy : copies) {
-    const auto from = copy + '/' + local_folder;
+    const auto from = copy.dir + '/' + local_folder;
     marker found;
     if (auto read = read_marker(*open_folder(from), found);
         read.code == outcome::failed)
       return read;
     if (std::ranges::count(layout, found.id, &store_row::id) == 0)
       continue;
-    if (auto copied = copy_objects(from, data + '/' + local_folder);
+    if (auto copied
+        = copy_objects(from, data + '/' + local_folder, copy.is_wanted);
         !copied.ok())
       return copied;
     has_any = true;

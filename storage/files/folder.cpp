@@ -164,12 +164,14 @@ void sync_path(const fs::path& path) {
   checked(::fsync(open_path(path).raw()), "fsync");
 }
 
-result copy_objects(const std::string& from, const std::string& to) {
+result copy_objects(const std::string& from, const std::string& to,
+                    const object_filter& is_wanted) {
   return catch_errors(from + " to " + to, [&] {
     create_private_folder(to);
     for (const auto& entry : fs::directory_iterator{from}) {
       const auto name = entry.path().filename();
-      if (!is_object_name(name.string()) || fs::exists(to / name))
+      if (!is_object_name(name.string()) || fs::exists(to / name)
+          || (is_wanted && !is_wanted(name.string())))
         continue;
       try {
         link_or_copy(entry.path(), to / name);

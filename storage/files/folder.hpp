@@ -4,6 +4,7 @@
 #include "storage/files/file_store.hpp"
 
 #include <filesystem>
+#include <functional>
 #include <vector>
 
 namespace caucus::files {
@@ -21,8 +22,12 @@ result list_objects(const std::string& folder, std::size_t limit,
 /// Calls fsync on a file or directory. Throws std::system_error.
 void sync_path(const std::filesystem::path& path);
 
+/// Selects objects by name. An empty filter selects all objects.
+using object_filter = std::function<bool(const std::string&)>;
+
 /// Durably copies the objects that `to` lacks, as hard links if possible.
 /// Creates `to`. Skips objects that are deleted in the meantime.
-result copy_objects(const std::string& from, const std::string& to);
+result copy_objects(const std::string& from, const std::string& to,
+                    const object_filter& is_wanted);
 
 } // namespace caucus::files

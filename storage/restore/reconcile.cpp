@@ -196,6 +196,36 @@ public:
     }
   }
 
+  /// Makes users' storage quotas match the file rows, which are in the
+  /// conversations' shards. A user may end up above the quota.
+  void recount_file_usage() {
+    store_.scan<data_table::file>([this](const names&, const file_row& file) {
+      if (const auto key = keys_of(file.owner).file_usage(file.owner, file.id);
+          !file.is_released() && !store_.find(key))
+        store_.put(key, file_usage_row{file.size});
+    });
+    std::map<user_id, std::uint64_t> totals;
+    store_.scan<data_table::file_usage>(
+      [&](const names& key, const file_usage_row& charge) {
+        const user_id user{key.first};
+        const file_id id{key.second};
+        auto& total = totals[user];
+        if (key.second.empty()) // the stored total
+          return;
+        if (const auto file = state_.file(id); file && !file->is_released())
+          total += charge.bytes;
+        else
+          store_.erase(keys_of(user).file_usage(user, id));
+      });
+    for (const auto& [user, bytes] : totals) {
+      const auto key = keys_of(user).file_usage(user, file_id{});
+      if (bytes == 0)
+        store_.erase(key);
+      else if (store_.find(key).value_or(file_usage_row{}).bytes != bytes)
+        store_.put(key, file_usage_row{bytes});
+    }
+  }
+
   void repair_sign_on_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
@@ -319,6 +349,7 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   work.revoke_fenced_keys(now_ms);
   work.repair_each_kind(outbox_row{}.work);
   work.repair_sign_on_links();
+  work.recount_file_usage();
 }
 
 std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {

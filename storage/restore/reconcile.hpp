@@ -17,6 +17,7 @@ namespace caucus::storage {
 /// - Users' conversation lists follow the conversations' member rows.
 /// - Presence watchers, blocks, push device flags and SSO mappings follow the
 ///   user's shard.
+/// - Storage quotas follow the file rows.
 /// - An API key that is revoked in one shard is revoked in all.
 ///
 /// Also reserves the usernames of members whose account is lost, because anyone

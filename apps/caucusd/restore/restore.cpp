@@ -13,6 +13,7 @@
 #include "storage/files/backup.hpp"
 #include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/folder.hpp"
+#include "storage/files/orphans.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
 #include "storage/rocks/folder_lock.hpp"
@@ -150,7 +151,6 @@ public:
   void write(const fs::path& dir) {
     if (plan_.source_of(control_shard) == nullptr)
       request_.progress("no restore source contains the webhooks");
-    write_files(dir);
     if (token_key_.empty())
       request_.progress(
         "warning: token.key is not restored, so all users are logged out and "
@@ -165,6 +165,10 @@ public:
     copy_shards(store);
     storage::reconcile_shards(store, now_ms());
     const auto horizon_ms = repeat_removals(store);
+    if (const auto& layout = control_.map.files; !layout.empty())
+      stop_if(
+        db->node().put(files::fact_unscanned_store, layout.back().id).error);
+    write_files(dir, store.state());
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       const auto replica = make_replica_id(self_, random_number());
       store.start_group(shard_id{i}, replica,
@@ -188,17 +192,36 @@ private:
               });
   }
 
-  void write_files(const fs::path& dir) {
+  /// Whether to copy the object `name` from `source`. Even a surviving file
+  /// store may lack files of a shard that comes from a backup, because they
+  /// were deleted later.
+  bool needs_upload(storage::state_store& tables, const source_store& source,
+                    const std::string& name) const {
+    const auto id = files::parse_object_name(name);
+    const auto row = id ? tables.file(*id) : std::nullopt;
+    return row && !row->is_released()
+           && (source.is_survivor || !has_file_store()
+               || plan_.source_of(shard_of(*id)) == &source);
+  }
+
+  [[nodiscard]] bool supplies_shard(const source_store& source) const {
+    for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+      if (plan_.source_of(shard_id{i}) == &source)
+        return true;
+    return false;
+  }
+
+  void write_files(const fs::path& dir, storage::state_store& tables) {
     auto& layout = control_.map.files;
     if (layout.empty() || request_.is_store_only)
       return;
-    // If the storage for uploads survived, ignore the uploads in backups. They
-    // could include deleted files, which would then never be cleaned up.
     const bool keeps_store = has_file_store();
-    std::vector<std::string> folders;
+    std::vector<files::upload_source> folders;
     for (const auto& source : plan_.sources())
-      if (source.is_survivor || !keeps_store)
-        folders.push_back(source.dir.string());
+      if (source.is_survivor || !keeps_store || supplies_shard(source))
+        folders.push_back({source.dir.string(), [&](const std::string& name) {
+                             return needs_upload(tables, source, name);
+                           }});
     const auto before = layout;
     stop_if(files::restore_files(folders, dir.string(), self_, layout).problem);
     if (keeps_store) {

@@ -2,8 +2,10 @@
 #include "apps/caucusd/data_folder/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
+#include "model/files/file.hpp"
 #include "model/integrations/webhook.hpp"
 #include "model/snowflake.hpp"
+#include "storage/files/marker.hpp"
 #include "support/codec.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -372,6 +374,33 @@ TEST_CASE_FIXTURE(
   for (const auto& entry :
        db->state().messages(group, {}, message_seq{9}, 9, false))
     CHECK(entry.as<message_entry>() == nullptr);
+}
+
+TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
+                           "uploads without a row are not copied") {
+  const auto survivor = make(1, all_groups(), 1, "1");
+  const auto backup = make(2, {home_shard.value()}, 2, "1");
+  const auto add_object = [](const std::filesystem::path& dir, char fill) {
+    const auto id = make_file_id(home_shard, node_id{1}, std::string(13, fill));
+    const auto store = files::open_folder(dir / "files");
+    REQUIRE(files::write_marker(*store, {"store", "77"}).ok());
+    REQUIRE(store->write(object_name(id, std::string(64, 'a')), "bytes").ok());
+    return id;
+  };
+  const auto deleted_later = add_object(backup, 'd');
+  const auto uploaded_later = add_object(survivor, 'u');
+  test::applier{*open(backup)}(group, begin_file{{deleted_later, ann}});
+  cluster_map map;
+  map.version = 2;
+  map.files = {store_row{"store", {}, node_id{1}}};
+  REQUIRE(save_map(open(survivor)->node(), map).empty());
+  recover_with({.survivors = {survivor}, .backups = {backup}});
+  const auto has_object = [this](const file_id& id) {
+    return std::filesystem::exists(fresh / "files"
+                                   / object_name(id, std::string(64, 'a')));
+  };
+  CHECK(has_object(deleted_later));
+  CHECK_FALSE(has_object(uploaded_later));
 }
 
 } // namespace restore_test

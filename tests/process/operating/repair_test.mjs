@@ -1,7 +1,7 @@
 // Corrupts the database of a single node. The node must log recovery instructions, and `--repair`
 // must keep all intact data.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeSync } from "node:fs";
+import { closeSync, openSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -13,6 +13,7 @@ import { readAll } from "../lib/log.mjs";
 import { Node, password, run, tempDir } from "../lib/node.mjs";
 import { setupCode } from "../lib/setup.mjs";
 import { download, upload } from "../lib/uploads.mjs";
+import { until } from "../lib/wait.mjs";
 
 const count = 500;
 
@@ -138,6 +139,7 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   await album.ask(node, "conv.create", { kind: "group", title: "t", members: ["bob"] });
   await node.kill();
   damage(node, end - begin, begin);
+  writeFileSync(join(folder, `${"f".repeat(64)}-${"0".repeat(32)}`), "an upload whose row is lost");
 
   assert.match(await repair(node), /--take-over/);
   assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 401);
@@ -148,6 +150,7 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   await succeeds(adminAt(node, "files", "move", "--take-over", folder));
   await album.untilOff(node, /^$/); // uploads are enabled again
   await album.add(node);
+  await until("the scan for orphans", () => /orphaned_files.*\b1 uploads/.test(node.said));
   await album.check(node);
 });
 

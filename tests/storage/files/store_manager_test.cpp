@@ -194,7 +194,9 @@ TEST_CASE_FIXTURE(rig,
     fs::create_directory(path("backup"));
     fs::copy(path("shared"), path("backup/files"));
   }
-  REQUIRE(restore_files({path("backup")}, path("0"), node_id{0}, layout).ok());
+  REQUIRE(restore_files({upload_source{path("backup")}}, path("0"), node_id{0},
+                        layout)
+            .ok());
   cluster = cluster_id{2};
   start(0, "shared");
   settle();

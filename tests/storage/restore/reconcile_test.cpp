@@ -1,4 +1,5 @@
 // Tests how shards restored from different points in time are made consistent.
+#include "storage/files/orphans.hpp"
 #include "storage/restore/reconcile.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -181,6 +182,49 @@ TEST_CASE_FIXTURE(uneven_shards,
   CHECK(allows(ann, 0));
   commit(ann, end_all_tokens{ann});
   CHECK_FALSE(allows(ann, 1));
+}
+
+TEST_CASE_FIXTURE(uneven_shards, "storage quotas follow the file rows") {
+  const auto id_of = [](char fill) {
+    return make_file_id(shard_of(group), node_id{1}, std::string(13, fill));
+  };
+  create_group({ann});
+  commit(group, begin_file{{id_of('a'), ann, group, 5, "uncharged"}});
+  commit(group, begin_file{{id_of('b'), ann, group, 20, "charged"}});
+  commit(ann, charge_file{ann, id_of('b'), 20});
+  commit(ann, charge_file{ann, id_of('c'), 100});
+  commit(bob, charge_file{bob, id_of('d'), 100});
+  reconcile();
+  const auto usage = [this](const user_id& user, const file_id& id) {
+    return store.find(store.keys(shard_of(user)).file_usage(user, id));
+  };
+  CHECK(usage(ann, {}).value().bytes == 25);
+  CHECK(usage(ann, id_of('a')));
+  CHECK_FALSE(usage(ann, id_of('c')));
+  CHECK_FALSE(usage(bob, {}));
+}
+
+TEST_CASE_FIXTURE(uneven_shards, "only an orphaned upload expires, and late") {
+  const auto shard = shard_of(group);
+  const auto id = make_file_id(shard, node_id{1}, std::string(13, 'x'));
+  const auto name = object_name(id, files::sha256_hex(""));
+  const auto end = in_ms(limits::orphan_lifetime);
+  const begin_file orphan{files::make_orphan_row(name, 0)};
+  SUBCASE("without a row") {
+    commit(group, orphan);
+    commit(group, expire_files{end - 1});
+    CHECK(state.released_files(shard, 1).empty());
+    commit(group, expire_files{end + 1});
+    const auto file = state.released_files(shard, 1).at(0);
+    CHECK(object_name(file.id, file.sha256) == name);
+    commit(group, forget_file{id, file.released_by});
+    CHECK_FALSE(state.file(id));
+  }
+  SUBCASE("with a row") {
+    commit(group, begin_file{{id, ann}});
+    store.commit(shard, orphan);
+    CHECK_FALSE(state.file(id).value().is_released());
+  }
 }
 
 } // namespace reconcile_test
