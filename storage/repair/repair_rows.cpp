@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace caucus::storage {
@@ -173,6 +174,8 @@ public:
               });
     for (const auto& conv : convs)
       fill(conv);
+    for (const auto& conv : lost_)
+      rebuild(conv);
     write();
   }
 
@@ -222,8 +225,162 @@ private:
     if (find<former_row>(handles_, handles_.data, keys_.former(conv)))
       erase_entries(conv, message_seq{UINT64_MAX});
     else
-      report_.gone.push_back(
-        in_shard(shard_, "conversation " + conv.value() + " (metadata)"));
+      lost_.insert(conv);
+  }
+
+  /// Calls `visit(key, row)` for the intact rows whose keys have `prefix`.
+  template <class Row>
+  void visit_prefix(const std::string& prefix, auto visit) {
+    visit_all(handles_, handles_.data, prefix, end_of(prefix),
+              [&](std::string_view key, std::string_view value) {
+                if (Row row; decode(value, row))
+                  visit(key, row);
+              });
+  }
+
+  /// Rebuilds a lost conversation row from the conversation's other rows. If no
+  /// entry has survived, `reconcile_shards` deletes those rows instead.
+  void rebuild(const conv_id& id) {
+    auto conv = find_bounds(id);
+    const bool has_entries = conv.first_seq <= conv.head;
+    report_.gone.push_back(
+      in_shard(shard_, "conversation " + id.value()
+                         + (has_entries ? " (settings)" : " (all data)")));
+    if (!has_entries)
+      return;
+    count_members(conv);
+    if (is_direct(id))
+      rebuild_direct(conv);
+    else // the policy at a group's creation is not among its entries
+      conv.policy = conv_policy{.read_only = read_only_mode::members};
+    fill(conv);
+    write();
+    visit_entries(
+      conv, [&conv](const conv_entry& entry) { replay_entry(conv, entry); });
+    if (!is_direct(id)) {
+      conv.policy = conv_policy{policy_of(conv)};
+      conv.policy->history = history_mode::joined;
+    }
+    if (const auto listing
+        = find<listing_row>(handles_, handles_.data, keys_.listing(id.value())))
+      conv.title = listing->name;
+    conv.last_removal = conv.head;
+    changes_.Delete(handles_.data, keys_.expiring_group(id));
+    changes_.Put(handles_.data, keys_.conversation(id), encode(conv));
+  }
+
+  /// Returns a conversation row that spans the surviving entries. Skips the
+  /// entries of a deleted conversation with the same id.
+  conversation_row find_bounds(const conv_id& id) {
+    conversation_row conv{.conv = id, .first_seq = message_seq{UINT64_MAX}};
+    visit_prefix<job_row>(
+      keys_.begin_of(data_table::job), [&](auto, const job_row& job) {
+        if (const auto* work = std::get_if<delete_entries_job>(&job.work);
+            work != nullptr && work->conv == id)
+          conv.start = message_seq{work->after.value() + job.total};
+      });
+    const auto extend = [&](std::string_view key, const conv_entry& entry) {
+      const message_seq seq{last_number_of(key)};
+      if (seq <= conv.start)
+        return;
+      conv.head = std::max(conv.head, seq);
+      if (seq < conv.first_seq) {
+        conv.first_seq = seq;
+        conv.creator = entry.from;
+        conv.created_ms = snowflake::display_time(entry.id, entry.ts);
+      }
+    };
+    visit_prefix<conv_entry>(keys_.message(id), extend);
+    visit_prefix<conv_entry>(keys_.change(id), extend);
+    return conv;
+  }
+
+  /// Also extends the conversation to any lost entries that members have seen.
+  void count_members(conversation_row& conv) {
+    visit_prefix<member_row>(
+      keys_.member(conv.conv), [&](auto, const member_row& member) {
+        ++conv.member_count;
+        conv.owner_count += member.role == member_role::owner ? 1 : 0;
+        conv.head = std::max({conv.head, member.delivered, member.last_sent});
+        conv.ordinal = std::max(conv.ordinal, member.read_ordinal);
+      });
+    visit_prefix<reach_row>(keys_.reach(conv.conv),
+                            [&](auto, const reach_row& reach) {
+                              conv.reachable += reach.on ? 1 : 0;
+                            });
+    conv.has_channel = conv.member_count > limits::small_group_members_max;
+  }
+
+  /// The id of a direct conversation names its members.
+  void rebuild_direct(conversation_row& conv) {
+    conv.kind = conv_kind::direct;
+    conv.member_count = 0;
+    for (const auto& user : people_in(conv.conv)) {
+      ++conv.member_count;
+      if (const auto key = keys_.member(conv.conv, user);
+          !find<member_row>(handles_, handles_.data, key))
+        changes_.Put(handles_.data, key, encode(member_row{}));
+      const auto block = find<block_copy_row>(
+        handles_, handles_.data,
+        keys_.block_copy(user, peer_in(conv.conv, user)));
+      conv.blocked = conv.blocked || (block && block->on);
+    }
+  }
+
+  /// Updates a rebuilt conversation row with its next entry. A later change of
+  /// the settings may be lost, so this neither makes a group public nor sets a
+  /// retention period.
+  static void replay_entry(conversation_row& conv, const conv_entry& entry) {
+    conv.last_id = std::max(conv.last_id, entry.id);
+    conv.ordinal = entry.ordinal;
+    // The last message may be lost or expired, but was counted.
+    conv.last_message = std::max(conv.last_message, message_seq{conv.ordinal});
+    if (entry.is_message()) {
+      conv.last_message = entry.seq;
+      conv.last_message_ms = snowflake::display_time(entry.id, entry.ts);
+    }
+    if (const auto* message = entry.as<message_entry>();
+        message != nullptr && message->pinned
+        && conv.pins.size() < limits::pins_max)
+      conv.pins.push_back(entry.seq);
+    if (entry.is_open() && conv.streams.size() < limits::open_streams_max)
+      conv.streams.push_back(entry.seq);
+    if (const auto* settings = entry.as<settings_entry>()) {
+      conv.title = settings->title;
+      conv.data = settings->data;
+      conv.policy = settings->policy;
+      conv.topic = settings->topic.value_or(conv.topic);
+      conv.avatar = settings->avatar.value_or(conv.avatar);
+    }
+  }
+
+  /// Rebuilds an attachment's lost file row. A file that its uploader has
+  /// deleted also lacks a row, but has no index row or quota charge either.
+  void rebuild_file(const conv_id& conv, const conv_entry& entry,
+                    const attachment& file) {
+    if (find<file_row>(handles_, handles_.data, keys_.file(file.id)))
+      return;
+    const auto home = shard_of(entry.from);
+    const data_keys owner{
+      home, find_state(handles_, home).value_or(shard_state{}).generation};
+    const auto index = keys_.held_file(conv.value(), entry.seq, file.id);
+    if (!find<file_index_row>(handles_, handles_.data, index)
+        && !find<file_usage_row>(handles_, handles_.data,
+                                 owner.file_usage(entry.from, file.id)))
+      return;
+    const file_row row{.id = file.id,
+                       .owner = entry.from,
+                       .conv = conv,
+                       .size = file.size,
+                       .name = file.name,
+                       .type = file.type,
+                       .state = file_state::attached,
+                       .sha256 = file.sha256,
+                       .seq = entry.seq,
+                       .thumbnail = file.thumbnail};
+    changes_.Put(handles_.data, keys_.file(file.id), encode(row));
+    changes_.Put(handles_.data, index, encode(file_index_row{}));
+    report_.recovered.push_back(in_shard(shard_, "file " + file.id.value()));
   }
 
   void erase_entries(const conv_id& conv, message_seq before) {
@@ -285,6 +442,9 @@ private:
                  entry.ordinal - (entry.is_counted() ? 1 : 0));
       if (entry.is_message())
         target = entry.seq;
+      if (const auto* message = entry.as<message_entry>())
+        for (const auto& file : message->files)
+          rebuild_file(conv.conv, entry, file);
       before = std::move(entry);
     });
     fill_up_to(conv.head.value() + 1, conv.ordinal);
@@ -318,7 +478,8 @@ private:
   data_keys keys_;
   repair_report& report_;
   rocksdb::WriteBatch changes_;
-  conv_id conv_; // the conversation that `check` visited last
+  std::set<conv_id> lost_; // conversations with entries, but without a row
+  conv_id conv_;           // the conversation that `check` visited last
 };
 
 } // namespace

@@ -45,7 +45,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard);
 void repair_logs(const rocks_handles& handles, repair_report& report);
 
 /// Deletes damaged rows, and fills gaps in conversations with placeholders that
-/// appear as deleted messages.
+/// appear as deleted messages. Rebuilds lost conversation and file rows.
 void repair_tables(const rocks_handles& handles, repair_report& report);
 
 /// The newest copy (generation) of a shard's tables that has rows.

@@ -158,7 +158,7 @@ public:
       });
   }
 
-  /// Deletes conversations whose main row was lost in a repair. Otherwise
+  /// Deletes conversations whose main row a repair could not rebuild. Otherwise
   /// account erasure would miss their messages, and a new conversation with the
   /// same id would inherit their members.
   void delete_lost_conversations(unix_ms now_ms) {

@@ -5,6 +5,7 @@
 #include "storage/format/records.hpp"
 #include "storage/repair/repair.hpp"
 #include "storage/repair/repair_steps.hpp"
+#include "storage/restore/reconcile.hpp"
 #include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -394,6 +395,66 @@ TEST_CASE_FIXTURE(damaged_node, "a conversation that lost its messages keeps "
   CHECK(found.size() == count);
   CHECK(intact(found) == 0);
   CHECK(says(report.gone, "conversation g:1, messages 1 to 400"));
+}
+
+TEST_CASE("lost conversation and file rows are rebuilt from the messages") {
+  const auto db = test::open_in_memory();
+  offline_store store{*db};
+  const user_id bob{"bob"};
+  create_conversation create{group, conv_kind::group, ann, "Plans", {ann}, 7};
+  SUBCASE("a public group") {
+    create.open = true;
+  }
+  SUBCASE("a direct conversation") {
+    create = {direct_conv_id(ann, bob), conv_kind::direct, ann, "", {ann}, 7};
+  }
+  const auto conv = create.conv;
+  const auto commit = [&](const command& change) {
+    REQUIRE(store.commit(shard_of(conv), change).error == errc::none);
+  };
+  const auto message = [&](std::uint64_t i) {
+    return append_message{conv, ann, std::to_string(i),
+                          "{}", {},  damaged_node::id(i)};
+  };
+  const auto file
+    = make_file_id(shard_of(conv), node_id{1}, std::string(13, 'x'));
+  commit(create);
+  commit(
+    begin_file{{file, ann, conv, 9, "a", "text/plain", snowflake::epoch_ms}});
+  commit(start_storing{file, "9f", 0});
+  commit(finish_storing{file, 0});
+  auto first = message(1);
+  first.files = {file_ref{file}};
+  commit(first);
+  commit(message(2));
+  commit(message(3));
+  const auto before = db->state().conversation(conv).value();
+  const auto keys = store.keys(shard_of(conv));
+  store.erase(keys.conversation(conv));
+  store.erase(keys.member(conv, bob));
+  store.erase(keys.message(conv, message_seq{2}));
+  store.erase(keys.file(file));
+
+  repair_report report;
+  repair_tables(handles_of(*db), report);
+  CHECK(says(report.gone, "(settings)"));
+  // Like `--repair`, continue with a copy, which has no cached rows.
+  const auto fresh = test::open_in_memory();
+  offline_store copy{*fresh};
+  copy.copy_shard(*db, shard_of(conv));
+  reconcile_shards(copy, 1000);
+  auto& state = fresh->state();
+  const auto after = state.conversation(conv).value();
+  const auto facts = [](const conversation_row& row) {
+    return std::tie(row.kind, row.title, row.head, row.last_id, row.ordinal,
+                    row.last_message, row.member_count, row.owner_count);
+  };
+  CHECK((facts(after) == facts(before)));
+  CHECK_FALSE(after.open);
+  CHECK(state.member(conv, bob).has_value() == is_direct(conv));
+  CHECK(state.file(file).value().state == file_state::attached);
+  CHECK(copy.commit(shard_of(conv), message(4)).error == errc::none);
+  CHECK(state.messages(conv, {}, message_seq{9}, 9, false).size() == 4);
 }
 
 TEST_CASE_FIXTURE(damaged_node, "a lost schema version is written again") {

@@ -189,8 +189,8 @@ TEST_CASE_FIXTURE(uneven_shards, "storage quotas follow the file rows") {
     return make_file_id(shard_of(group), node_id{1}, std::string(13, fill));
   };
   create_group({ann});
-  commit(group, begin_file{{id_of('a'), ann, group, 5, "uncharged"}});
-  commit(group, begin_file{{id_of('b'), ann, group, 20, "charged"}});
+  commit(group, begin_file{{id_of('a'), ann, group, 5, "uncharged"}, true});
+  commit(group, begin_file{{id_of('b'), ann, group, 20, "charged"}, true});
   commit(ann, charge_file{ann, id_of('b'), 20});
   commit(ann, charge_file{ann, id_of('c'), 100});
   commit(bob, charge_file{bob, id_of('d'), 100});
