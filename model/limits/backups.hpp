@@ -42,6 +42,8 @@ inline constexpr std::chrono::minutes backup_files_time{5};
 /// uploads (`backup_files_time`), so that an unreachable file store does not
 /// delay the backup for long.
 inline constexpr std::chrono::minutes backup_file_failure_time{1};
+/// The longest time for which a restore protects its backup from pruning.
+inline constexpr std::chrono::days backup_pin_time{1};
 /// How much data from earlier backups each backup reads back for verification.
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
 inline constexpr std::size_t backup_read_back_objects = 64;

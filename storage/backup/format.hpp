@@ -2,6 +2,7 @@
 // support/codec.hpp apply.
 //
 //   cluster-ID/backups/NUMBER-TIME-NODE  a manifest, which is written last
+//   cluster-ID/backups/pin-MS-MANIFEST   an empty `backup_pin`
 //   cluster-ID/shard-N/NUMBER-HASH       the target of an object_ref
 //   cluster-ID/erasures/RANDOM           an erasure_list (deleted accounts)
 //   cluster-ID/claim                     the only mutable object

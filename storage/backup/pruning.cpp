@@ -17,6 +17,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <set>
 
 namespace caucus::backups {
@@ -24,6 +25,10 @@ namespace caucus::backups {
 namespace {
 
 using path_set = std::set<std::string>;
+
+/// A pin has no content and no directory of its own, because the node may be
+/// unable to read files that the operator's account has created.
+constexpr const char* pin_prefix = "pin-";
 
 path_set find_used(repository& target, shard_id shard,
                    const object_list& indexes) {
@@ -111,6 +116,22 @@ struct pruning {
       throw *last_damage;
   }
 
+  /// Returns the paths of the pinned manifests, and deletes expired pins.
+  path_set collect_pins(unix_ms now) const {
+    path_set pinned;
+    for (const auto& pin : target.list(manifests_folder, pin_prefix)) {
+      std::string_view rest = pin;
+      (void)take_part(rest, '-');
+      const auto since
+        = parse_number<unix_ms>(take_part(rest, '-')).value_or(0);
+      if (std::abs(now - since) < in_ms(limits::backup_pin_time))
+        pinned.insert(manifests_folder + std::string{rest});
+      else
+        target.remove(manifests_folder + pin);
+    }
+    return pinned;
+  }
+
   [[nodiscard]] bool is_overtaken(const std::vector<std::string>& names) const {
     return names.empty() || leading_number(names.back()) != number;
   }
@@ -121,7 +142,7 @@ struct pruning {
       return;
     constexpr auto day = in_ms(std::chrono::days{1});
     bool collects_garbage = number % rules.keep == 0;
-    path_set used;
+    auto used = collect_pins(newest.began_ms());
     for (const auto& name : names) {
       if (leading_number(name) + 1 < number)
         continue;
@@ -155,6 +176,21 @@ void prune(repository& target, const manifest& newest, const policy& rules,
   } catch (const damage&) {
     if (!work.is_overtaken(target.list_manifests()))
       throw;
+  }
+}
+
+backup_pin::backup_pin(repository& target, const std::string& backup,
+                       unix_ms now)
+  : target_(target), path_(std::string{manifests_folder} + pin_prefix
+                           + std::to_string(now) + '-' + backup) {
+  target_.write(path_, "");
+}
+
+backup_pin::~backup_pin() {
+  try {
+    target_.remove(path_);
+  } catch (const std::exception&) {
+    // Pruning deletes the pin when it has expired.
   }
 }
 

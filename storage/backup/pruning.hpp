@@ -17,6 +17,21 @@ namespace caucus::backups {
 void prune(repository& target, const manifest& newest, const policy& rules,
            const std::function<void()>& on_progress);
 
+/// Protects a backup from pruning while it is downloaded. After a crash, the
+/// pin expires after `limits::backup_pin_time`.
+class backup_pin {
+public:
+  /// Throws if the backup destination is read-only.
+  backup_pin(repository& target, const std::string& backup, unix_ms now);
+  backup_pin(const backup_pin&) = delete;
+  backup_pin& operator=(const backup_pin&) = delete;
+  ~backup_pin();
+
+private:
+  repository& target_;
+  std::string path_;
+};
+
 /// Throws `damage` if an object of this shard's backup is missing. `index`
 /// refers to the `shard_index` that lists the objects.
 void check_objects(repository& target, shard_id shard, const object_ref& index);

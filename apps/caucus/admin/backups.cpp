@@ -4,8 +4,10 @@
 #include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/commands.hpp"
+#include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
 #include "auth/key_ring.hpp"
+#include "storage/backup/pruning.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <algorithm>
@@ -105,6 +107,18 @@ backups::manifest choose_backup(backups::repository& from,
   return backup;
 }
 
+std::optional<backups::backup_pin> try_pin(backups::repository& from,
+                                           const std::string& backup) {
+  try {
+    return std::make_optional<backups::backup_pin>(from, backup,
+                                                   node::now_ms());
+  } catch (const std::runtime_error&) {
+    print_progress("the backup location is not writable, so a running cluster "
+                   "could prune this backup during the download");
+    return std::nullopt;
+  }
+}
+
 /// Loads the stored list of deleted accounts. A damaged list is an error unless
 /// `--erasures` provides a replacement.
 backups::erasure_list fetch_erasures(backups::repository& from,
@@ -180,6 +194,7 @@ fetched_backup::fetched_backup(const admin_options& options,
       throw wrong_options{
         url + " contains cluster-wide backups: pass only one --from"};
     const auto backup = choose_backup(*from, options.backup);
+    const auto pin = try_pin(*from, backup.name());
     for (auto& erasure : fetch_erasures(*from, options))
       erasures.push_back(std::move(erasure));
     lost_files = backup.missing_files;

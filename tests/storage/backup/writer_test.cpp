@@ -2,6 +2,7 @@
 // other writers at each step.
 #include "model/files/store_layout.hpp"
 #include "model/limits.hpp"
+#include "model/limits/backups.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/compression.hpp"
 #include "storage/backup/pruning.hpp"
@@ -383,6 +384,24 @@ TEST_CASE_FIXTURE(
   for (std::size_t i = 0; i < limits::raft_group_count; ++i)
     back_up();
   CHECK(restores_same_rows());
+}
+
+TEST_CASE_FIXTURE(rig, "a pinned backup is not pruned until the pin expires") {
+  back_up();
+  const auto first = newest();
+  const auto shard = shard_of(group);
+  const auto index = first.shards.at(shard.value());
+  const backup_pin pin{target, first.name(), backup_ms};
+  for (int i = 0; i < 3; ++i) {
+    say("text");
+    cut_log();
+    back_up();
+  }
+  CHECK_NOTHROW(check_objects(target, shard, index));
+  backup_ms += in_ms(limits::backup_pin_time);
+  back_up();
+  CHECK_THROWS_AS(check_objects(target, shard, index), damage);
+  CHECK(target.list(manifests_folder) == target.list_manifests());
 }
 
 TEST_CASE_FIXTURE(rig, "a corrupt erasure list is rebuilt") {
