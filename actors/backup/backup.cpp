@@ -199,6 +199,35 @@ private:
     services_.events.add(log_level::warning, "backup_unencrypted", {}, advice);
   }
 
+  /// Advises the operator to delete another cluster's backups that are beyond
+  /// the retention period. They are never pruned automatically: this cluster
+  /// may be a restore drill, and the other may be running with failing backups.
+  void report_abandoned_backups() {
+    const auto oldest = services_.now()
+                        - in_ms(std::chrono::days{deps_.rules.keep_daily + 1}
+                                + deps_.rules.interval);
+    std::string folders;
+    try {
+      for (const auto id : backups::repository::find_clusters(deps_.target))
+        if (const auto names
+            = backups::repository{deps_.target, id, {}}.list_manifests();
+            id != deps_.cluster && !names.empty()
+            && backups::began_before(names.back(), oldest))
+          folders += " cluster-" + backups::cluster_text(id);
+    } catch (const std::exception&) {
+      return; // the credentials may cover only this cluster's directory
+    }
+    const auto advice
+      = "expired backups of other clusters still hold deleted data. If those "
+        "clusters no longer exist, delete these directories in "
+        + deps_.target->url() + ':' + folders;
+    if (folders.empty())
+      services_.status.problems.clear("backup_abandoned");
+    else if (services_.status.problems.set("backup_abandoned",
+                                           {.advice = advice}))
+      services_.events.add(log_level::warning, "backup_abandoned", {}, advice);
+  }
+
   caf::result<backup_report> run_now(const back_up& request) {
     const auto store
       = request.dir.empty() ? deps_.target : files::open_folder(request.dir);
@@ -257,8 +286,10 @@ private:
         = is_early
             ? deps_.rules.find_early_due_time(*newest, claimed, node(), now)
             : deps_.rules.find_due_time(newest, claimed, node(), now);
-      if (due > now)
+      if (due > now) {
+        report_abandoned_backups();
         return due - now;
+      }
       if (run(deps_.target).is_complete) {
         failures_in_a_row_ = 0;
         needed_after_ = 0;

@@ -292,7 +292,7 @@ private:
     index_.missing_files.clear();
     for (const auto& [name, id] : wanted_) {
       const auto began = run_.from.now();
-      if (run_.files_left_ms <= 0 || !copy_file(name))
+      if (run_.files_left_ms <= 0 || !copy_file(name, id))
         index_.missing_files.push_back(id);
       run_.files_left_ms -= run_.from.now() - began;
     }
@@ -302,7 +302,7 @@ private:
 
   /// Returns false on failure instead of throwing: a corrupt file or a file
   /// store outage must not prevent messages from being backed up.
-  bool copy_file(const std::string& name) {
+  bool copy_file(const std::string& name, const file_id& id) {
     stored_file file{name};
     files::sha256_hasher hasher;
     constexpr auto size = limits::backup_piece_bytes;
@@ -317,7 +317,9 @@ private:
       hasher.add(piece.bytes);
       has_more = piece.bytes.size() == size;
       if (!has_more && !name.starts_with(hasher.hex())) {
-        run_.file_problem = "the file store has lost or damaged " + name;
+        run_.file_problem = "the file store has lost or damaged " + name
+                            + ". Put that file back, or delete "
+                            + describe_use(id);
         ++lost_files_;
         return false;
       }
@@ -325,6 +327,15 @@ private:
     }
     index_.new_files.push_back(std::move(file));
     return true;
+  }
+
+  std::string describe_use(const file_id& id) {
+    const auto file = decode_row<file_row>(
+      find_row(key_in(data_table::file, id.value())).value_or(""));
+    if (file.seq == message_seq{})
+      return "the avatar or unsent upload of " + file.owner.value();
+    return "the message or group image at seq "
+           + std::to_string(file.seq.value()) + " in " + file.conv.value();
   }
 
   // -- writing objects to the backup destination ------------------------------
@@ -446,6 +457,10 @@ std::vector<node_id> writers_of(const std::vector<std::string>& names) {
         = parse_number<node_id::rep>(name.substr(name.rfind('-') + 1)))
       writers.emplace(*node);
   return {writers.begin(), writers.end()};
+}
+
+bool began_before(const std::string& name, unix_ms time) {
+  return name < make_name(leading_number(name), time, node_id{});
 }
 
 written_backup write_backup(repository& target, const source& from,

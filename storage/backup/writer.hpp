@@ -45,6 +45,10 @@ struct written_backup {
 [[nodiscard]] std::vector<node_id>
 writers_of(const std::vector<std::string>& names);
 
+/// Whether the backup called `name` began before `time`. Needs no encryption
+/// key.
+[[nodiscard]] bool began_before(const std::string& name, unix_ms time);
+
 /// Writes one backup. The caller sets the manifest fields `writer`, `format`,
 /// `horizon_ms` and `behind`, either in `draft` or in the callback
 /// `source::freeze`. That callback also adds to the signing keys (`token_key`)

@@ -1,6 +1,6 @@
 // Backs up a five-node cluster under load, in which no node holds all shards, and starts a new cluster from the backup.
 import assert from "node:assert/strict";
-import { copyFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
@@ -194,6 +194,14 @@ test("backups continue after a failure, the death of the backup node, and a loss
   await untilStatus(/the backup failed: .*Not a directory/);
   rmSync(dir);
   await untilStatus(/^(?![^]*backups? failed)/);
+  const [expired, recent] = [2020, 2999].map(year => {
+    const folder = join(dir, `cluster-${year}`);
+    mkdirSync(join(folder, "backups"), { recursive: true });
+    writeFileSync(join(folder, "backups", `0000000001-${year}-01-01T000000Z-0`), "");
+    return folder;
+  });
+  await untilStatus(/expired backups of other clusters.*: cluster-2020(?! cluster)/);
+  for (const folder of [expired, recent]) rmSync(folder, { recursive: true });
   await (await findWriter()).kill();
   await (await findWriter()).kill();
   await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);

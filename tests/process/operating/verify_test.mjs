@@ -54,7 +54,9 @@ before(async () => {
     await album.add(node);
     await succeeds(adminAt(node, "backup", "--dir", backup));
     rmSync(filesIn(join(node.data, "files")).find(file => /[0-9a-f]{64}/.test(file)));
-    assert.equal((await adminAt(node, "backup", "--dir", lacking)).code, 3);
+    const { code, text } = await adminAt(node, "backup", "--dir", lacking);
+    assert.equal(code, 3);
+    assert(text.includes(`at seq ${album.files[0].seq} in ${album.conv}`), text);
   } finally {
     await node.remove();
   }
