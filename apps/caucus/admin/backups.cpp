@@ -3,6 +3,7 @@
 
 #include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/erasures.hpp"
+#include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
@@ -22,7 +23,7 @@ files::object_store_ptr open_backup_store(const std::string& from) {
   const auto url = files::complete_url(from);
   if (!url)
     throw wrong_options{from + " is " + files::url_advice};
-  return files::open_store(*url, never_stops, {});
+  return files::open_store(*url, never_stops, find_local_proxy());
 }
 
 struct backup_listing {

@@ -1,4 +1,4 @@
-// Finds the data directory of the node installed on this machine.
+// Reads the options of the node installed on this machine.
 #include "apps/caucus/admin/local_node.hpp"
 
 #include "apps/caucus/commands.hpp"
@@ -8,15 +8,35 @@
 
 namespace caucus::cli {
 
-std::string find_local_data_folder() {
-  if (const char* folder = std::getenv("CAUCUS_DATA"); folder && *folder)
-    return folder;
+namespace {
+
+/// Joins the values of a list option with commas.
+std::string read_local_option(std::string_view name, const char* variable) {
+  if (const char* value = std::getenv(variable); value && *value)
+    return value;
   const char* path = std::getenv("CAUCUS_CONFIG");
   std::ifstream file{path && *path ? path : "/etc/caucus/caucus.conf"};
+  std::string values;
   for (const auto& option : CLI::ConfigTOML{}.from_config(file))
-    if (option.fullname() == "data" && option.inputs.size() == 1)
-      return option.inputs.front();
-  return {};
+    if (option.fullname() == name)
+      for (const auto& value : option.inputs)
+        values += (values.empty() ? "" : ",") + value;
+  return values;
+}
+
+} // namespace
+
+std::string find_local_data_folder() {
+  return read_local_option("data", "CAUCUS_DATA");
+}
+
+outbound_proxy find_local_proxy() {
+  outbound_proxy proxy{
+    read_local_option("outbound-proxy", "CAUCUS_OUTBOUND_PROXY")};
+  const auto domains = read_local_option("no-proxy", "CAUCUS_NO_PROXY");
+  for (std::string_view rest = domains; !rest.empty();)
+    proxy.direct_domains.emplace_back(take_part(rest, ','));
+  return proxy;
 }
 
 } // namespace caucus::cli

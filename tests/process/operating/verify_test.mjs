@@ -1,6 +1,6 @@
 // Tests that `caucus admin backup verify` detects corruption and has no side effects.
 import assert from "node:assert/strict";
-import { execFile, execFileSync } from "node:child_process";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import {
   mkdirSync,
@@ -130,6 +130,18 @@ test("a list of erasures that a restore would reject is found", async () => {
   const { code, text } = await verify(backup, "--erasures", list);
   assert.equal(code, 1);
   assert.match(text, /erasures.jsonl, line 2/);
+});
+
+test("a bucket is read through the proxy in the node's configuration file", () => {
+  const config = join(place, "caucus.conf");
+  const env = { ...process.env, CAUCUS_CONFIG: config, AWS_ACCESS_KEY_ID: "id", AWS_SECRET_ACCESS_KEY: "secret" };
+  const failure = lines => {
+    writeFileSync(config, `outbound-proxy = "http://127.0.0.1:1"\n${lines}`);
+    const args = [...verifyArgs, "s3://backups?endpoint=http://127.0.0.1:1"];
+    return `${spawnSync(join(dirname(binary), "caucus"), args, { env }).stderr}`;
+  };
+  assert.match(failure(""), /through --outbound-proxy/);
+  assert.match(failure('no-proxy = ["a.example", "127.0.0.1"]'), /connect to server\n/);
 });
 
 // -- backups of 1.0.0-rc.1
