@@ -471,6 +471,23 @@ int restore(const admin_options& options) {
 
 // -- files --------------------------------------------------------------------
 
+/// Each node notices a file store's new owner only at its next health check.
+void wait_for_file_store(const admin_options& options) {
+  const auto has_problem = [](const json& node) {
+    return node.at("up").get<bool>() && node.contains("files_problem");
+  };
+  for (auto polls = limits::store_answer_time / limits::admin_poll;; --polls) {
+    const auto cluster = json::parse(ask(options, "GET", cluster_path));
+    const auto& nodes = cluster.at("nodes");
+    if (std::none_of(nodes.begin(), nodes.end(), has_problem))
+      return;
+    if (polls == 0)
+      throw std::runtime_error{"some nodes cannot use the file store:\n"
+                               + lines_of_files(cluster)};
+    std::this_thread::sleep_for(limits::admin_poll);
+  }
+}
+
 int move_files_to_store(const admin_options& options) {
   const auto url = files::complete_url(options.store);
   if (!url)
@@ -495,6 +512,8 @@ int move_files_to_store(const admin_options& options) {
     std::this_thread::sleep_for(limits::admin_poll);
     cluster = json::parse(ask(options, "GET", cluster_path));
   }
+  if (options.wait && options.takes_over)
+    wait_for_file_store(options);
   std::cout << line_of_file_store(cluster);
   return 0;
 }

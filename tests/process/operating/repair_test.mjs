@@ -147,8 +147,10 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   const activation = (await succeeds(caucus("admin", "invite", "bob", "--data", node.data))).trim();
   assert.equal((await node.post("/api/v1/register", { user: "bob", password, activation })).status, 201);
   await album.untilOff(node, /another cluster/);
+  await until("the warning", async () => /belongs to another cluster/.test((await adminAt(node, "status")).text), {
+    pause: 200,
+  });
   await succeeds(adminAt(node, "files", "move", "--take-over", folder));
-  await album.untilOff(node, /^$/); // uploads are enabled again
   await album.add(node);
   await until("the scan for orphans", () => /orphaned_files.*\b1 uploads/.test(node.said));
   await album.check(node);
