@@ -108,6 +108,8 @@ private:
   task<node_jobs> report_for_purge() {
     auto found = read_progress();
     found.problem = purge_problem_;
+    if (services_.status.space_level == disk_space_level::exhausted)
+      found.problem = "the disk is full";
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       const shard_id shard{i};
       for (const auto& file : store_.released_files(shard, 1))

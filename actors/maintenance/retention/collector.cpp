@@ -19,13 +19,16 @@ public:
     const auto files = store_.released_files(shard, limits::file_step_max);
     if (problem.empty()) // a retry is not charged to the budget again
       charge({files.size(), 2 * files.size()});
-    problem.clear();
-    if (files.empty())
+    if (files.empty()) {
+      problem.clear();
       co_return limits::job_poll;
+    }
     std::vector<task<>> parts;
     for (const auto& file : files)
       parts.push_back(collect(shard, file));
     AWAIT(when_all_ended(std::move(parts)));
+    // A purge must still see the last error while a slow retry is in flight.
+    context_.file_problems[shard.value()].clear();
     co_return limits::job_step_pause;
   }
 

@@ -18,13 +18,18 @@ namespace {
 
 const user_id ann{"ann"};
 
-/// A fake file store actor that has no partial uploads and never answers a
-/// delete.
+/// A fake file store actor that has no partial uploads. The first delete
+/// fails, and later ones never finish.
 caf::behavior
 idle_files(caf::stateful_actor<std::vector<caf::response_promise>>* self) {
   return {[](caf::get_atom) { return mono_ms{0}; },
           [self](const std::string&) {
-            return self->state.emplace_back(self->make_response_promise());
+            auto& answer
+              = self->state.emplace_back(self->make_response_promise());
+            if (self->state.size() == 1)
+              answer.deliver(caf::make_error(errc::unavailable,
+                                             std::string{"the store is away"}));
+            return answer;
           }};
 }
 
@@ -140,6 +145,13 @@ TEST_CASE_FIXTURE(three_nodes, "an unresponsive file store blocks no job") {
   REQUIRE(left->jobs.size() == 1);
   CHECK(left->jobs[0].kind == "files.delete");
   CHECK(left->released_files.size() == 1);
+  CHECK(left->file_problem == "the store is away");
+}
+
+TEST_CASE_FIXTURE(three_nodes, "a purge is told that the disk is full") {
+  start_runner(0);
+  node(0).services->status.space_level = disk_space_level::exhausted;
+  CHECK(ask<node_jobs>(runners[0], read_jobs{})->problem == "the disk is full");
 }
 
 TEST_CASE_FIXTURE(
