@@ -13,8 +13,11 @@ namespace caucus::storage {
 
 namespace {
 
+/// RocksDB deletes a file with this name at startup, even after a downgrade to
+/// 1.0.0. It uses the name itself only while it creates a database. A scan for
+/// obsolete files may delete the file early, which only fails one ingestion.
 std::string bulk_load_path(const rocks_handles& handles) {
-  return handles.db->GetName() + "/caucus.incoming";
+  return handles.db->GetName() + "/000001.dbtmp";
 }
 
 /// Calls `put(key, value)` for each row, and stops at the first error.
@@ -107,8 +110,10 @@ io_status bulk_load(const rocks_handles& handles, const std::string& prefix,
 io_status delete_bulk_load_file(const rocks_handles& handles) {
   auto& env = *handles.db->GetEnv();
   const auto path = bulk_load_path(handles);
-  return env.FileExists(path).IsNotFound() ? io_status{}
-                                           : status_of(env.DeleteFile(path));
+  if (env.FileExists(path).IsNotFound())
+    return {};
+  const auto status = env.DeleteFile(path);
+  return status.IsPathNotFound() ? io_status{} : status_of(status);
 }
 
 } // namespace caucus::storage

@@ -21,7 +21,7 @@ using namespace caucus::storage;
 
 struct receiver {
   static constexpr std::size_t row_bytes = 16 * 1024;
-  static constexpr auto temporary_file = "/caucus/db/caucus.incoming";
+  static constexpr auto temporary_file = "/caucus/db/000001.dbtmp";
 
   receiver() { restart(); }
 
