@@ -1,60 +1,62 @@
 // Writes the log to stderr, one line for each event.
 #include "apps/caucusd/log.hpp"
 
-#include "model/limits.hpp"
+#include "apps/caucusd/log_output.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "support/invariant.hpp"
 
-#include <spdlog/sinks/dist_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
 
-#include <atomic>
-#include <chrono>
 #include <cstdlib>
+#include <unistd.h>
 
 namespace caucus::node {
 
 namespace {
 
-constexpr auto no_log_deadline = std::chrono::steady_clock::time_point::max();
-std::atomic log_write_deadline{no_log_deadline};
+/// Null before `start_logging`. Its thread keeps it alive.
+log_output* stderr_output = nullptr;
 
-/// Lets /readyz detect a blocked write to stderr. The logger waits rather than
-/// dropping lines, so that the audit log stays complete.
-class timed_stderr_sink final : public spdlog::sinks::dist_sink_mt {
-public:
-  timed_stderr_sink() {
-    add_sink(std::make_shared<spdlog::sinks::stderr_sink_mt>());
-  }
-
-private:
+class log_output_sink final : public spdlog::sinks::base_sink<std::mutex> {
   void sink_it_(const spdlog::details::log_msg& message) override {
-    log_write_deadline
-      = std::chrono::steady_clock::now() + limits::disk_stalled;
-    dist_sink::sink_it_(message);
-    log_write_deadline = no_log_deadline;
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    stderr_output->write({line.data(), line.size()});
   }
+
+  void flush_() override {}
 };
+
+void flush_log() {
+  if (stderr_output != nullptr)
+    stderr_output->flush();
+}
 
 } // namespace
 
 bool is_log_stalled() {
-  return std::chrono::steady_clock::now() > log_write_deadline.load();
+  return stderr_output != nullptr && stderr_output->is_stalled();
 }
 
 void start_logging(const std::string& level) {
-  auto logger = spdlog::create<timed_stderr_sink>("caucusd");
+  auto logger = spdlog::create<log_output_sink>("caucusd");
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v",
                       spdlog::pattern_time_type::utc);
   logger->set_level(spdlog::level::from_str(level));
-  logger->flush_on(spdlog::level::info);
   const auto audit = logger->clone("audit");
   audit->set_level(spdlog::level::info);
   spdlog::register_logger(audit);
   spdlog::set_default_logger(std::move(logger));
-  set_invariant_logger(
-    [](std::string_view line) { spdlog::error("{}", line); });
+  const auto report_drops = [audit](std::uint64_t lines) {
+    audit->error("msg=log_lines_dropped lines={}", lines);
+  };
+  stderr_output = log_output::start(STDERR_FILENO, report_drops).get();
+  std::atexit(flush_log);
+  set_invariant_logger([](std::string_view line) {
+    spdlog::error("{}", line);
+    flush_log(); // the process may abort next
+  });
 }
 
 void write_audit(const std::string& line) {
@@ -74,7 +76,7 @@ void die(std::string_view line, bool damaged) {
   spdlog::critical("msg=fatal {}", line);
   if (damaged)
     spdlog::critical("msg=damaged_store reason=\"{}\"", storage::damage_advice);
-  spdlog::shutdown();
+  flush_log();
   std::abort();
 }
 

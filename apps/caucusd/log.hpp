@@ -18,8 +18,8 @@ void write_event(const event_log::line& line);
 /// Writes an audit log line, regardless of the log level. Thread safe.
 void write_audit(const std::string& line);
 
-/// Whether a write to stderr has blocked for limits::disk_stalled, for example
-/// on a full pipe. Thread safe and non-blocking.
+/// Whether a write to stderr has blocked for limits::log_stall_time, for
+/// example on a full pipe. Thread safe and non-blocking.
 [[nodiscard]] bool is_log_stalled();
 
 /// Logs a critical line, flushes the log and aborts. Use for errors that leave

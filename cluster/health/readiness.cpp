@@ -58,9 +58,6 @@ bool awaits_dead_voter(const group_condition& group, const cluster_map& map,
 readiness evaluate_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
-  if (facts.has_stalled_log)
-    return {false,
-            "log output is blocked: check the process that reads stderr"};
   auto text = find_readiness_obstacle(facts);
   // A stalled disk counts only if a peer is healthy, or there are no peers.
   // Overload can stall all disks at once, which must not take every node out of

@@ -26,9 +26,6 @@ struct readiness_facts {
   bool has_stalled_disk = false; // see limits::disk_stalled
   /// Another active node is reachable, and reports no problem with its disk.
   bool has_healthy_peer = false;
-  /// True if the process cannot write its log output. This blocks logins and
-  /// the commands that must be written to the audit log.
-  bool has_stalled_log = false;
   bool is_healing_paused = false;
 };
 

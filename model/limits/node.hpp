@@ -40,6 +40,13 @@ inline constexpr auto http_timeout = 30s;
 /// larger body returns HTTP 413, and a timeout closes the socket.
 inline constexpr std::size_t small_body_bytes_max = 8 * 1024;
 inline constexpr auto small_body_timeout = 5s;
+/// How long a thread waits for its log line to reach stderr. After that, lines
+/// are queued up to `log_queue_bytes_max`, and further ones are dropped.
+inline constexpr auto log_wait = 250ms;
+inline constexpr std::size_t log_queue_bytes_max = 1024 * 1024;
+/// A log line that is queued for this long causes a status warning. An exiting
+/// process waits this long for its queued lines.
+inline constexpr auto log_stall_time = 2s;
 /// The delay before accepting again after running out of file descriptors.
 inline constexpr auto accept_backoff = 100ms;
 /// Maximum messages that an actor handles before yielding to other actors.

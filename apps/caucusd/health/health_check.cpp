@@ -106,11 +106,19 @@ task<admin_answer> add_unreported_problems(caf::scheduled_actor* self,
   co_return answer;
 }
 
+void report_stalled_log(node_problems& problems) {
+  if (is_log_stalled())
+    problems.set("log",
+                 {"log output is blocked, so log and audit lines may be lost",
+                  "check the process that reads stderr"});
+  else
+    problems.clear("log");
+}
+
 } // namespace
 
 cluster::readiness_facts read_readiness_facts(const node_services& services) {
   cluster::readiness_facts facts;
-  facts.has_stalled_log = is_log_stalled();
   if (const auto& rollback = services.status.rollback;
       rollback.is_quarantined()) {
     const auto problem = cluster::describe_quarantine(services.actors.node,
@@ -150,6 +158,7 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings, admin_call call) {
+  report_stalled_log(services->status.problems);
   // The controller actor writes cluster metadata to disk, so a stalled disk can
   // block it. A status query therefore uses a short timeout and falls back to
   // local data.

@@ -1,13 +1,15 @@
-// Logins wait for the audit log, so a node whose log is blocked must not report that it is ready.
+// Tests that a blocked stderr delays log lines, but not the actions that they record.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { call } from "../lib/back_end.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
-test("a node is not ready while nobody reads its log", async t => {
+test("a node serves logins, and warns, while nobody reads its log", async t => {
   const folder = tempDir();
   const fifo = join(folder, "log");
   execFileSync("mkfifo", [fifo]);
@@ -25,11 +27,19 @@ test("a node is not ready while nobody reads its log", async t => {
     },
     { code: "EAGAIN" },
   );
-  const login = node.post("/api/v1/login", { user: "?", password: "wrong" }).catch(() => {});
-  await until("the blocked log in /readyz", async () => /^not ready.*stderr/.test(await node.readiness()), {
-    pause: 200,
-  });
-  readSync(pipe, Buffer.alloc(1 << 16));
-  await login;
+  await node.accounts("ann");
+  assert.equal((await node.post("/api/v1/login", { user: "ann", password: "wrong" })).status, 401);
+  const status = async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body;
+  await until("the warning", async () => /log output is blocked/.test(JSON.stringify(await status())), { pause: 200 });
   await node.ready();
+  let log = "";
+  await until("the queued lines", () => {
+    const bytes = Buffer.alloc(1 << 16);
+    try {
+      log += bytes.toString("utf8", 0, readSync(pipe, bytes));
+    } catch (error) {
+      assert.equal(error.code, "EAGAIN");
+    }
+    return /=ann\b/.test(log);
+  });
 });
