@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <ifaddrs.h>
 #include <netdb.h>
+#include <set>
+#include <thread>
 
 namespace caucus::node {
 
@@ -37,12 +39,17 @@ std::vector<std::string> resolve_destinations(const std::string& host) {
   return ips;
 }
 
-bool is_node_address(const std::string& ip, const cluster_map& map) {
-  return std::ranges::any_of(map.nodes, [&ip](const node_row& row) {
-    return row.state != node_state::removed
-           && (outbound::host_of_url(row.client_url) == ip
-               || outbound::host_of_url("http://" + row.cluster_address) == ip);
-  });
+/// If DNS fails, yields the `previous` addresses, so that they stay blocked.
+/// The thread is detached, because a slow lookup must not delay a shutdown.
+auto start_host_lookup(const std::string& host,
+                       const std::vector<std::string>& previous = {}) {
+  std::packaged_task<std::vector<std::string>()> lookup{[host, previous] {
+    const auto ips = resolve_destinations(host);
+    return ips.empty() ? previous : ips;
+  }};
+  auto result = lookup.get_future().share();
+  std::thread{std::move(lookup)}.detach();
+  return result;
 }
 
 } // namespace
@@ -61,16 +68,46 @@ bool destination_filter::is_denied(const std::string& ip) const {
 
 bool destination_filter::is_own(const std::string& ip, const cluster_map* map,
                                 mono_ms now) {
-  if (!resolved_at_
-      || now - *resolved_at_ >= in_ms(limits::own_address_cache_time)) {
-    resolved_at_ = now;
-    // If DNS fails, keep the previous addresses, so that requests to them stay
-    // blocked.
-    if (auto ips = resolve_destinations(public_host_); !ips.empty())
-      public_ips_ = std::move(ips);
+  for (const auto& [host, lookup] : update_hosts(map, now))
+    if (std::ranges::count(lookup.current.get(), ip) > 0)
+      return true;
+  return is_interface_address(ip);
+}
+
+destination_filter::host_table
+destination_filter::update_hosts(const cluster_map* map, mono_ms now) {
+  std::set<std::string> own{public_host_};
+  if (map != nullptr)
+    for (const auto& row : map->nodes)
+      if (row.state != node_state::removed) {
+        own.insert(outbound::host_of_url(row.client_url));
+        // The address of a node without a cluster port is not a host name.
+        if (row.cluster_address.find(':') != std::string::npos)
+          own.insert(outbound::host_of_url("http://" + row.cluster_address));
+      }
+  own.erase("");
+  const std::lock_guard lock{mutex_};
+  std::erase_if(hosts_, [&](const auto& x) { return !own.contains(x.first); });
+  for (const auto& host : own)
+    if (!hosts_.contains(host)) {
+      const auto first = start_host_lookup(host);
+      hosts_[host] = {first, first, now};
+    }
+  return hosts_;
+}
+
+void destination_filter::refresh(mono_ms now) {
+  const std::lock_guard lock{mutex_};
+  for (auto& [host, lookup] : hosts_) {
+    if (lookup.next.wait_for(std::chrono::seconds{0})
+        != std::future_status::ready)
+      continue;
+    lookup.current = lookup.next;
+    if (now - lookup.started_at >= in_ms(limits::own_address_cache_time)) {
+      lookup.next = start_host_lookup(host, lookup.current.get());
+      lookup.started_at = now;
+    }
   }
-  return std::ranges::count(public_ips_, ip) > 0 || is_interface_address(ip)
-         || (map != nullptr && is_node_address(ip, *map));
 }
 
 } // namespace caucus::node

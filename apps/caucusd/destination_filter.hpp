@@ -6,14 +6,16 @@
 #include "model/time.hpp"
 #include "net/admission/client_address.hpp"
 
-#include <optional>
+#include <future>
+#include <map>
+#include <mutex>
 #include <string>
 #include <vector>
 
 namespace caucus::node {
 
 /// Classifies the destinations of URLs that users choose. `ip` is a result of
-/// `outbound::destination_of`. Not thread safe.
+/// `outbound::destination_of`. Thread safe.
 class destination_filter {
 public:
   destination_filter(std::vector<net::network> denied,
@@ -24,17 +26,33 @@ public:
 
   /// Whether the address belongs to this machine, to the host of `client_url`,
   /// or to a node in `map`, which may be null. Firewalls and web servers often
-  /// trust requests from there. May block for a DNS lookup.
+  /// trust requests from there. Blocks only for the first DNS lookup of each
+  /// host.
   [[nodiscard]] bool is_own(const std::string& ip, const cluster_map* map,
                             mono_ms now);
 
+  /// Repeats outdated DNS lookups in the background. Call this regularly.
+  void refresh(mono_ms now);
+
 private:
-  std::vector<net::network> denied_;
-  std::string public_host_;
-  /// The resolved `public_host_`. Behind NAT or a load balancer, these
-  /// addresses are not on any local interface.
-  std::vector<std::string> public_ips_;
-  std::optional<mono_ms> resolved_at_;
+  using addresses = std::vector<std::string>;
+
+  struct host_lookup {
+    std::shared_future<addresses> current;
+    std::shared_future<addresses> next; // equals `current` unless in flight
+    mono_ms started_at = 0;
+  };
+
+  using host_table = std::map<std::string, host_lookup>;
+
+  host_table update_hosts(const cluster_map* map, mono_ms now);
+
+  const std::vector<net::network> denied_;
+  /// Behind NAT or a load balancer, this host's addresses are not on any local
+  /// interface.
+  const std::string public_host_;
+  std::mutex mutex_;
+  host_table hosts_; // guarded by `mutex_`; empty until the first request
 };
 
 } // namespace caucus::node

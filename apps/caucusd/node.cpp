@@ -44,7 +44,6 @@
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/data_folder/disk_space.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "apps/caucusd/destination_filter.hpp"
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
 #include "model/limits.hpp"
@@ -156,14 +155,14 @@ std::optional<net::static_file> find_asset(std::string_view path,
                           found->gzipped, found->is_immutable};
 }
 
-/// Starts an SSRF-filtered HTTP client for user-supplied URLs. `services` must
-/// outlive it.
+/// Starts an SSRF-filtered HTTP client for user-supplied URLs. `filter` and
+/// `services` must outlive it.
 std::unique_ptr<outbound::sender>
-start_filtered_sender(outbound::sender_options sender, const config& options,
+start_filtered_sender(outbound::sender_options sender,
+                      destination_filter& filter,
                       const node_services& services) {
-  destination_filter filter{options.outbound_deny, options.cluster.client_url};
-  sender.is_denied = [filter, allows_own = sender.private_addresses,
-                      &services](const std::string& ip) mutable {
+  sender.is_denied = [&filter, allows_own = sender.private_addresses,
+                      &services](const std::string& ip) {
     const auto map = services.settings.map.get();
     const auto now = std::chrono::steady_clock::now().time_since_epoch() / 1ms;
     return filter.is_denied(ip)
@@ -416,7 +415,7 @@ void node::start_pushers() {
   for (std::size_t i = 0; i < options_.sizes.pusher_threads; ++i) {
     auto sender = outbound::with_fcm_tokens(
       [this] { return fcm_account_.get(); },
-      start_filtered_sender({is_private_allowed, options_.proxy}, options_,
+      start_filtered_sender({is_private_allowed, options_.proxy}, destinations_,
                             *services_),
       now_ms);
     services_->actors.pushers.push_back(keep(
@@ -439,9 +438,9 @@ void node::start_webhooks() {
     spawn_webhooks(*system_, {services_, sender, tokens_, random_seed()}));
   services_->actors.checker = keep(spawn_checker(*system_, services_, sender));
   // Link previews never use the outbound proxy or connect to private addresses.
-  services_->actors.previewer = keep(
-    spawn_previewer(*system_, start_filtered_sender({.allows_plain_http = true},
-                                                    options_, *services_)));
+  services_->actors.previewer = keep(spawn_previewer(
+    *system_, start_filtered_sender({.allows_plain_http = true}, destinations_,
+                                    *services_)));
 }
 
 /// Shard actors are registered last, so that they stop before their replicas.

@@ -16,6 +16,7 @@
 #include "apps/caucusd/bootstrap/neighbours.hpp"
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/destination_filter.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
@@ -199,6 +200,8 @@ private:
   std::shared_ptr<node_settings> settings_;
   synchronized<std::shared_ptr<const outbound::request_maker>> push_maker_;
   synchronized<std::shared_ptr<const outbound::fcm_account>> fcm_account_;
+  destination_filter destinations_{options_.outbound_deny,
+                                   options_.cluster.client_url};
   caf::actor_system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::vector<std::unique_ptr<io_unit>> units_;

@@ -87,6 +87,8 @@ void node::start_metrics() {
 void node::start_health_monitor(bool is_empty) {
   const auto on_report = [this](const cluster::health_report& report) {
     health_metrics_.set(format_health_metrics(report));
+    destinations_.refresh(std::chrono::steady_clock::now().time_since_epoch()
+                          / std::chrono::milliseconds{1});
   };
   keep(spawn_health_monitor(*system_,
                             {services_, settings_, is_empty, on_report}));

@@ -21,7 +21,7 @@ inline constexpr std::chrono::minutes failure_lifetime{15};
 inline constexpr std::chrono::seconds failure_recheck{5};
 /// How long `push.test` waits for push services before returning `refused`.
 inline constexpr std::chrono::seconds push_test_timeout{5};
-/// How long a node caches the IP addresses of the host in `--client-url`.
+/// How long a node caches the IP addresses of the cluster's host names.
 inline constexpr std::chrono::minutes own_address_cache_time{1};
 
 /// Each HTTP client may keep at least this many connections open for reuse.

@@ -109,14 +109,15 @@ std::optional<web_address> resolve_link(const std::string& link,
   return web_address{url->text, host};
 }
 
-bool uses_proxy(const sender_options& options, const std::string& url) {
+bool uses_proxy(const sender_options& options, const std::string& url,
+                bool is_operator_url) {
   if (options.proxy.url.empty()
       || !find_url_error(url, options.private_addresses()).empty())
     return false;
   const auto host = parse_url(url)->bracketed_host();
   if (!options.proxy.is_used_for(host))
     return false;
-  if (options.has_operator_urls)
+  if (options.has_operator_urls || is_operator_url)
     return options.private_addresses() || !is_in_domain(host, "localhost");
   return !find_push_service(url).empty();
 }

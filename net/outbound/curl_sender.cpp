@@ -92,6 +92,10 @@ void set(transfer& call, CURLoption option, T value) {
 void set_headers(transfer& call) {
   // Prevents libcurl from waiting for `100 Continue` before sending the body.
   call.http_request.headers.emplace_back("Expect:");
+  // Nodes reject requests with this header. A user's URL therefore cannot reach
+  // the cluster through a NAT address that the node does not know.
+  if (!call.options->has_operator_urls && !call.http_request.has_operator_url)
+    call.http_request.headers.emplace_back("Caucus-Untrusted-Url: 1");
   for (const auto& line : call.http_request.headers) {
     auto* longer = curl_slist_append(call.headers.get(), line.c_str());
     if (longer == nullptr)
@@ -245,7 +249,8 @@ public:
     call->private_addresses = options_.private_addresses();
     call->allows_plain_http
       = call->private_addresses || options_.allows_plain_http;
-    if (uses_proxy(options_, call->http_request.url))
+    if (uses_proxy(options_, call->http_request.url,
+                   call->http_request.has_operator_url))
       call->proxy = options_.proxy.url;
     {
       const std::lock_guard lock{mutex_};

@@ -38,11 +38,13 @@ request ask_token(const fcm_account& account, unix_ms now) {
     {"iat", now / 1000},
     {"exp", now / 1000 + hour_s}};
   return {
-    account.token_url,
-    {"Content-Type: application/x-www-form-urlencoded"},
-    "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
-    "&assertion="
-      + make_jwt(account.key, R"({"typ":"JWT","alg":"RS256"})", claims.dump())};
+    .url = account.token_url,
+    .headers = {"Content-Type: application/x-www-form-urlencoded"},
+    .body
+    = "grant_type=urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer"
+      "&assertion="
+      + make_jwt(account.key, R"({"typ":"JWT","alg":"RS256"})", claims.dump()),
+    .has_operator_url = true};
 }
 
 class fcm_sender final : public sender {

@@ -160,8 +160,10 @@ request to_fcm(const fcm_account& account, const push_device& device,
   auto body = dump_sanitized(json{{"message", message}});
   if (body.size() > limits::phone_push_bytes_max && !text.empty())
     return to_fcm(account, device, notice);
-  return {
-    account.send_url, {"Content-Type: application/json"}, std::move(body)};
+  return {.url = account.send_url,
+          .headers = {"Content-Type: application/json"},
+          .body = std::move(body),
+          .has_operator_url = true};
 }
 
 std::string apns_maker::token(unix_ms now) {
@@ -203,6 +205,7 @@ request apns_maker::make(const push_device& device, const notice& notice,
   if (is_silent)
     out.headers.emplace_back("apns-priority: 5");
   out.http2 = true;
+  out.has_operator_url = true;
   return out;
 }
 

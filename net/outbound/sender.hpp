@@ -29,6 +29,8 @@ struct request {
   std::chrono::milliseconds timeout = limits::push_timeout;
   /// A longer response body is truncated.
   std::size_t answer_bytes_max = limits::push_answer_bytes_max;
+  /// True if an operator, and not a user, chose the URL's host.
+  bool has_operator_url = false;
 };
 
 struct answer {
@@ -75,7 +77,8 @@ struct sender_options {
 /// URLs never do: the proxy resolves host names itself, which would bypass the
 /// SSRF checks.
 [[nodiscard]] bool uses_proxy(const sender_options& options,
-                              const std::string& url);
+                              const std::string& url,
+                              bool is_operator_url = false);
 
 /// Whether the address is on the public internet. False for loopback, private,
 /// link-local, tunnel (such as 6to4) and unrecognised ranges.

@@ -280,6 +280,10 @@ private:
       context_.io.counters().limited.add();
       return respond_and_end(http_limited(admitted_.wait_ms));
     }
+    // SSRF protection: see `set_headers` in curl_sender.cpp.
+    if (!field("Caucus-Untrusted-Url").empty())
+      return respond_and_end(
+        http_text(403, "link previews and push requests are not served\n"));
     if (boost::beast::websocket::is_upgrade(parser_->get()))
       return upgrade();
     route();

@@ -39,6 +39,7 @@ TEST_CASE("only the operator's URLs and known push services use the proxy") {
         "a.example\\.push.apple.com", "a.example?.push.apple.com",
         "push.apple.com:22"})
     CHECK_MESSAGE(!uses_proxy(options, "https://" + host), host);
+  CHECK(uses_proxy(options, "https://apns.example", true));
   options.has_operator_urls = true;
   CHECK(uses_proxy(options, "https://notcorp.example"));
   for (const std::string host : {"a.corp.example", "localhost", "10.0.0.1"})

@@ -350,4 +350,10 @@ TEST_CASE("an invalid upgrade never opens a session") {
   CHECK(rig.owner->closed == rig.accepts);
 }
 
+TEST_CASE("a link preview or push request from a node is rejected") {
+  session_rig rig;
+  rig.send_raw("GET / HTTP/1.1\r\nCaucus-Untrusted-Url: 1\r\n\r\n");
+  CHECK(rig.received_raw().starts_with("HTTP/1.1 403 "));
+}
+
 } // namespace caucus::net::http_session_test
