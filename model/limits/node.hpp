@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 // -- limits per node ----------------------------------------------------------
 
 /// Maximum open connections; lower if file descriptors or memory are scarce.
-/// Exceeding the limit returns HTTP 503.
+/// At the limit, a new connection evicts another one, or receives HTTP 503.
 inline constexpr std::size_t connections_max = 200'000;
 /// File descriptors that client sockets may not use, mainly reserved for
 /// RocksDB.

@@ -50,6 +50,14 @@ inline constexpr fair_share conversation_call_share{conversation_pending_max,
 /// The quota per client IP prefix for open connections, and for in-flight
 /// requests through a reverse proxy. Exceeding the limit returns HTTP 429.
 inline constexpr fair_share connection_share{connections_max, 4};
+/// An IP prefix may always use this percentage of the connection limit.
+inline constexpr std::size_t guaranteed_connections_percent = 1;
+/// At the connection limit, an IP prefix keeps at least this many authenticated
+/// connections, and as many unauthenticated ones.
+inline constexpr std::size_t protected_connections = 8;
+/// The node may exceed its connection limit by this many evicted connections
+/// that are not closed yet. Beyond that, new connections receive HTTP 503.
+inline constexpr std::size_t pending_evictions_max = 8;
 /// The quota per client IP prefix for concurrent requests whose body may exceed
 /// `small_body_bytes_max`. Exceeding the limit returns HTTP 429.
 inline constexpr fair_share large_body_share{1024, 4};

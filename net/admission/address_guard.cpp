@@ -27,7 +27,11 @@ rate rate_of_requests(const client_limits& chosen) {
 address_guard::address_guard(address_rules rules, const client_limits& limits,
                              std::size_t connections_max)
   : rules_(std::move(rules)),
-    connections_(share_of_connections(connections_max)) {
+    // The reserve never runs out, because the listener enforces the total.
+    connections_(share_of_connections(connections_max), connections_max,
+                 std::max(limits::protected_connections,
+                          connections_max
+                            * limits::guaranteed_connections_percent / 100)) {
   set_limits(limits);
 }
 

@@ -32,6 +32,11 @@ public:
     table::pass of_address{};
     ip_prefix_slots::slot of_ip_prefix{};
 
+    /// 0 if the quota per IP prefix does not apply.
+    [[nodiscard]] address_key ip_prefix() const noexcept {
+      return of_ip_prefix ? of_ip_prefix.get_deleter().prefix : 0;
+    }
+
     explicit operator bool() const noexcept {
       return of_address || of_ip_prefix;
     }

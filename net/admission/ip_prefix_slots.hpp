@@ -22,9 +22,11 @@ public:
   using slot = std::unique_ptr<ip_prefix_slots, releaser>;
 
   /// `reserve` is the number of extra slots for IP prefixes that hold fewer
-  /// than limits::reserved_slots_per_ip_prefix.
-  explicit ip_prefix_slots(fair_share share, std::size_t reserve = 0)
-    : share_(share), reserve_(reserve) {}
+  /// than `guaranteed`.
+  explicit ip_prefix_slots(fair_share share, std::size_t reserve = 0,
+                           std::size_t guaranteed
+                           = limits::reserved_slots_per_ip_prefix)
+    : share_(share), reserve_(reserve), guaranteed_(guaranteed) {}
 
   /// Returns null if the IP prefix of `address` has reached its quota.
   [[nodiscard]] slot acquire(address_key address) {
@@ -32,8 +34,8 @@ public:
     std::lock_guard lock{mutex_};
     const auto found = held_.find(prefix);
     const auto held = found == held_.end() ? 0 : found->second;
-    const bool is_reserved = held < limits::reserved_slots_per_ip_prefix
-                             && used_ < share_.size + reserve_;
+    const bool is_reserved
+      = held < guaranteed_ && used_ < share_.size + reserve_;
     if (!is_reserved && !share_.allows(held, used_))
       return {};
     ++held_[prefix];
@@ -51,6 +53,7 @@ private:
 
   const fair_share share_;
   const std::size_t reserve_;
+  const std::size_t guaranteed_;
   std::mutex mutex_;
   std::unordered_map<address_key, std::size_t> held_; // guarded by mutex_
   std::size_t used_ = 0;                              // guarded by mutex_

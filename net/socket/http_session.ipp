@@ -148,13 +148,27 @@ private:
     open_account("ip:" + std::to_string(ip_prefix_of(address)));
   }
 
+  void allow_eviction(bool is_authenticated) {
+    is_authenticated_ = is_authenticated;
+    slot_.allow_eviction(is_authenticated,
+                         context_.io.make_closer(this->weak_from_this()),
+                         admitted_.held);
+  }
+
+  buffer_account_ptr charge_user(const user_id& user) {
+    if (!is_authenticated_)
+      allow_eviction(true);
+    return open_account(user.value());
+  }
+
   void read() {
     set_payer(peer_);
     parser_.emplace();
     parser_->on_chunk_header(on_chunk_);
     parser_->header_limit(limits::http_header_bytes_max);
-    parser_->body_limit(UINT64_MAX); // the real limit depends on the path
-    admitted_ = {};
+    parser_->body_limit(UINT64_MAX);       // the real limit depends on the path
+    if (std::exchange(admitted_, {}).held) // a proxied request has ended
+      allow_eviction(false);
     has_session_ = has_asked_for_body_ = false;
     reading_ = true;
     wake_after(limits::http_timeout);
@@ -192,6 +206,8 @@ private:
        .is_sign_on = declared_cost(head) == http_ops::rate_class::sign_on},
       now());
     set_payer(admitted_.payer);
+    if (admitted_.held)
+      allow_eviction(false);
     if (admitted_.wait_ms == 0
         && count_header_lines() > limits::http_header_lines_max)
       return on_request(http::error::header_limit, 0);
@@ -423,7 +439,7 @@ private:
     if (call_->wait().count() > 0)
       wake_after(call_->wait());
     call_->set_buffer_hooks(
-      {[this](const user_id& user) { return open_account(user.value()); },
+      {[this](const user_id& user) { return charge_user(user); },
        [this] { update_charge(); }});
     call_->start(accept());
     watch();
@@ -754,6 +770,7 @@ private:
   bool has_input_ended_ = false;
   bool has_asked_for_body_ = false;
   bool has_session_ = false; // the current request started a connection actor
+  bool is_authenticated_ = false;
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
   bool lingering_ = false;
@@ -777,6 +794,7 @@ void http_session<Stream>::start() {
     return cut();
   stream_.report_input_to(*this);
   charge_buffers_to(peer_);
+  allow_eviction(false);
   read();
 }
 

@@ -85,6 +85,18 @@ public:
       asio::post(context_, [this] { flush(); });
   }
 
+  /// Returns a function with which any thread can evict `connection`.
+  [[nodiscard]] auto make_closer(std::weak_ptr<timer_entry> connection) {
+    return [this, connection = std::move(connection)] {
+      asio::post(context_, [this, connection] {
+        if (const auto open = connection.lock()) {
+          counters_.evicted.add();
+          open->on_shutdown();
+        }
+      });
+    };
+  }
+
   [[nodiscard]] std::unique_ptr<write_state> borrow_write() {
     if (spare_writes_.empty())
       return std::make_unique<write_state>();

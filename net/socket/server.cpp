@@ -78,9 +78,9 @@ class listener {
 public:
   using error_code = boost::system::error_code;
 
-  /// `max` limits open connections, and further clients get HTTP 503. Clients
-  /// that exceed the per-IP limits in `guard` get 429. TLS clients see a failed
-  /// handshake in both cases.
+  /// `max` limits open connections, and further clients evict one or get HTTP
+  /// 503. Clients that exceed the per-IP limits in `guard` get 429. TLS clients
+  /// see a failed handshake in both cases.
   listener(const serving_threads& threads, connection_gauge& gauge,
            address_guard& guard, std::size_t max)
     : threads_(threads), io_(threads.front()->io), gauge_(gauge), guard_(guard),
@@ -150,11 +150,6 @@ private:
                            - tcp_silence_ms(socket.native_handle())))
       return;
     error_code ignored;
-    if (!gauge_.enter(max_)) {
-      counters.refused.add();
-      return refuse(std::move(socket), "503 Service Unavailable", 5);
-    }
-    connection_slot slot{gauge_};
     auto admitted = guard_.enter(peer_address(socket),
                                  std::chrono::milliseconds{io_.now()});
     if (admitted.wait_ms != 0) {
@@ -162,6 +157,11 @@ private:
       return refuse(std::move(socket), "429 Too Many Requests",
                     seconds_of(admitted.wait_ms));
     }
+    if (!gauge_.enter_or_evict(max_, admitted.held.ip_prefix())) {
+      counters.refused.add();
+      return refuse(std::move(socket), "503 Service Unavailable", 5);
+    }
+    connection_slot slot{gauge_};
     slot.count(std::move(admitted.held));
     // Disable Nagle's algorithm, because the node already batches frames.
     socket.set_option(tcp::no_delay{true}, ignored);

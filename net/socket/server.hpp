@@ -31,7 +31,7 @@ struct server_options {
   std::uint16_t port = 8080;
   /// Each thread has its own io_context and its own sockets. At least 1.
   std::size_t io_threads = 1;
-  /// The connection limit. Further connections get HTTP 503 and are closed.
+  /// The connection limit. Further connections evict one, or get HTTP 503.
   std::size_t connections_max = limits::connections_max;
   /// Without a certificate, the server uses plain HTTP and WebSocket.
   tls_files tls{};

@@ -39,7 +39,7 @@ struct server_numbers {
   Number writes{};      // batched socket writes
   Number degraded{};    // times a slow client's write queue filled up
   Number dropped{};     // ephemeral frames dropped for slow clients
-  Number evicted{};     // connections closed because the buffer budget ran out
+  Number evicted{};     // connections closed at the buffer or connection limit
 };
 
 /// The counts of one I/O thread.

@@ -58,6 +58,7 @@ private:
     void start(handshake_list::iterator position) {
       position_ = position;
       auto& io = acceptor_.io_;
+      slot_.allow_eviction(false, io.make_closer(weak_from_this()));
       io.wheel().schedule(*this,
                           io.now() + in_ms(limits::tls_handshake_timeout));
       stream_.async_handshake(

@@ -113,6 +113,7 @@ public:
   }
 
   buffer_account_ptr charge_user(const user_id& user) override {
+    slot_.allow_eviction(true, io_.make_closer(this->weak_from_this()));
     return open_account(user.value());
   }
 
@@ -512,6 +513,7 @@ ws_session<Stream>::ws_session(Stream&& stream, io_thread& io,
 template <class Stream>
 void ws_session<Stream>::start(const upgrade_request& request,
                                std::string_view subprotocol) {
+  slot_.allow_eviction(false, io_.make_closer(this->weak_from_this()));
   set_options(subprotocol);
   io_.wheel().schedule(*this, timer_.check(io_.now(), 0).next);
   // The synchronous accept does not block: the client has read all earlier

@@ -113,7 +113,7 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       "TCP connections rejected because of the connection limit.",
       counts.refused},
      {"caucus_connections_evicted_total",
-      "Connections closed because client buffers reached their memory limit.",
+      "Connections closed at the client buffer or connection limit.",
       counts.evicted},
      {"caucus_client_buffer_bytes", "Bytes buffered or reserved for clients.",
       counts.buffered_bytes},

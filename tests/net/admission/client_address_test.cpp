@@ -1,5 +1,5 @@
 // Tests how a client's IP address is determined, with and without proxies.
-#include "net/admission/address_guard.hpp"
+#include "net/admission/connection_gauge.hpp"
 
 #include <doctest/doctest.h>
 
@@ -159,6 +159,31 @@ TEST_CASE("password attempts from one address are limited") {
   CHECK(guard.login("10.0.0.1", "192.0.2.2", 1h) == 0);
   for (int i = 0; i < 10; ++i)
     CHECK(guard.login("127.0.0.1", "", 1h) == 0);
+}
+
+TEST_CASE("a full node evicts from the IP prefix with the most connections") {
+  constexpr std::size_t max = 39;
+  connection_gauge gauge;
+  std::vector<eviction_order::entry> open;
+  std::vector<address_key> evicted;
+  const auto add = [&](address_key prefix, int count, bool is_authenticated) {
+    for (; count > 0 && gauge.enter(max); --count)
+      open.push_back(gauge.evictable(is_authenticated).add(prefix, [&, prefix] {
+        evicted.push_back(prefix);
+        gauge.leave();
+      }));
+  };
+  add(1, 12, true);
+  add(2, 10, true);
+  add(3, 9, false);
+  add(4, 8, false);
+  CHECK(gauge.enter_or_evict(max, 5));
+  CHECK_FALSE(gauge.enter_or_evict(max, 1));
+  CHECK(gauge.enter_or_evict(max, 2));
+  CHECK_FALSE(gauge.enter_or_evict(max, 2));
+  CHECK(evicted == std::vector<address_key>{3, 1});
+  open.clear();
+  CHECK_FALSE(gauge.enter_or_evict(max, 5));
 }
 
 } // namespace caucus::net::client_address_test
