@@ -21,6 +21,8 @@ struct node_services {
   node_metrics metrics;
   node_status status;
   wall_clock now;
+  /// Scales buffers to the memory limit. Set before any actor starts.
+  std::size_t cache_percent = 100;
   /// Operational events. Actors report them here instead of logging directly.
   mutable event_log events;
   audit_log audit;

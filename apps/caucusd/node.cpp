@@ -300,6 +300,7 @@ void node::load(found_on_disk& out) const {
 
 void node::start_all(found_on_disk found) {
   services_->actors.node = identity_.node.value();
+  services_->cache_percent = options_.sizes.cache_percent;
   services_->now = now_ms;
   services_->settings.folder_version
     = storage::load_cluster_version(db_->node());

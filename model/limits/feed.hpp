@@ -26,6 +26,9 @@ inline constexpr std::chrono::seconds feed_search_time{3};
 /// API key may use a fifth. Webhooks are not counted. Exceeding the limit
 /// returns `unavailable`.
 inline constexpr fair_share feed_readers{500, 4};
+/// Maximum feed pages that a node assembles at once for API clients, which
+/// bounds the memory for partial results. Further reads wait in order.
+inline constexpr std::size_t feed_reads_max = 16;
 /// Minimum interval between wake-ups of a long-polling feed request.
 inline constexpr std::chrono::milliseconds feed_pause{100};
 /// The retry interval for feed reads while part of the cluster is unreachable.

@@ -29,6 +29,9 @@ inline constexpr std::size_t link_batches_in_flight_max = 8;
 /// (Raft resends them), and replaces client events with each conversation's
 /// latest sequence number.
 inline constexpr std::size_t link_credit_bytes = 16 * 1024 * 1024;
+/// On a node with little memory, the window shrinks like the caches, down to
+/// this percentage. `link_bytes_hard` shrinks by the same number of bytes.
+inline constexpr std::size_t link_credit_percent_min = 25;
 /// At this many unacknowledged bytes, the connection between two nodes is
 /// closed and both sides reset, because responses and state changes must not be
 /// dropped individually.

@@ -58,6 +58,10 @@ public:
   void start();
 
   void on_timer(mono_ms) override {
+    auto keep_alive = this->shared_from_this();
+    if (closing_)
+      return has_client_read() ? wake_after(limits::http_timeout)
+                               : on_shutdown();
     // Do not time out a request that is being processed: the service always
     // responds eventually.
     if (self_ && !transfer_) {
@@ -67,17 +71,22 @@ public:
     }
     if (has_download_advanced())
       return wake_after(limits::http_timeout);
-    on_shutdown();
+    cut();
   }
 
   void on_drain() override {
-    if (reading_)
+    if (reading_ || closing_)
       on_shutdown();
   }
 
   void on_shutdown() override {
     auto keep_alive = this->shared_from_this();
     cut();
+    if (!closing_)
+      return;
+    if (!context_.io.draining())
+      stream_.discard_backlog_on_close();
+    release_socket();
   }
 
 private:
@@ -127,6 +136,11 @@ private:
   void drop_connection() override {
     stream_.discard_backlog_on_close();
     on_shutdown();
+  }
+
+  void on_buffers_measured() override {
+    if (closing_ && kernel_output_bytes() < limits::buffer_unit_bytes)
+      on_shutdown();
   }
 
   /// Allows large file chunks only while less than half of the node's memory
@@ -533,8 +547,10 @@ private:
   /// much of the kernel's buffer is free, which can take minutes for a slow
   /// client.
   bool has_download_advanced() {
-    if (!transfer_ || asio::buffer_size(unsent_) == 0)
-      return false;
+    return transfer_ && asio::buffer_size(unsent_) != 0 && has_client_read();
+  }
+
+  bool has_client_read() {
     const auto taken = stream_.bytes_taken();
     return std::exchange(bytes_taken_, taken) != taken;
   }
@@ -736,6 +752,21 @@ private:
       self = std::exchange(self_, nullptr);
     if (std::exchange(transfer_, nullptr))
       self = std::exchange(self_, nullptr);
+    if (head_ || context_.io.draining())
+      return release_socket();
+    measure_buffers();
+    if (kernel_output_bytes() < limits::buffer_unit_bytes)
+      return release_socket();
+    // Keep the socket until the client has read the last response. After a
+    // close, the kernel would hold that output outside of the buffer budget.
+    closing_ = this->shared_from_this();
+    poll_for_close(false);
+    stream_.end_output();
+    wake_after(limits::http_timeout);
+  }
+
+  void release_socket() {
+    const auto self = std::exchange(closing_, nullptr);
     context_.io.wheel().cancel(*this);
     stop_monitoring();
     if (head_) // an incomplete response is of no use
@@ -761,6 +792,7 @@ private:
   std::shared_ptr<http_call> call_;    // set while a client's command runs
   cancel_token client_;                // set during an account request
   std::array<asio::const_buffer, 2> unsent_; // of `head_` and `answer_`
+  std::shared_ptr<http_session> closing_;    // set until the output has left
   std::shared_ptr<http_transfer> transfer_;
   on_piece on_piece_;
   std::chrono::milliseconds piece_due_{0};

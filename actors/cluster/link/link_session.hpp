@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "model/time.hpp"
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -22,8 +23,13 @@ namespace caucus {
 /// duplication, so each item is delivered in order and at most once.
 class link_session {
 public:
-  link_session(std::uint64_t epoch, mono_ms now) noexcept
-    : epoch_(epoch), heard_(now) {}
+  link_session(std::uint64_t epoch, mono_ms now,
+               std::size_t cache_percent = 100) noexcept
+    : epoch_(epoch), heard_(now),
+      window_(limits::link_credit_bytes
+              * std::clamp<std::size_t>(cache_percent,
+                                        limits::link_credit_percent_min, 100)
+              / 100) {}
 
   [[nodiscard]] std::uint64_t epoch() const noexcept { return epoch_; }
 
@@ -41,12 +47,13 @@ public:
   }
 
   [[nodiscard]] bool has_credit() const noexcept {
-    return waiting_bytes() < limits::link_credit_bytes;
+    return waiting_bytes() < window_;
   }
 
   /// Whether the backlog is so large that the link must be reset.
   [[nodiscard]] bool overrun() const noexcept {
-    return waiting_bytes() > limits::link_bytes_hard;
+    return waiting_bytes()
+           > window_ + limits::link_bytes_hard - limits::link_credit_bytes;
   }
 
   [[nodiscard]] bool batch_full() const noexcept {
@@ -118,6 +125,7 @@ public:
 private:
   std::uint64_t epoch_;
   mono_ms heard_;
+  std::size_t window_; // in bytes
   std::size_t gathered_ = 0;
   std::size_t items_ = 0;
   std::size_t bytes_in_flight_ = 0;

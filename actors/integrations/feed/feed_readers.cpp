@@ -87,7 +87,7 @@ caf::result<frame::reply> feed_readers::read(const list_events& query) {
   if (map->nodes.size() == 1)
     verify_and_read(job).detach();
   else
-    read_feeds(job).detach();
+    queue_read(job);
   return job->to;
 }
 
@@ -119,7 +119,7 @@ task<> feed_readers::verify_and_read(feed_job_ptr job) {
     answer_reader(job);
     co_return;
   }
-  read_feeds(job).detach();
+  queue_read(job);
 }
 
 /// Checks the caller's long-poll quota. Webhooks (empty `user`) are exempt,
@@ -184,13 +184,33 @@ void feed_readers::unsubscribe_when_unused(std::string_view channel) {
               unsubscribe_channels{{std::string{channel}}});
 }
 
+void feed_readers::queue_read(const feed_job_ptr& job) {
+  job->is_reading = true;
+  if (job->query.user.value().empty()) // limits::webhooks_max bounds webhooks
+    return read_feeds(job).detach();
+  queued_.push_back(job);
+  start_reads();
+}
+
+void feed_readers::start_reads() {
+  // Avoids recursion: a read ends at once if no shard has a leader.
+  if (std::exchange(is_starting_, true))
+    return;
+  while (!queued_.empty() && reads_ < limits::feed_reads_max) {
+    const auto job = std::move(queued_.front());
+    queued_.pop_front();
+    read_feeds(job).detach();
+  }
+  is_starting_ = false;
+}
+
 /// Queries a reader actor on each node that leads shards.
 task<> feed_readers::read_feeds(feed_job_ptr job) {
   std::map<node_id, std::vector<feed_start>> parts;
   for (const auto& start : job->pager.from())
     if (const auto node = leaders_.server(start.shard))
       parts[*node].push_back(start);
-  job->is_reading = true;
+  ++reads_;
   job->events_seen = events_;
   if (job->waits)
     services_.status.feed_awaited |= node_status::stored_event;
@@ -209,7 +229,9 @@ task<> feed_readers::read_feeds(feed_job_ptr job) {
       job->pager.add(std::move(*part));
   }
   job->is_reading = false;
+  --reads_;
   finish_feeds(job);
+  start_reads();
 }
 
 /// Runs once all nodes have responded. Keeps reading if the type filter removed
@@ -224,7 +246,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
                        && job->live.empty() && !job->query.by.has_left()
                        && mono_now(self_) < job->until;
   if (goes_on && job->found.more)
-    read_feeds(job).detach();
+    queue_read(job);
   else if (!goes_on || !job->waits)
     answer_reader(job);
   else if (job->events_seen != events_)
@@ -283,7 +305,7 @@ void feed_readers::wake_readers() {
     next_wake_ = now + in_ms(limits::feed_pause);
     for (const auto& job : std::vector(waiting_))
       if (!job->is_reading && job->events_seen != events_)
-        read_feeds(job).detach();
+        queue_read(job);
   } else if (!std::exchange(wake_planned_, true)) {
     self_->run_delayed(std::chrono::milliseconds{next_wake_ - now}, [this] {
       wake_planned_ = false;

@@ -5,6 +5,7 @@
 #include "actors/services/leader_table.hpp"
 #include "actors/services/services.hpp"
 
+#include <deque>
 #include <map>
 #include <string_view>
 
@@ -39,6 +40,8 @@ private:
   void subscribe(std::string_view channel);
   void unsubscribe_when_unused(std::string_view channel);
   task<> verify_and_read(feed_job_ptr job);
+  void queue_read(const feed_job_ptr& job);
+  void start_reads();
   task<> read_feeds(feed_job_ptr job);
   void finish_feeds(const feed_job_ptr& job);
   void answer_reader(feed_job_ptr job);
@@ -51,6 +54,9 @@ private:
   std::uint64_t events_ = 0;          // counts wake-ups during long polls
   /// Maps each subscribed channel to whether a long poll has used it recently.
   std::map<std::string_view, bool> channels_;
+  std::deque<feed_job_ptr> queued_; // see limits::feed_reads_max
+  std::size_t reads_ = 0;           // in flight
+  bool is_starting_ = false;
   mono_ms next_wake_ = 0;
   bool wake_planned_ = false;
   bool retry_planned_ = false;

@@ -3,6 +3,7 @@
 
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/restore/offline_sizing.hpp"
 #include "apps/caucusd/restore/replay_erasures.hpp"
 #include "apps/caucusd/restore/restore_plan.hpp"
 #include "apps/caucusd/restore/restored_control.hpp"
@@ -42,9 +43,10 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
   // A low open file limit is enough, because each database row is read only
   // once.
   constexpr std::size_t files_per_store = 128;
-  return storage::database::open({.dir = dir,
-                                  .open_files_max = files_per_store,
-                                  .read_only = read_only})
+  return storage::database::open(
+           fit_to_memory({.dir = dir,
+                          .open_files_max = files_per_store,
+                          .read_only = read_only}))
     .value();
 }
 

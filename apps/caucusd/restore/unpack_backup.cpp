@@ -4,6 +4,7 @@
 
 #include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/restore/offline_sizing.hpp"
 #include "auth/token.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/unpack.hpp"
@@ -15,7 +16,8 @@ namespace caucus::node {
 void unpack_backup(backups::repository& from, const backups::manifest& backup,
                    const std::filesystem::path& to,
                    const backups::damage_handlers& on_damage) {
-  const auto opened = storage::database::open({.dir = to}).value();
+  const auto opened
+    = storage::database::open(fit_to_memory({.dir = to})).value();
   auto& db = *opened;
   backups::unpack(from, backup, db, to / files::local_folder, on_damage);
   if (backup.horizon_ms != 0)

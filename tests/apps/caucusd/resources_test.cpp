@@ -1,6 +1,7 @@
 // Tests apps/caucusd/resources/.
 #include "apps/caucusd/resources/resources.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
+#include "apps/caucusd/restore/offline_sizing.hpp"
 #include "model/limits/push.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -132,6 +133,12 @@ TEST_CASE("a node has one applier per four cores") {
   CHECK(choose_sizing({}, large_host).applier_threads == 8);
   CHECK(choose_sizing({}, {256, 65536 * mib}).applier_threads == 16);
   CHECK(choose_sizing({.applier_threads = 1}, large_host).applier_threads == 1);
+}
+
+TEST_CASE("a restore sizes its databases for the memory limit") {
+  using caucus::node::fit_to_memory;
+  CHECK(fit_to_memory({}, {2, 256 << 20, 1024}).cache_percent == 10);
+  CHECK(fit_to_memory({}, {64, 1ULL << 38, 1024}).cache_percent == 100);
 }
 
 } // namespace resources_test

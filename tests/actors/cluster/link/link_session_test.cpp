@@ -222,4 +222,12 @@ TEST_CASE("the number of pending `heads` entries is limited") {
 }
 
 } // namespace
+TEST_CASE("a node with little memory has a smaller flow control window") {
+  link_session link{1, start_ms, 10};
+  link.add(limits::link_credit_bytes / 4);
+  CHECK_FALSE(link.has_credit());
+  link.add(limits::link_item_bytes_max);
+  CHECK_FALSE(link.overrun());
+}
+
 } // namespace caucus::link_session_test
