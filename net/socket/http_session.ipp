@@ -419,6 +419,7 @@ private:
     if (asked.command)
       return command(std::move(*asked.command), std::move(done));
     request.from = find_caller();
+    poll_for_close(true);
     context_.router.route(request, std::move(done));
   }
 
@@ -540,6 +541,8 @@ private:
     transfer_ = transfer;
     self_ = this->shared_from_this();
     wake_after(limits::transfer_wait_max);
+    // An upload stores the bytes that have arrived, so that it can be resumed.
+    poll_for_close(is_download_path(parser_->get().target()));
     transfer->start();
   }
 
@@ -689,6 +692,7 @@ private:
     if (!on_piece_written_)
       return end_answer();
     wake_after(limits::transfer_wait_max);
+    poll_for_close(true);
     std::exchange(on_piece_written_, nullptr)();
   }
 
