@@ -78,6 +78,9 @@ inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
 /// Maximum in-flight push requests, each using one or two sockets. More are
 /// queued.
 inline constexpr std::size_t push_requests_max = 64;
+/// Well-known push services get this many in-flight requests even if other
+/// endpoints hold all of `push_requests_max`.
+inline constexpr std::size_t push_vendor_requests_min = 16;
 /// Maximum queued and in-flight push requests, set high enough that a dozen
 /// abusive users cannot fill the queue. Further pushes wait on disk.
 inline constexpr std::size_t push_backlog_max = 512;

@@ -16,6 +16,12 @@ namespace caucus {
            : std::string{};
 }
 
+/// False if the device's owner may control the server that receives its pushes.
+[[nodiscard]] inline bool uses_vendor(const push_device& device) {
+  return device.kind == push_kind::fcm || device.kind == push_kind::apns
+         || !find_vendor(device).empty();
+}
+
 /// The push service name under which successes and failures are counted.
 [[nodiscard]] inline std::string push_service_of(const push_device& device) {
   if (device.kind == push_kind::fcm || device.kind == push_kind::apns)
@@ -40,10 +46,7 @@ struct push_failure {
   /// `push-private` setting, under which any endpoint may be the operator's own
   /// push service.
   [[nodiscard]] service_failure for_operator(bool trusts_users) const {
-    const bool is_known = device.kind == push_kind::fcm
-                          || device.kind == push_kind::apns
-                          || !find_vendor(device).empty();
-    if (!is_known && !is_admin && !trusts_users)
+    if (!uses_vendor(device) && !is_admin && !trusts_users)
       return {"other", describe(response.status == 0), failure_evidence::none};
     const bool is_unauthorized
       = response.status == 401 || response.status == 403;

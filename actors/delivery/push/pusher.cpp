@@ -92,6 +92,8 @@ private:
     push_device device;
     outbound::notice notice;
     std::optional<task_source<>> test{}; // receives the `push.test` result
+    bool is_to_vendor = uses_vendor(device);
+    mono_ms queued_at = 0;
   };
 
   struct user_requests {
@@ -100,6 +102,23 @@ private:
 
     [[nodiscard]] std::size_t size() const {
       return waiting.size() + in_flight;
+    }
+  };
+
+  struct request_queue {
+    std::map<user_id, user_requests> by_user; // idle users are erased
+    std::list<user_id> waiting_users;         // in the order of arrival
+    std::size_t size = 0;                     // waiting or in flight
+    std::size_t in_flight = 0;
+
+    [[nodiscard]] std::size_t count(const user_id& user) const {
+      const auto own = by_user.find(user);
+      return own == by_user.end() ? 0 : own->second.size();
+    }
+
+    void forget_if_idle(const user_id& user) {
+      if (count(user) == 0)
+        by_user.erase(user);
     }
   };
 
@@ -310,8 +329,7 @@ private:
                                  const push_offer& offer) const {
     auto& store = *deps_.state;
     return !jobs_.contains(key) && has_room(key.user)
-           && requests_.size() < limits::push_backlog_max
-           && jobs_.size() < limits::push_jobs_max
+           && !is_backlogged(key.user) && jobs_.size() < limits::push_jobs_max
            && jobs_of(key.shard, key.user).all < limits::push_user_jobs_max
            && paused_until(user, deps_.now()) == 0
            && !store.blocks(key.user, offer.author)
@@ -384,9 +402,15 @@ private:
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       return true;
     }
-    if (requests_.size() >= limits::push_backlog_max
-        || (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max))
+    if (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max)
       return false;
+    if (is_backlogged(key.user)) {
+      schedule_check(key.shard, now + in_ms(limits::push_delay));
+      // Scan past this user only if custom endpoints have stalled the backlog.
+      return to_vendors_.size < limits::push_backlog_max
+             && now - requests_.begin()->second.queued_at
+                  >= in_ms(limits::push_first_attempt_wait);
+    }
     if (at == jobs_.end()) {
       at = jobs_.emplace(key, std::make_shared<tracked_job>()).first;
       ++held.all;
@@ -571,7 +595,7 @@ private:
       if (devices.empty())
         co_return error_with(errc::bad_request, "you have no such push device");
     }
-    if (!has_room(user) || requests_.size() >= limits::push_backlog_max)
+    if (!has_room(user) || is_backlogged(user))
       co_return error_with(errc::overloaded);
     std::vector<task<>> results;
     for (const auto& device : devices)
@@ -606,9 +630,12 @@ private:
   // -- requests ---------------------------------------------------------------
 
   void add_request(request_row row) {
-    auto& waiting = by_user_[row.key.user].waiting;
+    auto& queue = row.is_to_vendor ? to_vendors_ : to_others_;
+    ++queue.size;
+    row.queued_at = mono_now(self_);
+    auto& waiting = queue.by_user[row.key.user].waiting;
     if (waiting.empty())
-      waiting_users_.push_back(row.key.user);
+      queue.waiting_users.push_back(row.key.user);
     waiting.push_back(++last_request_);
     requests_.emplace(last_request_, std::move(row));
   }
@@ -618,36 +645,50 @@ private:
   /// limits::push_timeout. The cost does not depend on the queue length,
   /// because the loop skips only users with requests in flight.
   void send_waiting() {
-    for (auto user = waiting_users_.begin();
-         user != waiting_users_.end()
-         && in_flight_ < limits::push_requests_max;) {
-      auto& own = by_user_.at(*user);
-      send_share(own);
+    send_from(to_others_, to_vendors_.in_flight);
+    send_from(to_vendors_, std::min(to_others_.in_flight,
+                                    limits::push_requests_max
+                                      - limits::push_vendor_requests_min));
+  }
+
+  /// `taken` is the number of slots that the other queue occupies.
+  void send_from(request_queue& queue, std::size_t taken) {
+    auto& users = queue.waiting_users;
+    for (auto user = users.begin();
+         user != users.end()
+         && taken + queue.in_flight < limits::push_requests_max;) {
+      auto& own = queue.by_user.at(*user);
+      send_share(queue, own, taken);
       const bool has_more = !own.waiting.empty();
-      forget_if_idle(*user);
-      user = has_more ? std::next(user) : waiting_users_.erase(user);
+      queue.forget_if_idle(*user);
+      user = has_more ? std::next(user) : users.erase(user);
     }
   }
 
-  void send_share(user_requests& own) {
+  void send_share(request_queue& queue, user_requests& own, std::size_t taken) {
     while (!own.waiting.empty()
-           && limits::push_request_share.allows(own.in_flight, in_flight_)) {
+           && limits::push_request_share.allows(own.in_flight,
+                                                taken + queue.in_flight)) {
       const auto number = own.waiting.front();
       own.waiting.pop_front();
       if (const auto& row = requests_.at(number);
           !row.job || is_current(row.key, row.job)) {
         ++own.in_flight;
-        ++in_flight_;
+        ++queue.in_flight;
         send_one(number, row);
       } else {
+        --queue.size;
         requests_.erase(number); // the shard's new leader will send it
       }
     }
   }
 
-  void forget_if_idle(const user_id& user) {
-    if (by_user_.at(user).size() == 0)
-      by_user_.erase(user);
+  /// A backlog for custom endpoints does not delay users who have none.
+  [[nodiscard]] bool is_backlogged(const user_id& user) const {
+    return requests_.size() >= limits::push_backlog_max
+           && (to_vendors_.size >= limits::push_backlog_max
+               || !std::ranges::all_of(deps_.state->devices_of(user),
+                                       uses_vendor));
   }
 
   /// Returns nothing if the request cannot be built, for example because the
@@ -687,10 +728,13 @@ private:
     auto row = requests_.extract(done.job);
     if (row.empty())
       return;
-    const auto& [key, job, device, notice, test] = row.mapped();
-    --in_flight_;
-    --by_user_.at(key.user).in_flight;
-    forget_if_idle(key.user);
+    const auto& [key, job, device, notice, test, is_to_vendor, queued_at]
+      = row.mapped();
+    auto& queue = is_to_vendor ? to_vendors_ : to_others_;
+    --queue.size;
+    --queue.in_flight;
+    --queue.by_user.at(key.user).in_flight;
+    queue.forget_if_idle(key.user);
     const auto outcome = classify_response(done.answer);
     report_outcome(row.mapped(), outcome, done.answer);
     auto why = done.answer.status == 0 ? done.answer.text
@@ -838,10 +882,9 @@ private:
 
   /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
-    const auto own = by_user_.find(user);
     return requests_.size() < limits::push_jobs_max
-           && (own == by_user_.end()
-               || own->second.size() < limits::push_user_requests_max);
+           && to_vendors_.count(user) + to_others_.count(user)
+                < limits::push_user_requests_max;
   }
 
   [[nodiscard]] user_jobs jobs_of(shard_id shard, const user_id& user) const {
@@ -874,9 +917,9 @@ private:
   std::size_t counted_jobs_ = 0; // included in `push_stats::waiting`
   std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;
-  std::map<user_id, user_requests> by_user_; // idle users are erased
-  std::list<user_id> waiting_users_;         // in the order of arrival
-  std::size_t in_flight_ = 0;
+  /// Separate queues, because users can make their own endpoints hang.
+  request_queue to_vendors_;
+  request_queue to_others_;
 };
 
 } // namespace

@@ -156,4 +156,19 @@ TEST_CASE_FIXTURE(pusher_fixture, "each user has a quota of pending pushes") {
   replicas->insert(std::move(lost));
 }
 
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "unresponsive custom endpoints do not block well-known push services") {
+  set_device("phone", false);
+  run_at(shard_of(bob), caucus::register_device{
+                          bob, {"phone", push_kind::fcm, "token", "", ""}});
+  say(make_hub(limits::push_backlog_max / 16, 16));
+  settle();
+  REQUIRE(sender->requests.size() == limits::push_requests_max);
+  say();
+  settle();
+  // Bob's request got a slot. It fails because the fixture has no FCM account.
+  CHECK(stats->failed.load() == 1);
+}
+
 } // namespace pusher_load_test
