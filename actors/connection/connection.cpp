@@ -264,7 +264,9 @@ private:
   /// Validates and queues a command. Returns false if it is rejected. `bytes`
   /// is the command's portion of the WebSocket frame's size.
   bool run(frame::command command, std::size_t bytes = 0) {
-    const auto cost = frame::cost_of(command.op);
+    auto cost = frame::cost_of(command.op);
+    // Whitespace and unknown fields must be parsed too.
+    cost.units = std::max(cost.units, bytes / bytes_per_unit);
     bytes = std::max<std::size_t>(bytes, cost.bytes);
     if (session_.hold_behind_hello(command, bytes))
       return true;
