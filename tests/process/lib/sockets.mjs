@@ -27,7 +27,12 @@ export function socketsOf(node) {
     .split("\n")
     .map(line => line.trim().split(/[\s:]+/))
     .filter(fields => hex(fields[2]) === node.port)
-    .map(fields => ({ peerPort: hex(fields[4]), bytes: hex(fields[6]) + hex(fields[7]), inode: Number(fields[13]) }));
+    .map(fields => ({
+      peerPort: hex(fields[4]),
+      state: hex(fields[5]),
+      bytes: hex(fields[6]) + hex(fields[7]),
+      inode: Number(fields[13]),
+    }));
 }
 
 export const kernelBytes = node => socketsOf(node).reduce((sum, { bytes }) => sum + bytes, 0);

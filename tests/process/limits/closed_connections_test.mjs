@@ -1,5 +1,7 @@
 // Tests that the node releases a connection in any state when the client closes it.
+import assert from "node:assert/strict";
 import { once } from "node:events";
+import { text as readAll } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
@@ -51,4 +53,18 @@ test("during a request, and during a long poll with or without further input", a
   const poll = requestText("POST /api/v1/sync", account.token, { cursor, wait_s: 30 });
   for (const text of ["", poll.slice(0, 9), poll.slice(0, -1), poll, poll + poll])
     await expectRelease(await sendRaw(node, text), `${text.length} bytes`);
+});
+
+test("but not while the kernel holds unread responses, which count towards the memory limit", async () => {
+  const [ESTABLISHED, CLOSE_WAIT] = [1, 8];
+  const socket = (await sendRaw(node, requestText("GET /healthz").repeat(1000))).end();
+  const port = socket.localPort;
+  await once(socket, "readable");
+  const { inode, bytes } = await until("the end of the output", () => {
+    const found = socketsOf(node).find(({ peerPort }) => peerPort === port) ?? { bytes: 0 };
+    return ![ESTABLISHED, CLOSE_WAIT].includes(found.state) && found;
+  });
+  assert(inode !== 0 || bytes < 4096, `a closed socket holds ${bytes} bytes`);
+  assert.equal((await readAll(socket)).match(/200 OK/g).length, 1000);
+  await until("the release", () => !hasOpenSocket(node, inode));
 });

@@ -7,6 +7,7 @@ import { after, before, describe, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { Node, binary, limited, run, tempDir } from "../lib/node.mjs";
 import { longMs, parallel, until, within } from "../lib/wait.mjs";
+import { Visitor, visitorArgs } from "./visitor.mjs";
 
 const FILES = 700;
 /// With a limit of 700 file descriptors, the node reserves a quarter for uses other than sockets.
@@ -23,8 +24,8 @@ function tables(node) {
 }
 
 /// A TCP connection that sends nothing. `refused` is true once it has closed.
-async function idle(node) {
-  const socket = connect(node.port, "127.0.0.1");
+async function idle(node, localAddress) {
+  const socket = connect({ port: node.port, host: "127.0.0.1", localAddress });
   socket.on("error", () => {});
   socket.on("close", () => {
     socket.refused = true;
@@ -39,7 +40,7 @@ describe("a node that may open 700 files", () => {
   const sockets = [];
 
   before(async () => {
-    node = await Node.start({ ulimit: `-n ${FILES}` });
+    node = await Node.start({ ulimit: `-n ${FILES}`, args: visitorArgs });
     [ann] = await node.accounts("ann");
     a = await Client.open(node, ann);
     ({ conv } = await a.ask("conv.create", { kind: "group", members: ["ann"], title: "alone" }));
@@ -84,6 +85,23 @@ describe("a node that may open 700 files", () => {
     const again = await until("a place", () => Client.open(node, ann).catch(() => null));
     await again.send(conv, "here again");
     await again.close();
+  });
+
+  test("evicts idle sockets of 50 IP addresses to admit other clients", async t => {
+    const visitors = [
+      new Visitor(node, "127.3.0.1", false),
+      new Visitor(node, "127.4.0.1", false),
+      new Visitor(node, "192.0.2.1"),
+    ];
+    t.after(() => {
+      for (const visitor of visitors) visitor.leave();
+    });
+    const connectWhenAdmitted = visitor => until("a connection", () => visitor.connect(ann.token).catch(() => null));
+    const neighbour = await connectWhenAdmitted(visitors[0]);
+    for (let i = 0; i < 1000; ++i) sockets.push(await idle(node, `127.3.0.${1 + Math.floor(i / 20)}`));
+    for (const visitor of visitors.slice(1)) await (await connectWhenAdmitted(visitor)).ask("conv.list");
+    await until("an eviction", async () => (await node.counters("connections_evicted").catch(() => []))[0] > 0);
+    await neighbour.ask("conv.list");
   });
 });
 

@@ -153,6 +153,7 @@ test("neither previews nor pushes reach the address of the node's own host name"
   assert.equal(await ann.refusal("push.test", {}), "refused");
   assert.equal(sites.requests.length, requestsBefore);
   assert.equal((await ann.ask("link.preview", { conv, url: "http://93.184.216.35/tea" })).card.title, "Tea & cake");
+  assert.equal(sites.requests.at(-1).headers["caucus-untrusted-url"], "1");
 });
 
 test("the node calls no private address, however a link leads there", async () => {
