@@ -120,6 +120,7 @@ function accountActions(store, session, notifications, written) {
           onNewToken: () => renewDevice(store.client, notifications),
         }),
       ),
+    onExport: () => store.attempt(async () => (await import("./people/export.js")).showExport(store, session)),
     onLogins: () => store.attempt(async () => (await import("./logins/logins.js")).showLogins(store, session)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({

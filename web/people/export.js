@@ -5,7 +5,7 @@ import { actionForm, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 /** Closing the dialog cancels the export. */
-export function showExport({ client, me }) {
+export function showExport({ client, me }, session) {
   const closing = new AbortController();
   const status = h("p", { role: "status" });
   function onProgress(done, total) {
@@ -13,9 +13,8 @@ export function showExport({ client, me }) {
   }
   async function action() {
     const { packOwnData } = await import("./own_data.js");
-    const { zip, missing } = await packOwnData(client, { user: me, signal: closing.signal, onProgress }).finally(() =>
-      status.replaceChildren(),
-    );
+    const options = { user: me, session, signal: closing.signal, onProgress };
+    const { zip, missing } = await packOwnData(client, options).finally(() => status.replaceChildren());
     closing.signal.throwIfAborted();
     const name = `caucus-${me}.zip`;
     const link = h("a", { href: URL.createObjectURL(zip), download: name }, name);

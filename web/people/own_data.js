@@ -3,7 +3,9 @@
 import { downloadZip } from "client-zip";
 
 import { baseOf } from "../client/account.js";
+import { logins } from "../client/logins.js";
 import { t } from "../i18n/i18n.js";
+import { nodes } from "../nodes.js";
 
 const PAGE_MAX = 100;
 
@@ -11,6 +13,10 @@ const linesFile = (name, rows) => ({ name, input: new Blob(rows.map(row => `${JS
 
 /** Returns ".png" for "cat.png" or "image/png". No other part of an untrusted file name is used in a zip path. */
 const extensionOf = name => /[./][a-z0-9]{1,8}$/i.exec(name)?.[0].replace("/", ".") ?? "";
+
+/** Returns the button that `user` chose in a poll or an approval request. */
+const voteOf = ({ actions, chosen, decided }, user) =>
+  actions?.find(({ id }) => id === (decided?.by === user ? decided.action : chosen));
 
 class OwnData {
   #client;
@@ -27,11 +33,13 @@ class OwnData {
     const { user, onProgress } = this.#options;
     const all = await this.#rows("conv.list", "conversations");
     const rows = [];
-    for (const { conv, title, role, folder, draft } of all) {
+    for (const { conv, title, role, folder, draft, notify } of all) {
       onProgress(rows.length, all.length);
       const messages = `messages/${rows.length + 1}.jsonl`;
-      yield linesFile(messages, yield* this.#messages(conv));
-      rows.push({ conv, title: title || undefined, members: role && [{ user, role }], messages, folder, draft });
+      const votes = [];
+      yield linesFile(messages, yield* this.#messages(conv, votes));
+      const members = role && [{ user, role }];
+      rows.push({ conv, title: title || undefined, members, messages, folder, draft, notify, votes });
     }
     yield linesFile("conversations.jsonl", rows);
     yield linesFile("users.jsonl", [yield* this.#account()]);
@@ -54,6 +62,15 @@ class OwnData {
     return rows;
   }
 
+  async #sessions() {
+    try {
+      return (await logins(nodes, { token: this.#options.session.token })).logins;
+    } catch (error) {
+      if (error.code === "forbidden") return undefined; // a token from a backend or an external issuer
+      throw error;
+    }
+  }
+
   // The next three generators yield zip entries for the files that they download, and return JSON records.
 
   async *#account() {
@@ -69,10 +86,12 @@ class OwnData {
       avatar: avatar && (yield* this.#file({ id: avatar })),
       contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
       blocks: await this.#rows("block.list", "users"),
+      notifications: await this.#ask("notifications.get", {}),
+      sessions: await this.#sessions(),
     };
   }
 
-  async *#messages(conv) {
+  async *#messages(conv, votes) {
     const numbers = new Map(); // seq -> message number in the export
     const rows = [];
     for (let page = { more: true, to_seq: 0 }; page.more; ) {
@@ -80,6 +99,8 @@ class OwnData {
       for (const message of page.messages.filter(({ ev }) => !ev)) {
         const { seq, cid, from, ts, body, stream, mentions, mentions_all, edited, deleted } = message;
         numbers.set(seq, numbers.size + 1);
+        const vote = voteOf(message, this.#options.user);
+        if (vote) votes.push({ number: numbers.size, action: vote.id, label: vote.label });
         if (from !== this.#options.user) continue;
         const files = [];
         for (const file of message.files ?? []) files.push(yield* this.#file(file));
@@ -100,6 +121,7 @@ class OwnData {
           once: message.once,
           for: message.for,
           decided_body: message.decided?.body,
+          link_preview: message.link_preview && { ...message.link_preview, picture: undefined },
           files: message.files && files.filter(Boolean),
         });
       }
@@ -129,7 +151,7 @@ class OwnData {
 }
 
 /**
- * `options` is {user, signal, onProgress(done, total)}, with progress counted in conversations. Returns {zip: Blob,
+ * `options` is {user, session, signal, onProgress(done, total)}, with progress counted in conversations. Returns {zip: Blob,
  * missing}, where `missing` is the number of files that the server no longer has.
  */
 export async function packOwnData(client, options) {

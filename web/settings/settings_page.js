@@ -7,7 +7,6 @@ import { showKeys } from "../keyboard/shortcuts.js";
 import { compactSetting } from "../list/compact.js";
 import { showBlocked } from "../people/blocking.js";
 import { editProfile } from "../people/card.js";
-import { showExport } from "../people/export.js";
 import { field } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { isTouchScreen } from "../ui/keys.js";
@@ -40,7 +39,7 @@ function languageField(store) {
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
-function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLogoutEverywhere, onRemove }) {
+function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLogoutEverywhere, onExport, onRemove }) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
@@ -64,7 +63,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
     section(
       t("Your data"),
       knows("file.list") && link("file", t("Your files"), () => showOwnFiles(store)),
-      knows("file.link") && link("download", t("Download my data"), () => showExport(store)),
+      knows("file.link") && link("download", t("Download my data"), onExport),
       knows("account.remove") && store.may("account") && link("trash", t("Delete account"), onRemove),
     ),
   ].filter(Boolean);

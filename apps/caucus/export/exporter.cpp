@@ -13,6 +13,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <unordered_set>
 
 namespace caucus::cli {
@@ -62,7 +63,7 @@ public:
 
   export_summary work() {
     if (!user_.empty())
-      call_node(node_, make_op("user.info").set("user", user_));
+      read_own_state();
     std::vector<std::string> convs;
     read_all_rows(node_, make_op("group.list").set("with_direct", true),
                   "groups",
@@ -87,6 +88,60 @@ public:
 private:
   [[nodiscard]] bool is_wanted(const std::string& user) const {
     return user_.empty() || user == user_;
+  }
+
+  // -- the state of a single user ---------------------------------------------
+
+  void read_own_state() {
+    const auto account
+      = call_node(node_, make_op("user.info").set("user", user_));
+    if (account.ok()["disabled"].is_true()
+        || !account.ok()["removal"].is_null())
+      return; // a service cannot act as this user
+    read_all_rows(node_, make_op("conv.list").set("as", user_), "conversations",
+                  [&](json_view row) {
+                    const auto state
+                      = json_object{}.copy(row, {"folder", "draft", "notify"});
+                    if (state.text() != "{}")
+                      own_state_[row["conv"].text()] = state;
+                  });
+  }
+
+  /// Returns the ID of the button that the user chose, or an empty string.
+  std::string read_own_vote(const std::string& conv, json_view message) {
+    std::string action;
+    if (message["decided"]["by"].text() == user_)
+      action = message["decided"]["action"].text();
+    if (!message["counts"].is_null())
+      read_all_rows(
+        node_, make_op("msg.votes").set("conv", conv).copy(message, {"seq"}),
+        "votes", [&](json_view vote) {
+          if (vote["user"].text() == user_)
+            action = vote["action"].text();
+        });
+    return action;
+  }
+
+  static void add_own_details(json_object& row, json_view message) {
+    if (const auto body = message["decided"]["body"]; !body.is_null())
+      row.set("decided_body", raw_json{body.raw()});
+    if (const auto card = message["link_preview"]; !card.is_null())
+      row.set("link_preview",
+              raw_json{json_object{}
+                         .copy(card, {"url", "host", "title", "description"})
+                         .text()});
+  }
+
+  void add_own_vote(const std::string& conv, json_view message,
+                    std::size_t number, std::vector<std::string>& votes) {
+    const auto action = read_own_vote(conv, message);
+    for (const auto button : message["actions"])
+      if (button["id"].text() == action)
+        votes.push_back(json_object{}
+                          .set("number", number)
+                          .set("action", action)
+                          .copy(button, {"label"})
+                          .text());
   }
 
   // -- conversations ----------------------------------------------------------
@@ -123,23 +178,27 @@ private:
   /// Returns nullopt if the conversation does not belong in the export.
   std::optional<json_object> export_conversation(const std::string& conv,
                                                  const std::string& path) {
-    auto row = json_object{}.set("conv", conv);
+    const bool has_state = own_state_.contains(conv);
+    auto row = has_state ? own_state_.at(conv) : json_object{};
     std::vector<std::uint64_t> seqs;
-    const bool has_messages = write_messages(conv, path, seqs);
+    std::vector<std::string> votes;
+    const bool has_content
+      = write_messages(conv, path, seqs, votes) || has_state || !votes.empty();
+    row.set("conv", conv).set_list("votes", votes);
     const auto info = call_node(node_, make_op("conv.info").set("conv", conv));
     if (user_.empty())
       row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
     if (is_direct(conv_id{conv})) {
       const auto people = people_in(conv_id{conv});
-      if (has_messages)
+      if (has_content)
         for (const auto& user : people)
           members_.insert(user.value());
-      return has_messages ? std::optional{row} : std::nullopt;
+      return has_content ? std::optional{row} : std::nullopt;
     }
     const auto members = read_members(conv, seqs);
     // A former member must not see the group's current title.
     if (!user_.empty() && members.empty())
-      return has_messages ? std::optional{row} : std::nullopt;
+      return has_content ? std::optional{row} : std::nullopt;
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
       row.copy(info.ok(),
@@ -185,12 +244,16 @@ private:
 
   /// Exports a conversation's messages, and returns whether it wrote any.
   /// `seqs` receives every message's seq, even if its author is not exported.
+  /// `votes` receives the votes of a single exported user.
   bool write_messages(const std::string& conv, const std::string& path,
-                      std::vector<std::uint64_t>& seqs) {
+                      std::vector<std::uint64_t>& seqs,
+                      std::vector<std::string>& votes) {
     json_lines_file file{folder_ / path};
     std::unordered_set<std::uint64_t> cids;
     read_all_messages(node_, conv, 0, [&](json_view message) {
       seqs.push_back(message["seq"].number().value_or(0));
+      if (!user_.empty())
+        add_own_vote(conv, message, seqs.size(), votes);
       const auto from = message["from"].text();
       if (!is_wanted(from))
         return;
@@ -206,8 +269,8 @@ private:
       if (user_.empty())
         row.copy(message, {"reactions", "pinned", "hook", "hook_creator",
                            "counts", "decided"});
-      else if (const auto body = message["decided"]["body"]; !body.is_null())
-        row.set("decided_body", raw_json{body.raw()});
+      else
+        add_own_details(row, message);
       const auto original = std::ranges::equal_range(
         seqs, message["reply_to"].number().value_or(0));
       if (!original.empty())
@@ -279,6 +342,11 @@ private:
       node_, make_op("block.list").set("as", user), "users",
       [&](json_view blocked) { blocks.emplace_back(blocked.raw()); });
     row.set_list("contacts", contacts).set_list("blocks", blocks);
+    if (user_.empty())
+      return;
+    const auto settings
+      = call_node(node_, make_op("notifications.get").set("as", user));
+    row.set("notifications", raw_json{settings.ok().raw()});
   }
 
   // -- files ------------------------------------------------------------------
@@ -343,6 +411,8 @@ private:
   std::filesystem::path folder_;
   std::string user_;              // empty: all users
   std::set<std::string> members_; // of all conversations so far
+  /// The folder, draft and notification level of `user_`, by conversation.
+  std::map<std::string, json_object> own_state_;
   export_summary summary_;
 };
 

@@ -30,7 +30,8 @@ withNode("a user's data export", scene => {
     const files = JSON.parse(execFileSync("python3", ["-c", UNZIP, await download.path()]));
     const message = JSON.parse(files[JSON.parse(files["conversations.jsonl"]).messages]);
     assert.deepEqual([message.number, message.body.text, files[message.files[0].path]], [2, "Mine", "tea"]);
-    assert.equal(JSON.parse(files["users.jsonl"]).user, scene.name("ann"));
+    const { user, sessions, notifications } = JSON.parse(files["users.jsonl"]);
+    assert.deepEqual([user, sessions.some(({ current }) => current), notifications], [scene.name("ann"), true, {}]);
     await checkScreen(ann.page, "own_data");
     await scene.leave(ann, bob);
   });
