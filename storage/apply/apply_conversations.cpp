@@ -660,7 +660,11 @@ struct conversation_commands : state_machine {
     auto& row = at.conv->row;
     if (others.empty())
       return {};
-    if (owners > 0 && owners == row.owner_count)
+    // A backend may demote the last owner, just as it may remove them.
+    const bool needs_owner
+      = version_ < version_1_1 || !at.privileged
+        || std::ranges::binary_search(command.users, command.from);
+    if (needs_owner && owners > 0 && owners == row.owner_count)
       return no_owner_left();
     row.owner_count -= owners;
     if (command.role == member_role::owner)

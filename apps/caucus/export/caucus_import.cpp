@@ -34,6 +34,19 @@ struct caucus_import_context {
   /// user's.
   std::set<std::string> accounts{};
   bool has_lost_users = false;
+  std::set<std::string> deleted_users{}; // according to the export
+  std::string own_user{};                // cache of `find_own_user`
+
+  /// Returns the account that runs the import, or an empty string if unknown.
+  /// `profile.set` without fields changes nothing, and responds with the
+  /// caller.
+  const std::string& find_own_user() {
+    if (own_user.empty())
+      own_user = call_node(node, make_op("profile.set"), "forbidden")
+                   .ok()["user"]
+                   .text();
+    return own_user;
+  }
 
   /// Whether `user` may be added to conversations. Once a user record has
   /// failed to import, an unverified ID could belong to an unrelated account.
@@ -144,6 +157,8 @@ public:
       const auto user = row["user"].text();
       ++context_.summary.users.found;
       context_.summary.unmatched_users.erase(user);
+      if (row["removed"].is_true())
+        context_.deleted_users.insert(user);
       try {
         if (check_account(row) || existing_users.contains(user))
           context_.accounts.insert(user);
@@ -333,7 +348,9 @@ public:
       = call_node(context_.node, command("conv.info"), "conv_not_found");
     const bool is_new = info.ok().is_null();
     const bool is_group = !is_direct(conv_id{conv_});
-    if (!is_new)
+    if (is_new)
+      changes_.emplace();
+    else
       read_stored();
     read_members();
     if (!is_new && is_group)
@@ -349,7 +366,7 @@ public:
     batch_.flush();
     if (is_group)
       finish_group(info.ok());
-    put_policy();
+    restore_settings(info.ok());
     return is_new;
   }
 
@@ -359,6 +376,12 @@ private:
   }
 
   [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
+
+  const group_changes& read_changes() {
+    if (!changes_)
+      changes_.emplace(context_.node, conv_, context_.find_own_user());
+    return *changes_;
+  }
 
   /// An invalid ban fails the import of the whole group, because skipping it
   /// would let the banned user in.
@@ -385,10 +408,14 @@ private:
       const auto user = member["user"].text();
       if (banned.contains(user))
         continue; // banned during the export: adding would lift the ban
-      if (context_.may_be_member(user))
-        absent_[member["first_number"].number().value_or(0)].push_back(user);
-      else
+      if (context_.deleted_users.contains(user))
+        continue; // the deletion had not reached this group yet
+      if (!context_.may_be_member(user)) {
         context_.summary.unreadable.add("the member " + user + " of " + conv_);
+        continue;
+      }
+      absent_[member["first_number"].number().value_or(0)].push_back(user);
+      members_.push_back(member);
     }
   }
 
@@ -401,15 +428,19 @@ private:
   /// would expose each one's messages to the other's members.
   void refuse_foreign_group() {
     std::set<std::string> present;
-    read_all_rows(
-      context_.node, command("conv.members"), "members",
-      [&](json_view member) { present.insert(member["user"].text()); });
+    read_all_rows(context_.node, command("conv.members"), "members",
+                  [&](json_view member) {
+                    present.insert(member["user"].text());
+                    note_timeout(member);
+                  });
     for (auto& group : absent_)
       std::erase_if(group.second, [&](const std::string& user) {
         return present.contains(user);
       });
     for (const auto member : row_["members"])
-      present.erase(member["user"].text());
+      if (present.erase(member["user"].text()) != 0)
+        hidden_below_ = std::max(hidden_below_,
+                                 member["first_number"].number().value_or(0));
     if (!present.empty() || has_own_messages_ || has_own_bans())
       throw node_refusal{"a group with this id is in use: it has members, bans "
                          "or messages that the export lacks"};
@@ -417,13 +448,32 @@ private:
 
   /// Whether the group has bans that the export lacks. Adding members could
   /// lift them.
-  [[nodiscard]] bool has_own_bans() const {
+  [[nodiscard]] bool has_own_bans() {
     const auto exported = read_banned_users();
     bool found = false;
-    read_all_rows(
-      context_.node, command("conv.bans"), "bans",
-      [&](json_view ban) { found |= !exported.contains(ban["user"].text()); });
+    read_all_rows(context_.node, command("conv.bans"), "bans",
+                  [&](json_view ban) {
+                    found |= !exported.contains(ban["user"].text());
+                    note_timeout(ban);
+                  });
     return found;
+  }
+
+  void note_timeout(json_view row) {
+    if (const auto until = row["muted_until"].number())
+      timeouts_[row["user"].text()] = *until;
+  }
+
+  /// Whether to set the timeout of an exported member or ban.
+  bool needs_timeout(json_view row) {
+    const auto user = row["user"].text();
+    const auto until = row["muted_until"].number();
+    if (!until || timeouts_[user] == *until)
+      return false;
+    if (read_changes().allows_timeout(user))
+      return true;
+    context_.summary.kept.add(conv_ + ": the timeout of " + user);
+    return false;
   }
 
   void create() {
@@ -448,34 +498,33 @@ private:
     }
   }
 
-  /// Imports a group's remaining members and settings. Retention comes last, so
-  /// that no message expires before its replies are imported.
+  /// Imports a group's remaining members, their roles, and its avatar.
   void finish_group(json_view before) {
     add_latecomers(UINT64_MAX);
     change_members(command("conv.add"), absent_[0]);
-    for (const auto member : row_["members"])
-      if (const auto until = member["muted_until"].number())
+    for (const auto member : members_)
+      if (needs_timeout(member))
         context_.try_call(
-          command("conv.mute").copy(member, {"user"}).set("until", *until),
+          command("conv.mute")
+            .copy(member, {"user"})
+            .set("until", raw_json{member["muted_until"].raw()}),
           conv_);
-    restore_roles(before.is_null());
+    restore_roles();
     if (before["avatar"].is_null())
       context_.set_avatar(command("conv.update"), row_["avatar"],
                           {.conv = conv_});
-    if (!row_["keep_messages_s"].is_null())
-      context_.try_call(command("conv.update").copy(row_, {"keep_messages_s"}),
-                        conv_);
   }
 
   /// Assigns the exported roles. Even `member` is set explicitly, because the
   /// node makes the first member of an empty group its owner.
-  void restore_roles(bool is_new) {
+  void restore_roles() {
     roles_by_user wanted;
-    for (const auto member : row_["members"])
+    for (const auto member : members_)
       wanted[member["user"].text()]
         = member["role"].is_null() ? "member" : member["role"].text();
-    const auto roles = find_roles_to_set(context_.node, conv_, wanted, is_new,
-                                         context_.summary);
+    const auto roles = find_roles_to_set(
+      context_.node, conv_, wanted, [this] { return read_changes(); },
+      context_.summary);
     for (const std::string_view role : {"owner", "admin", "member"})
       change_members(command("conv.update").set("role", role),
                      users_with(role, roles));
@@ -496,8 +545,7 @@ private:
   void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
-    if (!before.is_null()
-        && group_changes{context_.node, conv_}.may_include_settings())
+    if (read_changes().may_include_settings())
       context_.summary.kept.add(conv_ + " stays private");
     else
       call_node(context_.node, command("conv.update").set("open", true));
@@ -510,10 +558,13 @@ private:
       call_node(context_.node,
                 command("conv.mute").copy(ban, {"user"}).set("until", until));
     };
-    if (const auto until = ban["muted_until"].number())
-      mute(*until);
+    if (needs_timeout(ban))
+      mute(ban["muted_until"].number().value_or(0));
     if (!ban["removed"].is_true())
       return;
+    if (ban["user"].text() == context_.find_own_user())
+      throw node_refusal{"an account cannot ban itself; import again with the "
+                         "API key of another account"};
     const auto removal
       = command("conv.remove").set("members", std::vector{ban["user"].text()});
     if (call_node(context_.node, removal, "not_member").ok().is_null()) {
@@ -529,9 +580,9 @@ private:
   void add_latecomers(std::uint64_t number) {
     for (auto i = absent_.upper_bound(0);
          i != absent_.end() && i->first <= number; i = absent_.erase(i)) {
-      has_latecomers_ = true;
       if (i->second.empty())
         continue;
+      has_hidden_history_ = true;
       batch_.flush();
       change_members(command("conv.add"), std::exchange(absent_[0], {}));
       call_node(context_.node, command("conv.update").set("history", "joined"));
@@ -539,17 +590,33 @@ private:
     }
   }
 
-  void put_policy() {
-    const auto put = [this](std::string_view name, std::string_view json) {
-      context_.try_call(command("conv.put").set(name, raw_json{json}), conv_);
-    };
-    for (const auto* name : {"read_only", "history", "check"})
-      if (!row_[name].is_null())
-        put(name, row_[name].raw());
-    if (has_latecomers_ && row_["history"].is_null())
-      put("history", R"("shared")");
-    if (const auto rights = row_["right_overrides"]; !rights.is_null())
-      put("rights", rights.raw());
+  /// Runs after the messages, so that none expires before its replies are
+  /// imported. `before` is the `conv.info` from before this run.
+  void restore_settings(json_view before) {
+    for (const std::string name : restored_settings) {
+      auto value = row_[name];
+      const bool is_history = name == "history";
+      // Reset no setting to its default, except where `add_latecomers` has
+      // changed it, in this run or in an interrupted one.
+      const bool may_reset
+        = is_history && (has_hidden_history_ || hidden_below_ > 0);
+      if (value.raw() != before[name].raw()
+          && ((value.is_null() && !may_reset)
+              || !read_changes().allows_setting(name))) {
+        context_.summary.kept.add(conv_ + ": `" + name + '`');
+        value = before[name];
+      }
+      if (value.raw() != before[name].raw()
+          || (is_history && has_hidden_history_))
+        put_setting(name, value.is_null() ? R"("shared")" : value.raw());
+    }
+  }
+
+  void put_setting(std::string_view name, std::string_view json) {
+    context_.try_call(
+      command(name == "keep_messages_s" ? "conv.update" : "conv.put")
+        .set(name == "right_overrides" ? "rights" : name, raw_json{json}),
+      conv_);
   }
 
   void change_members(const json_object& change,
@@ -581,12 +648,25 @@ private:
   }
 
   void add(json_view message) {
-    add_latecomers(message["number"].number().value_or(0));
+    const auto number = message["number"].number().value_or(0);
+    add_latecomers(number);
     if (seqs_.contains(key_of(message)))
       ++context_.summary.messages.known;
+    else if (number < hidden_below_)
+      skip_hidden(message);
     else
       batch_.add(write_message(message), ++written_);
-    keys_[message["number"].number().value_or(0)] = key_of(message);
+    keys_[number] = key_of(message);
+  }
+
+  /// A message can only be appended, and all current members could then read
+  /// it.
+  void skip_hidden(json_view message) {
+    ++context_.summary.messages.left_out[reasons::refused];
+    context_.summary.refused.add(
+      "the message " + message["cid"].text() + " in " + conv_
+      + ": members who joined later could read it; to add it, delete the group "
+        "and import again");
   }
 
   std::string write_message(json_view message) {
@@ -676,7 +756,13 @@ private:
   /// Members still to be added, keyed by the number of the first exported
   /// message visible to them (0: full history).
   std::map<std::uint64_t, std::vector<std::string>> absent_;
-  bool has_latecomers_ = false;
+  std::vector<json_view> members_; // the exported members to import
+  std::map<std::string, std::uint64_t> timeouts_; // before this run, by user
+  std::optional<group_changes> changes_;          // cache of `read_changes`
+  /// Exported messages before this number are hidden from a member who was in
+  /// the group before this run.
+  std::uint64_t hidden_below_ = 0;
+  bool has_hidden_history_ = false; // this run has set `history` to `joined`
   std::uint64_t read_through_ = 0;
   bool has_own_messages_ = false; // has messages that were not imported
   message_batch batch_;

@@ -5,23 +5,40 @@
 
 namespace caucus::cli {
 
-group_changes::group_changes(const node_api& node, const std::string& conv) {
-  read_all_entries(node, conv, 0, [this](json_view entry) {
+group_changes::group_changes(const node_api& node, const std::string& conv,
+                             const std::string& importer) {
+  read_all_entries(node, conv, 0, [&](json_view entry) {
     const auto event = entry["ev"].text();
+    const bool is_imported
+      = !importer.empty() && entry["from"].text() == importer;
     if (event == "conv.updated" && entry["role"].is_null())
-      has_settings_ = true;
-    else if (event == "conv.updated" || event == "conv.member_removed")
-      for (const auto user : entry["members"])
-        users_.insert(user.text());
+      note_settings(entry, is_imported);
+    for (const auto user : entry["members"]) {
+      if (event == "conv.updated" || event == "conv.member_removed")
+        (is_imported ? imported_roles_ : roles_).insert(user.text());
+      else if (event == "conv.member_muted" && !is_imported)
+        timeouts_.insert(user.text());
+    }
   });
   const auto info = call_node(node, make_op("conv.info").set("conv", conv));
   has_expired_ = info.ok()["first_seq"].number().value_or(1)
                  > info.ok()["start"].number().value_or(0) + 1;
 }
 
-roles_by_user find_roles_to_set(const node_api& node, const std::string& conv,
-                                roles_by_user wanted, bool is_new,
-                                import_summary& summary) {
+/// Each entry lists all settings, so compare it with the previous one.
+void group_changes::note_settings(json_view entry, bool is_imported) {
+  has_settings_ = true;
+  for (const auto* name : restored_settings) {
+    const auto value = entry[name].is_null() ? "" : entry[name].raw();
+    if (values_[name] != value && !is_imported)
+      settings_.insert(name);
+    values_[name] = value;
+  }
+}
+
+roles_by_user find_roles_to_set(
+  const node_api& node, const std::string& conv, roles_by_user wanted,
+  const std::function<group_changes()>& read_changes, import_summary& summary) {
   roles_by_user current;
   read_all_rows(node, make_op("conv.members").set("conv", conv), "members",
                 [&](json_view member) {
@@ -33,12 +50,13 @@ roles_by_user find_roles_to_set(const node_api& node, const std::string& conv,
   std::erase_if(wanted, [&](const auto& pair) {
     return pair.second == role_of(pair.first);
   });
-  if (is_new || wanted.empty())
+  if (wanted.empty())
     return wanted;
-  const group_changes changes{node, conv};
+  const auto changes = read_changes();
   roles_by_user to_set;
   for (const auto& [user, role] : wanted)
-    if (changes.may_include_role_of(user))
+    if (!changes.allows_role(user,
+                             role == "member" || role_of(user) == "owner"))
       summary.kept.add(conv + ": " + user + " stays " + role_of(user)
                        + " instead of " + role);
     else

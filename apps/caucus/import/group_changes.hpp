@@ -4,43 +4,74 @@
 
 #include "apps/caucus/back_end/node_api.hpp"
 #include "apps/caucus/import/import_summary.hpp"
+#include "support/encoding/json_view.hpp"
 
 #include <map>
 #include <set>
 
 namespace caucus::cli {
 
-/// Scans a group's system messages for changes to roles and settings. If part
-/// of the history has expired, assumes that anything may have changed.
+/// The fields of `conv.info` that `import caucus` sets after the messages.
+/// Retention comes last, because it can delete the record of changes.
+inline constexpr const char* restored_settings[]{
+  "read_only", "history", "check", "right_overrides", "keep_messages_s"};
+
+/// Scans a group's system messages for changes to roles, timeouts and settings.
+/// If part of the history has expired, assumes that anything may have changed.
 class group_changes {
 public:
-  /// Reads the whole history. Throws `node_refusal`.
-  group_changes(const node_api& node, const std::string& conv);
+  /// A new group, which has no changes.
+  group_changes() = default;
 
+  /// Reads the whole history. Changes by the account `importer` count as the
+  /// work of an earlier import. Throws `node_refusal`.
+  group_changes(const node_api& node, const std::string& conv,
+                const std::string& importer = {});
+
+  /// Whether anyone changed any setting, even the importer.
   [[nodiscard]] bool may_include_settings() const {
     return has_expired_ || has_settings_;
   }
 
-  [[nodiscard]] bool may_include_role_of(const std::string& user) const {
-    return has_expired_ || users_.contains(user);
+  /// `name` is one of `restored_settings`.
+  [[nodiscard]] bool allows_setting(const std::string& name) const {
+    return !has_expired_ && !settings_.contains(name);
+  }
+
+  [[nodiscard]] bool allows_timeout(const std::string& user) const {
+    return !has_expired_ && !timeouts_.contains(user);
+  }
+
+  /// The importer may lower a role that only it has changed. It never raises a
+  /// changed role, because a moderator may have used the same account.
+  [[nodiscard]] bool allows_role(const std::string& user,
+                                 bool is_demotion) const {
+    return !has_expired_ && !roles_.contains(user)
+           && (is_demotion || !imported_roles_.contains(user));
   }
 
 private:
+  void note_settings(json_view entry, bool is_imported);
+
   bool has_expired_ = false;
   bool has_settings_ = false;
-  std::set<std::string> users_; // users whose role changed or who left
+  std::map<std::string, std::string> values_; // of the settings, as JSON
+  // What other accounts have changed. Leaving counts as a change of role.
+  std::set<std::string> settings_;
+  std::set<std::string> timeouts_;
+  std::set<std::string> roles_;
+  std::set<std::string> imported_roles_; // changed by the importer
 };
 
 /// `owner`, `admin` or `member` for each user.
 using roles_by_user = std::map<std::string, std::string>;
 
-/// Returns the `wanted` roles that are not yet assigned. In an existing group,
-/// a role that was changed in Caucus is kept, and reported in `summary`. Throws
-/// `node_refusal`.
-[[nodiscard]] roles_by_user find_roles_to_set(const node_api& node,
-                                              const std::string& conv,
-                                              roles_by_user wanted, bool is_new,
-                                              import_summary& summary);
+/// Returns the `wanted` roles that are not yet assigned. A role that was
+/// changed in Caucus is kept, and reported in `summary`. Calls `read_changes`
+/// only if a role differs. Throws `node_refusal`.
+[[nodiscard]] roles_by_user find_roles_to_set(
+  const node_api& node, const std::string& conv, roles_by_user wanted,
+  const std::function<group_changes()>& read_changes, import_summary& summary);
 
 [[nodiscard]] std::vector<std::string> users_with(std::string_view role,
                                                   const roles_by_user& roles);

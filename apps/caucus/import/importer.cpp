@@ -578,9 +578,12 @@ private:
     roles_by_user wanted;
     for (const auto& user : plan.owners)
       wanted[user] = "owner";
+    const auto read_changes = [&] {
+      return group_changes{node_.api(), plan.conv};
+    };
     plan.owners
       = users_with("owner", find_roles_to_set(node_.api(), plan.conv, wanted,
-                                              /*is_new=*/false, summary_));
+                                              read_changes, summary_));
   }
 
   /// Returns whether the conversation exists, even if it lacks some members.

@@ -265,10 +265,69 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   await expectRun(exportOf(source, "roles", "--all"), 0, /4 users/);
   await expectRun(target.run("caucus", join(dir, "roles")), 0, /new: 4 users/);
   assert.deepEqual(await rolesAt(target, conv), ["ann member", "bob owner", "cyd admin"]);
-  await target.service.ask("conv.update", { conv, members: ["ann"], role: "owner" });
+  await target.service.ask("conv.update", { as: "bob", conv, members: ["ann"], role: "owner" });
   await target.service.ask("conv.update", { conv, members: ["bob", "cyd"], role: "member" });
   await expectRun(target.run("caucus", join(dir, "roles")), 0, /bob stays member instead of owner/);
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member", "cyd member"]);
+});
+
+/// Imports a hand-written export with one group into `fresh`.
+function importGroup(group, { texts = [], users = [] } = {}) {
+  const lines = rows => rows.map(row => JSON.stringify(row)).join("\n");
+  writeFiles({
+    "group/export.json": { format: "caucus", version: 1 },
+    "group/users.jsonl": lines([{ user: "eve" }, { user: "fay" }, ...users]),
+    "group/conversations.jsonl": { ...group, messages: "messages.jsonl" },
+    "group/messages.jsonl": lines(
+      texts.map((text, i) => ({ number: i + 1, from: "eve", ts: Date.now(), cid: text, body: { text } })),
+    ),
+  });
+  return fresh.run("caucus", join(dir, "group"));
+}
+
+test("a newer export changes only what no other account has changed", async () => {
+  const conv = "a:newer";
+  const groupWith = (role, cancel) => ({
+    conv,
+    read_only: "members",
+    keep_messages_s: 86400,
+    right_overrides: { cancel },
+    members: [
+      { user: "eve", role: "owner" },
+      { user: "fay", role, muted_until: 4e12 },
+    ],
+  });
+  await expectRun(importGroup(groupWith("admin", true)), 0, /1 conversation/);
+  await fresh.service.ask("conv.update", { as: "eve", conv, read_only: "off", keep_messages_s: 0 });
+  await fresh.service.ask("conv.mute", { as: "eve", conv, user: "fay", until: 4.1e12 });
+  await expectRun(importGroup(groupWith("member", false)), 0, /timeout of fay.*read_only.*keep_messages_s/s);
+  const { read_only, keep_messages_s, right_overrides } = await fresh.service.ask("conv.info", { conv });
+  assert.deepEqual([read_only, keep_messages_s, right_overrides], [undefined, undefined, { cancel: false }]);
+  const { role, muted_until } = (await fresh.service.ask("conv.members", { conv })).members[1];
+  assert.deepEqual([role, muted_until], ["member", 4.1e12]);
+});
+
+test("an import gives late joiners neither ownership nor earlier messages", async () => {
+  const conv = "g:123456789";
+  const group = { conv, members: [{ user: "fay", first_number: 3 }] };
+  await expectRun(importGroup(group, { texts: ["one"] }), 0, /1 message/);
+  assert.deepEqual(await rolesAt(fresh, conv), ["fay member"]);
+  const texts = ["one", "two", "three"];
+  const seenByFay = async () =>
+    (await fresh.service.ask("msg.history", { as: "fay", conv })).messages.flatMap(({ body }) => body?.text ?? []);
+  await expectRun(importGroup(group, { texts }), 1, /^(?!.*add up).*two in g:\d+: members who joined later/s);
+  assert.deepEqual(await seenByFay(), ["three"]);
+  await fresh.service.ask("conv.delete", { conv });
+  await expectRun(importGroup(group, { texts }), 0, /new: 0 users and 3 messages/);
+  assert.deepEqual(await seenByFay(), ["three"]);
+});
+
+test("an import skips members whose account was being deleted, and reports a ban on its own account", async () => {
+  const group = { conv: "a:leaving", members: [{ user: "eve" }, { user: "gus", role: "owner", muted_until: 4e12 }] };
+  for (let run = 0; run < 2; ++run)
+    await expectRun(importGroup(group, { users: [{ user: "gus", removed: true }] }), 0, /1 conversation/);
+  assert.deepEqual(await rolesAt(fresh, group.conv), ["eve member"]);
+  await expectRun(importGroup({ conv: "a:self", bans: [{ user: "importer", removed: true }] }), 1, /cannot ban itself/);
 });
 
 test("one bad record never stops the others", async t => {
@@ -331,6 +390,18 @@ test("a user gets all their own messages and files, and nothing of others", asyn
   await expectRun(exportOf(old, "ann", "--user", "bob"), 1, /File exists/);
   await expectRun(exportOf(old, "nobody", "--user", ""), 2, /--user/);
   await expectRun(fresh.run("caucus", join(dir, "ann")), 1, /single-user export/);
+});
+
+test("a user's export has their votes, drafts, folders and notification settings", async () => {
+  await ask("bob", "conv.draft", { conv: tea, draft: { text: "unsent" } });
+  await ask("bob", "conv.move", { conv: tea, folder: "archive" });
+  await ask("bob", "notifications.set", { hide_text: true });
+  await expectRun(exportOf(old, "bob", "--user", "bob"), 0, /1 user/);
+  const [, direct, group] = linesOf("bob/conversations.jsonl");
+  assert.deepEqual(direct.votes, [{ number: 1, action: "1", label: "Yes" }]);
+  assert.deepEqual(group.votes, [{ number: 2, action: "2", label: "No" }]);
+  assert.deepEqual([group.draft, group.folder], [{ text: "unsent" }, "archive"]);
+  assert.deepEqual(linesOf("bob/users.jsonl")[0].notifications, { hide_text: true });
 });
 
 test("an import gives nothing to accounts and groups that it has not created", async () => {

@@ -15,8 +15,12 @@ bool promotes_ann(const std::string& fields) {
            + "}}]";
   }};
   import_summary summary;
-  const auto roles = find_roles_to_set(node, "a:tea", {{"ann", "owner"}},
-                                       /*is_new=*/false, summary);
+  const auto roles = find_roles_to_set(
+    node, "a:tea", {{"ann", "owner"}},
+    [&] {
+      return group_changes{node, "a:tea"};
+    },
+    summary);
   CHECK(roles.size() + summary.kept.count == 1);
   return roles.contains("ann");
 }
