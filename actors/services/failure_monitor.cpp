@@ -30,7 +30,7 @@ failure_monitor::~failure_monitor() {
 
 void failure_monitor::record(const service_failure& failure, mono_ms now) {
   const std::lock_guard lock{mutex_};
-  const auto& [service, raw_cause, evidence, user] = failure;
+  const auto& [service, raw_cause, evidence, user, is_critical] = failure;
   const auto cause = printable_cause(raw_cause);
   const bool is_harmless = evidence == failure_evidence::none;
   const auto [at, is_new]
@@ -51,9 +51,10 @@ void failure_monitor::record(const service_failure& failure, mono_ms now) {
                       || (known.is_credible
                           && known.failures >= limits::failures_until_warning);
   if (known.is_warning)
-    problems_.set(
-      subject_of(service),
-      {words_.label + service + " is failing: " + cause, words_.advice});
+    problems_.set(subject_of(service),
+                  {.text = words_.label + service + " is failing: " + cause,
+                   .advice = words_.advice,
+                   .is_critical = is_critical});
 }
 
 void failure_monitor::clear(const std::string& service) {

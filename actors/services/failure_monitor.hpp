@@ -23,7 +23,8 @@ struct service_failure {
   std::string service; // service name; must be safe to log
   std::string cause;   // may contain untrusted bytes
   failure_evidence evidence = failure_evidence::weak;
-  user_id user{}; // for `one_user`
+  user_id user{};           // for `one_user`
+  bool is_critical = false; // see `node_problem`
 };
 
 /// Truncates untrusted text, and replaces all but printable ASCII by spaces.

@@ -55,8 +55,9 @@ public:
       advise("file uploads need a bucket or a shared directory: run `caucus "
              "admin files move URL`");
     if (!report_.problems.empty())
-      report_.level
-        = is_critical ? health_level::critical : health_level::warning;
+      report_.level = is_critical || has_critical_report()
+                        ? health_level::critical
+                        : health_level::warning;
     return std::move(report_);
   }
 
@@ -118,6 +119,12 @@ private:
   }
 
   // -- critical problems ------------------------------------------------------
+
+  [[nodiscard]] bool has_critical_report() const {
+    return std::ranges::any_of(facts_.nodes, [](const node_condition& node) {
+      return std::ranges::any_of(node.problems, &node_problem::is_critical);
+    });
+  }
 
   void check_majorities() {
     if (add_groups("no quorum for ", &group_condition::has_lost_quorum)) {

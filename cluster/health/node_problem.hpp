@@ -20,6 +20,7 @@ struct node_problem {
   std::string text{};
   std::string advice{};                 // what the operator should do
   std::optional<node_id> quarantined{}; // set if the problem is a quarantine
+  bool is_critical = false; // the problem makes the node reject messages
 
   bool operator==(const node_problem&) const = default;
 };

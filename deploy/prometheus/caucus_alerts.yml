@@ -17,7 +17,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has unavailable shards, or has found another cluster with the same name."
+          summary: "{{ $labels.instance }} reports unavailable shards, a failing moderation webhook, or another cluster with the same name."
           runbook: docs/guides/monitor.md#caucusstatuscritical
 
       - alert: CaucusWritesRefused

@@ -98,7 +98,8 @@ private:
       if (status.definition.check)
         checks_.emplace(status.definition.name, status.definition);
     for (const auto& [check, old] : previous)
-      if (!checks_.contains(check) || checks_.at(check).url != old.url)
+      if (!checks_.contains(check) || checks_.at(check).url != old.url
+          || checks_.at(check).check->on_failure != old.check->on_failure)
         failures_.clear(check);
   }
 
@@ -183,7 +184,10 @@ private:
   void fail_job(job failed, std::string_view why) {
     ++services_->metrics.checks.failed;
     const auto now = mono_now(self_);
-    failures_.record({failed.call.check, std::string{why}}, now);
+    failures_.record({.service = failed.call.check,
+                      .cause = std::string{why},
+                      .is_critical = failed.on_failure == check_action::refuse},
+                     now);
     timer_.arm(self_, now + in_ms(limits::failure_recheck));
     check_verdict verdict{failed.on_failure};
     if (verdict.action == check_action::refuse)

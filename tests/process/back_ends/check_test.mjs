@@ -10,6 +10,7 @@ import { Chat } from "../lib/chat.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { upload } from "../lib/uploads.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
@@ -232,6 +233,11 @@ test("`on_failure` applies only if the moderation webhook gave no verdict", asyn
     assert.equal(await outcomeAfter(new Promise(() => {})), outcome);
     await putCheck({ on_failure, timeout_ms: 5000 });
     for (const verdict of [500, "yes", { action: "maybe" }]) assert.equal(await outcomeAfter(verdict), outcome);
+    const health = outcome === "ok" ? "warning" : "critical";
+    await until(
+      `the status ${health}`,
+      async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body.health === health,
+    );
   }
   assert.equal(await outcomeAfter({ action: "refuse", reason: 1 }), "refused");
   assert.equal(await outcomeAfter(replace("x".repeat(20_000))), "refused");
