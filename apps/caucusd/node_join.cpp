@@ -37,12 +37,13 @@ bool knows_others(const cluster_map& map, node_id self) {
 // The startup functions below throw on failure (see `stop_with`).
 
 void node::find_identity(const wait_hooks& hooks) {
-  // Validate the options before the node joins a cluster. `dry_run` repeats
-  // these checks for --check-config.
-  (void)load_options(options_.settings, net::is_loopback(options_.host));
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_if(frontend_.load_metrics_token(file));
   stop_if(check_folder(), data_folder());
+  // Validate the options before the node joins a cluster. `dry_run` repeats
+  // these checks for --check-config, and `load_settings` for an existing node.
+  if (!identity_.node)
+    (void)load_options(options_.settings, net::is_loopback(options_.host));
   if (options_.cluster.listen) {
     start_discovery();
     open_cluster_port();

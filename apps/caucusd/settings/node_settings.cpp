@@ -89,10 +89,38 @@ void node_settings::take_map(const cluster_map& map) {
   update();
 }
 
+bool node_settings::is_single(const stored_settings& stored) const {
+  const bool has_others = std::ranges::any_of(
+    map_.nodes, [this](const auto& row) { return row.node != here_.node; });
+  return !here_.has_cluster_port || !(has_others || stored.is_clustered);
+}
+
+/// Omits each option whose key files are unreadable, if a cluster setting
+/// overrides that option anyway.
+given_settings node_settings::find_usable_options() const {
+  std::unique_lock lock{mutex_};
+  const auto stored = decode_settings(map_.settings);
+  if (!stored || is_single(*stored))
+    return given_;
+  lock.unlock();
+  auto usable = given_;
+  for (const auto& [name, text] : given_)
+    try {
+      if (!is_undecided(stored, name))
+        (void)load_setting_files(text);
+    } catch (const bad_setting& why) {
+      spdlog::warn("msg=option_ignored name={} reason={}", name,
+                   quote_setting(why.what()));
+      usable.erase(name);
+    }
+  return usable;
+}
+
 void node_settings::reload() {
   setting_rows rows;
   parsed_settings values;
-  for (const auto& [name, input] : load_options(given_, here_.is_loopback))
+  for (const auto& [name, input] :
+       load_options(find_usable_options(), here_.is_loopback))
     rows.push_back(make_row(*find_setting(name), input, values));
   std::lock_guard lock{mutex_};
   const auto stored
@@ -145,10 +173,7 @@ void node_settings::update() {
         && here_.tokens->decrypt(row->files)
              == here_.tokens->decrypt(option.files))
       option.files = row->files;
-  const bool has_others = std::ranges::any_of(
-    map_.nodes, [this](const auto& row) { return row.node != here_.node; });
-  next.is_single
-    = !here_.has_cluster_port || !(has_others || known.is_clustered);
+  next.is_single = is_single(known);
   if (!here_.initial_registration.empty() && (next.is_single || !next.stored)
       && !find_row(known.rows, "registration")
       && !find_row(options_, "registration"))

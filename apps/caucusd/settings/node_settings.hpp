@@ -77,6 +77,8 @@ public:
   find_update(const std::map<node_id, setting_rows>& reported) const;
 
 private:
+  [[nodiscard]] bool is_single(const stored_settings& stored) const;
+  [[nodiscard]] given_settings find_usable_options() const;
   void update();
   void read_row(const setting_row& row, parsed_settings& into) const;
 

@@ -246,6 +246,15 @@ TEST_CASE_FIXTURE(key_folder, "only nodes with token.key can read a key") {
   CHECK(restored.find_update({}).empty());
 }
 
+TEST_CASE_FIXTURE(key_folder, "an overridden option needs no key file") {
+  const auto given = issuer_in("a");
+  const auto stored = founded_with(given);
+  std::filesystem::remove(dir.path() / "a");
+  CHECK(start(given, map_of(3, stored)).get().values.issuers.size() == 1);
+  CHECK_THROWS_AS(start(given, map_of(1, stored)), bad_setting);
+  CHECK_THROWS_AS(start(given, map_of(3)), bad_setting);
+}
+
 TEST_CASE_FIXTURE(key_folder, "a secret must be in a private file") {
   CHECK_THROWS_AS(founded_with(issuer_in("a", 0644)), bad_setting);
   CHECK_THROWS_WITH(founded_with({{"oidc", "secret=hunter2"}}),
