@@ -51,7 +51,7 @@ public:
         return page;
       },
       [this](const read_recipients& query) {
-        return load_recipients(*deps_.state, query, deps_.now());
+        return explain_recipients(query);
       },
       [this](const offer_pushes& page) {
         return respond_with(self_, split_offers(page));
@@ -536,6 +536,16 @@ private:
     const auto login = deps_.state->credentials(user.user);
     return login && !login->second_factor
            && storage::needs_second_factor(rule, user, *login);
+  }
+
+  [[nodiscard]] recipient_list
+  explain_recipients(const read_recipients& query) const {
+    auto list = load_recipients(*deps_.state, query, deps_.now());
+    if (deps_.settings.cluster_version() >= version_1_1)
+      for (auto& facts : list.users)
+        if (const auto user = deps_.state->user(facts.user))
+          facts.lacks_second_factor = !user->disabled && is_locked_out(*user);
+    return list;
   }
 
   /// If the user must not be notified right now, ends the attempt and returns

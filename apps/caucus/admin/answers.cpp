@@ -140,6 +140,7 @@ std::string notes_on_member(const json& member) {
     {"hidden", "cannot see this part of the history"},
     {"blocks_author", "has blocked the author"},
     {"disabled", "account is disabled"},
+    {"lacks_second_factor", "gets no push notifications until 2FA is set up"},
     {"muted", "timed out by an admin, but can still read"}};
   row notes;
   if (member.contains("connected"))

@@ -70,9 +70,7 @@ struct options {
 constexpr std::chrono::seconds login_time{15};
 
 struct missing_otp : std::runtime_error {
-  missing_otp()
-    : runtime_error{
-      "logging in again requires a one-time code: restart the client"} {}
+  missing_otp() : runtime_error{"logging in requires a one-time code"} {}
 };
 
 json post_json(http_client& client, const char* path, const json& body,
@@ -193,13 +191,18 @@ std::string read_password(const std::string& user) {
                      "the password: set CAUCUS_PASSWORD, or pass --token-file");
 }
 
-/// Logs in, and prompts for a one-time code if the account has 2FA.
-std::string log_in_first(options flags, const std::string& password) {
+std::string read_code() {
+  return read_secret("Code from your app, or a recovery code: ",
+                     "a one-time code: pass --otp");
+}
+
+/// Logs in, and calls `prompt` for a one-time code if the account has 2FA.
+std::string log_in_with_code(options flags, const std::string& password,
+                             const auto& prompt) {
   try {
     return log_in(flags, password);
   } catch (const missing_otp&) {
-    flags.otp = read_secret("Code from your app, or a recovery code: ",
-                            "a one-time code: pass --otp");
+    flags.otp = prompt();
     return log_in(flags, password);
   }
 }
@@ -345,12 +348,25 @@ private:
     if (password_.empty()
         || (logged_in_at_ && now - *logged_in_at_ < login_again_time))
       return fail(client().reason());
-    logged_in_at_ = now;
     try {
-      client().log_in(chat::log_in(flags_, password_), clock::now());
+      const auto token = log_in_with_code(flags_, password_,
+                                          [this] { return prompt_for_code(); });
+      logged_in_at_ = clock::now();
+      client().log_in(token, *logged_in_at_);
     } catch (const std::runtime_error& problem) {
       fail(problem.what());
     }
+  }
+
+  std::string prompt_for_code() {
+    if (screen_ == nullptr)
+      return read_code();
+    signals_.remove(SIGWINCH); // it would interrupt the prompt
+    screen_->suspend();
+    auto code = read_code();
+    screen_->resume();
+    signals_.add(SIGWINCH);
+    return code;
   }
 
   void wait_for_signal() {
@@ -506,13 +522,13 @@ int run_chat(options flags) {
   const auto password
     = flags.token_file.empty() ? read_password(flags.user) : std::string{};
   std::random_device chance;
-  const client_options who{.user = flags.user,
-                           .token = log_in_first(flags, password),
-                           .urls = flags.urls,
-                           .cid_prefix = std::to_string(chance())
-                                         + std::to_string(chance()),
-                           .random = random_share,
-                           .shows_ids = flags.shows_ids};
+  const client_options who{
+    .user = flags.user,
+    .token = log_in_with_code(flags, password, read_code),
+    .urls = flags.urls,
+    .cid_prefix = std::to_string(chance()) + std::to_string(chance()),
+    .random = random_share,
+    .shows_ids = flags.shows_ids};
   flags.registers = false; // do not register again at the next login
   flags.otp.clear();       // a one-time code cannot be reused
   std::vector<std::string> problems;

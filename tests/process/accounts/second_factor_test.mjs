@@ -104,13 +104,21 @@ describe("one node", () => {
   test("the terminal client takes a code as an option, or asks for it", async t => {
     const {
       secret,
-      recovery_codes: [code],
+      recovery_codes: [code, nextCode],
     } = await enrolled(node, "dan");
     const [given, asked] = [new Chat(node, "dan", "--otp", codeOf(secret, 1)), new ScreenChat(node, "dan")];
     t.after(() => [given, asked].forEach(chat => chat.kill()));
     await given.says(/^\* online as /m);
     await asked.says(/Code from your app/);
     asked.write(`${code}\r`);
+    await asked.shows(/online/);
+    given.kill();
+    const seen = asked.text.length;
+    await shop("POST", "commands", { op: "user.logout", user: "dan" });
+    await asked.says(/Code from your app/, seen);
+    const prompted = asked.text.length;
+    asked.write(`${nextCode}\r`);
+    await asked.says(/dan/, prompted); // the screen is back
     await asked.shows(/online/);
   });
 
@@ -130,6 +138,9 @@ describe("one node", () => {
 
     await require("all");
     await sessions[2].end();
+    await shop("PUT", "conversations/a:news", { members: ["fay"] });
+    const { seq } = await shop("POST", "conversations/a:news/messages", { cid: "1", body: { text: "hi" } });
+    assert.equal((await operate("GET", `admin/deliveries/a:news/${seq}`)).members[0].lacks_second_factor, true);
     const { code } = await operate("POST", "admin/users/fay/reset");
     assert.equal(await outcome(node, `resets/${code}`, { password: "another one" }), "second_factor_required");
     const proof = { user: "fay", password: "another one" };

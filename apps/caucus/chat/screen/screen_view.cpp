@@ -137,8 +137,18 @@ screen_view::screen_view() {
 }
 
 screen_view::~screen_view() {
+  suspend();
+}
+
+void screen_view::suspend() {
   set_bracketed_paste(false);
   ::endwin();
+}
+
+void screen_view::resume() {
+  ::doupdate();
+  set_bracketed_paste(true);
+  resize();
 }
 
 void screen_view::resize() {

@@ -58,6 +58,9 @@ public:
   /// Adapts to the new size of the window. Call it after SIGWINCH.
   void resize();
   void draw();
+  /// Restores the terminal for a prompt, until `resume`.
+  void suspend();
+  void resume();
 
   // -- implementation of `view`
   void state(client_state, const std::string& line) override { state_ = line; }
