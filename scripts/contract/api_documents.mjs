@@ -154,6 +154,18 @@ function describeRoute(contract, operation, route, schemas) {
   };
 }
 
+/// Declares that the optional lists of a request may be null, which the server treats as absent. Otherwise a generated
+/// Java client sends `[]` for an omitted list, which has a different meaning.
+function withNullableLists(request, schemas) {
+  const properties = { ...request.properties };
+  for (const [name, schema] of Object.entries(properties)) {
+    const list = { ...schemas[schema.$ref && nameOf(schema)], ...schema, $ref: undefined };
+    if (list.type === "array" && !request.required?.includes(name))
+      properties[name] = { ...list, type: ["array", "null"] };
+  }
+  return { ...request, properties };
+}
+
 /// Flattens a union into one object with the fields of all alternatives. Generated clients need a discriminator to
 /// decode a union, and messages in history pages lack the discriminator field `ev`.
 function flatten({ oneOf, description }, schemas) {
@@ -203,6 +215,9 @@ export function openapi(contract, document) {
         ),
       },
     };
+  for (const name of Object.keys(schemas))
+    if (/.(Request|Command)$|^ImportedMessage$/.test(name) && schemas[name].properties)
+      schemas[name] = withNullableLists(schemas[name], schemas);
   schemas.Entry = flatten(schemas.Entry, schemas);
   return JSON.parse(JSON.stringify(withSchemas(document, schemas), forGenerators));
 }

@@ -73,6 +73,8 @@ function* compareKeyword(key, was, is, path, isInput) {
     if (!isInput || !restricts.test(key)) yield `${path} is gone`;
   } else if (/^(min|max)/.test(key)) {
     if (isInput && (key.startsWith("min") ? is > was : is < was)) yield `${path} is stricter`;
+  } else if (key === "type" && isInput) {
+    if (![was].flat().every(type => [is].flat().includes(type))) yield `${path} has changed`;
   } else if (openLists.has(key)) {
     // In server output, a new object variant is compatible, because clients ignore unknown events. Any
     // other new type, such as null in place of a string, breaks clients.

@@ -49,8 +49,6 @@
               <inputSpec>${project.basedir}/openapi.yaml</inputSpec>
               <generatorName>java</generatorName>
               <library>native</library>
-              <!-- Otherwise the client sends [] for each list that you leave out. -->
-              <configOptions><containerDefaultToNull>true</containerDefaultToNull></configOptions>
               <generateApiTests>false</generateApiTests>
               <generateModelTests>false</generateModelTests>
             </configuration>
