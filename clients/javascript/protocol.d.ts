@@ -2466,7 +2466,8 @@ export type InviteState = "active" | "used" | "expired" | "revoked";
 export interface Invite {
   /** The link's id. The id cannot be used to accept the invite. */
   id: string;
-  /** The secret code in the link `BASE/#i=CODE`. Returned only to the link's creator. */
+  /** The secret code in the link `BASE/#i=CODE`. Returned only to the link's creator. A server
+   * admin may need a recent login. */
   code?: string;
   /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
@@ -2531,7 +2532,8 @@ export interface HookCreateFields {
 export interface Hook {
   id: string;
   name: string;
-  /** The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. */
+  /** The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server
+   * admin needs a recent login. */
   path?: string;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;
@@ -3357,6 +3359,8 @@ export interface Cluster {
   /** `critical` means that some users cannot send messages, or may be connected to a second
    * cluster with the same name. */
   health: "ok" | "warning" | "critical";
+  /** Whether `health` accounts for stalled disks. Absent if the responding node runs 1.0.0. */
+  detects_stalls?: true;
   /** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every
    * shard keeps an up-to-date quorum. */
   survives: Survives;
@@ -4622,7 +4626,7 @@ export interface Methods<B = Body> {
    *
    * Fails with `conflict`: The group would be left without an owner.
    * Fails with `not_member`: None of the users in `members` is a current or known former
-   * member of the group.
+   * member of the group. For a group admin, one unknown user is enough to fail the command.
    * @param conv A conversation id. Clients must treat it as opaque. */
   removeMembers(conv: string, members: string[]): Promise<Entered>;
   /** Joins a public (`open`) group.

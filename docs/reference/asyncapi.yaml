@@ -1090,7 +1090,7 @@ operations:
       Requires the owner or admin role. Only owners may remove owners and admins.
 
       - `conflict`: The group would be left without an owner.
-      - `not_member`: None of the users in `members` is a current or known former member of the group.
+      - `not_member`: None of the users in `members` is a current or known former member of the group. For a group admin, one unknown user is enough to fail the command.
     x-errors:
       - conflict
       - not_member
@@ -5729,7 +5729,7 @@ components:
           type: string
         path:
           type: string
-          description: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator.
+          description: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server admin needs a recent login.
         creator:
           $ref: "#/components/schemas/UserId"
         created:
@@ -5975,7 +5975,7 @@ components:
           description: The link's id. The id cannot be used to accept the invite.
         code:
           type: string
-          description: The secret code in the link `BASE/#i=CODE`. Returned only to the link's creator.
+          description: The secret code in the link `BASE/#i=CODE`. Returned only to the link's creator. A server admin may need a recent login.
         conv:
           $ref: "#/components/schemas/ConvId"
         title:

@@ -738,7 +738,7 @@ paths:
         Requires the owner or admin role. Only owners may remove owners and admins.
 
         - `conflict`: The group would be left without an owner.
-        - `not_member`: None of the users in `members` is a current or known former member of the group.
+        - `not_member`: None of the users in `members` is a current or known former member of the group. For a group admin, one unknown user is enough to fail the command.
       security:
         - session: []
       parameters:
@@ -4579,6 +4579,9 @@ components:
             - warning
             - critical
           description: "`critical` means that some users cannot send messages, or may be connected to a second cluster with the same name."
+        detects_stalls:
+          type: boolean
+          description: Whether `health` accounts for stalled disks. Absent if the responding node runs 1.0.0.
         survives:
           $ref: "#/components/schemas/Survives"
         summary:

@@ -653,7 +653,8 @@ class Commands(Sender):
 
         Fails with `conflict`: The group would be left without an owner.
         Fails with `not_member`: None of the users in `members` is a current or known former
-        member of the group.
+        member of the group. For a group admin, one unknown user is enough to fail the
+        command.
 
         `conv`: A conversation id. Clients must treat it as opaque."""
         return cast(types.Entered, await self._persist("conv.remove", **{

@@ -2061,7 +2061,7 @@ Invite = TypedDict("Invite", {
 
 `id`: The link's id. The id cannot be used to accept the invite.
 `code`: The secret code in the link `BASE/#i=CODE`. Returned only to the link's
-creator.
+creator. A server admin may need a recent login.
 `conv`: A conversation id. Clients must treat it as opaque.
 `title`: A group's title.
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
@@ -2098,6 +2098,7 @@ Hook = TypedDict("Hook", {
 """An incoming webhook: a secret URL for posting messages to a group.
 
 `path`: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator.
+A server admin needs a recent login.
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
 `created`: Unix time in milliseconds.
 `active`: False if the creator no longer has the permissions that the webhook
@@ -2531,6 +2532,7 @@ are being migrated there.
 Cluster = TypedDict("Cluster", {
     "cluster": str,
     "health": Literal["ok", "warning", "critical"],
+    "detects_stalls": NotRequired[Literal[True]],
     "survives": Survives,
     "summary": str,
     "problems": list[str],
@@ -2549,6 +2551,8 @@ Cluster = TypedDict("Cluster", {
 
 `health`: `critical` means that some users cannot send messages, or may be connected
 to a second cluster with the same name.
+`detects_stalls`: Whether `health` accounts for stalled disks. Absent if the
+responding node runs 1.0.0.
 `survives`: Fault tolerance: how many more nodes or zones can fail, in the worst
 case, while every shard keeps an up-to-date quorum.
 `summary`: A human-readable summary of the cluster's fault tolerance.
