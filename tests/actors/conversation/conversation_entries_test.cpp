@@ -182,7 +182,7 @@ TEST_CASE_FIXTURE(in_a_club, "an event matches the stored entry") {
   made("ann", frame::msg_pin{room, message_seq{1}});
   made("ann", frame::conv_update{room, "new", {}});
   made("ann", frame::conv_roles{room, {user_id{"bob"}}, member_role::admin});
-  made("ann", frame::conv_remove{room, {user_id{"cat"}, user_id{"bob"}}});
+  made("ann", frame::conv_remove{room, {user_id{"bob"}}});
   // Copy the conversation's history first, because deleting the message also
   // clears the stored reaction.
   auto stored = disk->entries(room);
