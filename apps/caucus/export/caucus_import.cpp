@@ -35,17 +35,19 @@ struct caucus_import_context {
   std::set<std::string> accounts{};
   bool has_lost_users = false;
   std::set<std::string> deleted_users{}; // according to the export
-  std::string own_user{};                // cache of `find_own_user`
+  std::optional<std::string> own_user{}; // cache of `find_own_user`
 
   /// Returns the account that runs the import, or an empty string if unknown.
   /// `profile.set` without fields changes nothing, and responds with the
   /// caller.
   const std::string& find_own_user() {
-    if (own_user.empty())
-      own_user = call_node(node, make_op("profile.set"), "forbidden")
-                   .ok()["user"]
-                   .text();
-    return own_user;
+    try {
+      if (!own_user)
+        own_user = call_node(node, make_op("profile.set")).ok()["user"].text();
+    } catch (const node_refusal&) {
+      own_user = ""; // every change then counts as another account's
+    }
+    return *own_user;
   }
 
   /// Whether `user` may be added to conversations. Once a user record has
