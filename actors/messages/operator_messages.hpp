@@ -56,6 +56,12 @@ struct read_notices {
   static constexpr version_number added_in = 4;
 };
 
+struct peer_notices {
+  static constexpr version_number added_in = 4;
+
+  node_notices notices;
+};
+
 /// A node, as an operator sees it.
 struct admin_node {
   node_row row;

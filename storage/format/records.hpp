@@ -63,7 +63,7 @@ struct credentials_row {
   /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<second_factor_row> second_factor{};
   /// Set if an external JWT created this SSO account: the hash of the issuer,
-  /// whose JWTs can also access the account by username.
+  /// whose JWTs without `sub` can also access the account by username.
   std::uint64_t jwt_issuer = 0;
   /// True if the account has been restricted or disabled since its activation.
   bool awaits_default_groups = false;

@@ -42,7 +42,9 @@ public:
           renew_lease();
       },
       [this](const node_report& report) { on_report(report); },
-      [this](const read_notices&) { return deps_.services->status.notices(); },
+      [this](const read_notices&) {
+        return peer_notices{deps_.services->status.notices()};
+      },
       [this](const cluster::activity_sample& sample) {
         deps_.on_activity(sample);
       },

@@ -89,7 +89,7 @@ cluster::health_facts gather_health_facts(const node_services& services,
 task<admin_answer> add_unreported_problems(caf::scheduled_actor* self,
                                            services_ptr services,
                                            admin_answer answer) {
-  std::vector<std::pair<admin_node*, task<node_notices>>> requests;
+  std::vector<std::pair<admin_node*, task<peer_notices>>> requests;
   for (auto& seen : answer.nodes)
     if (const auto link = services->actors.links.find(seen.row.node);
         link && seen.notices && seen.program.highest >= version_1_1)
@@ -99,7 +99,7 @@ task<admin_answer> add_unreported_problems(caf::scheduled_actor* self,
     const auto found = AWAIT_RESULT(std::move(request.second));
     auto& problems = request.first->notices->problems;
     if (found)
-      problems = found->problems;
+      problems = found->notices.problems;
     else
       problems.emplace_back().text = "no response to a status request";
   }

@@ -39,7 +39,7 @@ struct fake_controller_state {
       [](const read_notices&) {
         node_notices notices;
         notices.problems.emplace_back().text = "pushes are rejected";
-        return notices;
+        return peer_notices{notices};
       },
       [](const cluster::activity_sample&) {},
       [](const store_token_keys&) {},
