@@ -3702,6 +3702,8 @@ export interface MemberDelivery {
   blocks_author?: boolean;
   connected?: boolean;
   disabled?: boolean;
+  /** Push notifications are withheld, because the member has not set up the required 2FA. */
+  lacks_second_factor?: true;
   given_up?: FailedPush[];
 }
 

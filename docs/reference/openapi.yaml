@@ -4988,7 +4988,9 @@ components:
         kind:
           $ref: "#/components/schemas/Kind"
         members:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
@@ -5298,7 +5300,9 @@ components:
         limit:
           $ref: "#/components/schemas/Limit"
         users:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 100
           items:
             $ref: "#/components/schemas/UserId"
@@ -5451,7 +5455,9 @@ components:
           $ref: "#/components/schemas/ConvId"
           description: The conversation id. The id of a new group starts with `a:`, such as `a:order-1234`. A service can also create a direct conversation, such as `d:ann:bob`, by sending no other fields.
         members:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
@@ -5571,7 +5577,9 @@ components:
         history:
           $ref: "#/components/schemas/HistoryMode"
         members:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 100
           items:
@@ -6347,7 +6355,9 @@ components:
           description: The maximum number of events to return, up to 500. Defaults to 100.
           format: int64
         types:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 32
           items:
             type: string
@@ -6802,7 +6812,9 @@ components:
         body:
           $ref: "#/components/schemas/Body"
         mentions:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
@@ -6818,7 +6830,9 @@ components:
           default: false
           description: If true, the reply appears only in its thread. Ignored without `reply_to`.
         reactions:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 20
           items:
@@ -6832,7 +6846,9 @@ components:
           $ref: "#/components/schemas/SentTime"
           description: When the message was deleted. If set, `body` must be `{}`.
         files:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 10
           items:
             $ref: "#/components/schemas/FileRef"
@@ -6844,7 +6860,9 @@ components:
         hook_creator:
           $ref: "#/components/schemas/UserId"
         actions:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 10
           items:
@@ -6855,14 +6873,18 @@ components:
           default: false
           description: "If true, the message is an approval request: only the first button click succeeds."
         for:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
           description: The users who may click a button. Defaults to all members.
         counts:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 10
           items:
@@ -7403,6 +7425,9 @@ components:
           type: boolean
         disabled:
           type: boolean
+        lacks_second_factor:
+          type: boolean
+          description: Push notifications are withheld, because the member has not set up the required 2FA.
         given_up:
           type: array
           items:
@@ -8144,7 +8169,9 @@ components:
         cid:
           $ref: "#/components/schemas/RetryCid"
         mentions:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
@@ -8386,7 +8413,9 @@ components:
         body:
           $ref: "#/components/schemas/Body"
         mentions:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
@@ -8410,7 +8439,9 @@ components:
           default: false
           description: If true, the reply addresses the thread's followers, and does not mention the author of `reply_to`.
         files:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 10
           items:
             $ref: "#/components/schemas/FileRef"
@@ -8426,7 +8457,9 @@ components:
           default: false
           description: Starts a streamed message, which stays open for `msg.append`.
         actions:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 10
           items:
@@ -8437,7 +8470,9 @@ components:
           default: false
           description: "If true, the message is an approval request: only the first button click succeeds."
         for:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 50
           items:
@@ -9134,7 +9169,9 @@ components:
       type: object
       properties:
         members:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
@@ -9175,7 +9212,9 @@ components:
           maxLength: 65536
           description: The new value, in the same format as the corresponding caucusd option.
         files:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 16
           items:
             $ref: "#/components/schemas/SettingFile"
@@ -9222,14 +9261,18 @@ components:
           maxLength: 1024
           pattern: ^https?://
         types:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 32
           items:
             type: string
             minLength: 1
           description: The event types to deliver. Only stored events are supported. Defaults to all types.
         conversations:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 100
           items:
             $ref: "#/components/schemas/ConvId"
@@ -9685,7 +9728,9 @@ components:
         body:
           $ref: "#/components/schemas/Body"
         mentions:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
@@ -9709,7 +9754,9 @@ components:
           default: false
           description: If true, the reply addresses the thread's followers, and does not mention the author of `reply_to`.
         files:
-          type: array
+          type:
+            - array
+            - "null"
           maxItems: 10
           items:
             $ref: "#/components/schemas/FileRef"
@@ -9725,7 +9772,9 @@ components:
           default: false
           description: Starts a streamed message, which stays open for `msg.append`.
         actions:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 10
           items:
@@ -9736,7 +9785,9 @@ components:
           default: false
           description: "If true, the message is an approval request: only the first button click succeeds."
         for:
-          type: array
+          type:
+            - array
+            - "null"
           minItems: 1
           maxItems: 50
           items:

@@ -2791,6 +2791,7 @@ MemberDelivery = TypedDict("MemberDelivery", {
     "blocks_author": NotRequired[bool],
     "connected": NotRequired[bool],
     "disabled": NotRequired[bool],
+    "lacks_second_factor": NotRequired[Literal[True]],
     "given_up": NotRequired[list[FailedPush]],
 })
 """The delivery status for one member. If the member's shard does not respond, `push`
@@ -2806,7 +2807,9 @@ notification was sent for it or for a later message.
 `active`: The member is active, so push notifications are deferred.
 `paused`: Push notifications are paused until the `busy` status or quiet hours end.
 `joined_later`: The member joined after the message was sent, so `delivered` and
-`read` are always false."""
+`read` are always false.
+`lacks_second_factor`: Push notifications are withheld, because the member has not
+set up the required 2FA."""
 
 Delivery = TypedDict("Delivery", {
     "conv": str,
