@@ -197,6 +197,21 @@ class Order(unittest.IsolatedAsyncioTestCase):
             [{"cursor": "before"}, {"since": {"g": 2}}, {"cursor": "before", "after": "~"}, {"since": {"g": 2}}],
         )
 
+    async def test_new_entries_arrive_even_if_the_restored_clock_is_behind(self) -> None:
+        old, *lost = ({"ev": "message", "conv": "g", "seq": seq, "id": f"{seq}0"} for seq in (4, 5, 6))
+        self.inbox.start_at([], "before")
+        for entry in (old, *lost):
+            self.inbox.take(entry)
+        await self.seqs(3)
+        new = [{"conv": "g", "seq": seq, "id": f"4{seq}"} for seq in (5, 6, 7)]
+        row = {"conv": "g", "head": 7, "first_seq": 1, "messages": new}
+        responses = [CaucusError("cursor_expired"), {"messages": [old, *new[:2]]}, {"conversations": [row]}]
+        inbox = Inbox(mock.AsyncMock(side_effect=responses), self.inbox.position)
+        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+        inbox.catch_up()
+        for entry in new:
+            self.assertEqual(await inbox.next(), entry)
+
     async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
         ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))
         inbox = Inbox(ask, {})

@@ -28,6 +28,8 @@ _NEWEST_MAX = 10
 """Maximum number of conversations to try when checking whether the server's data was rolled back. The check gives up if
 the user has left all of them.
 """
+_RECENT_MAX = 1000
+"""Maximum number of event ids that are remembered, to find out which events a restore from backup has replaced."""
 _CHECK_S = 5.0
 """Timeout for checking whether the server's data was rolled back. The check is then postponed, so that one unavailable
 shard does not block the others.
@@ -71,6 +73,8 @@ class Inbox:
         self._newest_id = int(saved.get("id", 0))  # the highest conversation event id seen so far
         # The (id, seq) of the newest event in each recently active conversation, to detect a server data rollback.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
+        recent = sorted((int(id_), conv, seq) for conv, ids in saved.get("recent", {}).items() for seq, id_ in ids)
+        self._recent_ids = {(conv, seq): id_ for id_, conv, seq in recent}  # oldest first
         self._is_verified = True  # False until a rollback of the server's data is ruled out
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # (conv, seq) -> the number of bytes delivered so far, for each streaming message.
@@ -83,12 +87,16 @@ class Inbox:
     @property
     def position(self) -> str:
         """A checkpoint. A new inbox that gets it as `since` resumes after the last event returned by `next`."""
+        recent: dict[str, list[tuple[int, str]]] = {}
+        for (conv, seq), id_ in self._recent_ids.items():
+            recent.setdefault(conv, []).append((seq, str(id_)))
         return json.dumps(
             {
                 "since": self.since,
                 "cursor": self._cursor or self._saved_cursor,
                 "id": str(self._newest_id),
                 "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
+                "recent": recent,
             }
         )
 
@@ -233,6 +241,9 @@ class Inbox:
             self._newest[conv] = int(entry["id"]), entry["seq"]
             if len(self._newest) > _NEWEST_MAX:
                 del self._newest[min(self._newest, key=self._newest.__getitem__)]
+            self._recent_ids[conv, entry["seq"]] = int(entry["id"])
+            if len(self._recent_ids) > _RECENT_MAX:
+                del self._recent_ids[next(iter(self._recent_ids))]
 
     async def _fill(self, conv: str, head: int) -> None:
         """Fetches the missing conversation events up to seq `head`. The server skips any before `first_seq`."""
@@ -332,8 +343,7 @@ class Inbox:
     async def _rewind(self) -> None:
         """Rewinds each conversation after a restore from backup.
 
-        Seqs that were already delivered may now belong to new entries. Those entries are recognised by their `id`,
-        which is higher than any id seen before.
+        Seqs that were already delivered may now belong to new entries.
         """
         await self._wait_for_program(0)  # drain the queue first, or its events would advance `since` again
         for seqs in (self._seen, self._left):
@@ -347,12 +357,15 @@ class Inbox:
         self.since.update(self._seen)
         self._lengths.clear()
         self._newest.clear()
+        kept = self._left | self._seen
+        self._recent_ids = {key: id_ for key, id_ in self._recent_ids.items() if key[1] <= kept.get(key[0], 0)}
         self._is_verified = True
 
     async def _last_old_seq(self, conv: str, seq: int) -> int | None:
         """Returns the last seq up to `seq` whose event survived the server's restore from backup, or None if the user
         is not a member.
         """
+        ids = {key[1]: id_ for key, id_ in self._recent_ids.items() if key[0] == conv}
         while seq > 0:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}
@@ -360,10 +373,18 @@ class Inbox:
             if not page:
                 return None
             for entry in reversed(page["messages"]):
-                if not self._newest_id or int(entry["id"]) <= self._newest_id:
+                if self._is_old(entry["seq"], int(entry["id"]), ids):
                     return int(entry["seq"])
             seq = page["from_seq"] - 1 if page["more"] else 0
         return 0
+
+    def _is_old(self, seq: int, id_: int, ids: dict[int, int]) -> bool:
+        """Whether an event predates the restore. `ids` maps its conversation's remembered seqs to their ids."""
+        if seq in ids:
+            return id_ == ids[seq]
+        # Only the time in the id is left, which is wrong if the restored node's clock is behind.
+        limit = min((ids[later] for later in ids if later > seq), default=self._newest_id)
+        return not limit or id_ <= limit
 
     def _since_behind(self, after: str) -> dict[str, int]:
         """Builds the `since` field for one page of `sync`, within the size limits.
