@@ -14,6 +14,7 @@
 //   {caucus: "error", code, message}            to the host: for example, the server rejected the token
 //   {caucus: "token", token}                    from the host: the requested token, or a switch to another user
 //   {caucus: "logout"}                          from the host: the user has logged out
+//   {caucus: "input"}                           from the host: the user is active on the host page
 //   {caucus: "options", hasFocus, ...options}   from the host: replaces the options
 
 import { operatorRequest } from "./admin/operator_request.js";
@@ -268,6 +269,8 @@ function takeMessage({ source, origin, data }) {
   if (source !== parent || ![origin, "*"].includes(PAGE_ORIGIN)) return;
   if (data?.caucus === "logout") logOut();
   else if (data?.caucus === "options") setOptions(data);
+  else if (data?.caucus === "input")
+    dispatchEvent(new Event("input")); // for device.js
   else if (data?.caucus === "token" && data.token && typeof data.token === "string") takeToken(data.token);
 }
 

@@ -17,6 +17,8 @@ const START_TIMEOUT_MS = 15_000;
 const GRACE_MS = 2_000;
 /** The element reports an error after this many token requests in a row, 3 s apart, without a result from `getToken`. */
 const TOKEN_REQUESTS_MAX = 5;
+/** Input on the host page is reported to the iframe at most once per `POLL_MS`, so that the user does not count as idle. */
+const INPUTS = ["keydown", "pointerdown", "pointermove", "wheel"];
 const STYLE = `
   :host { display: block; height: 600px; overflow: hidden }
   :host([hidden]) { display: none }
@@ -58,6 +60,10 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   #timer = null;
   #startTimer = null;
   #tokenRequests = 0;
+  #hadInput = false;
+  #noteInput = () => {
+    this.#hadInput = true;
+  };
 
   constructor() {
     super();
@@ -68,6 +74,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
 
   connectedCallback() {
     addEventListener("message", this.#takeMessage);
+    for (const name of INPUTS) addEventListener(name, this.#noteInput, { capture: true, passive: true });
     this.#timer = setInterval(this.#update, POLL_MS);
     this.#checkStartIn(GRACE_MS);
     for (const name of findUnknownAttributes(this))
@@ -77,6 +84,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
 
   disconnectedCallback() {
     removeEventListener("message", this.#takeMessage);
+    for (const name of INPUTS) removeEventListener(name, this.#noteInput, { capture: true });
     clearInterval(this.#timer);
     clearTimeout(this.#startTimer);
     this.#removeFrame();
@@ -140,6 +148,8 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
       this.#sentOptions = JSON.stringify(message);
       this.#post(message);
     }
+    if (this.#hadInput) this.#post({ caucus: "input" });
+    this.#hadInput = false;
   };
 
   /** Uses a timeout, because browsers do not report why an iframe failed to load. */

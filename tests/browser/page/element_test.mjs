@@ -93,6 +93,18 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
       document.hasFocus = () => true;
     });
     await reports(page, "one", 0);
+
+    // Input on the host page ends the idle state.
+    await page.frames()[1].evaluate(() => {
+      const { now } = Date;
+      Date.now = () => now() + 200_000;
+    });
+    await until("the idle state", async () => {
+      await club.say("ben", conv, "Still there?");
+      return page.evaluate(() => unread.one > 1);
+    });
+    await page.getByRole("heading", { name: "Shop" }).click();
+    await reports(page, "one", 0);
   });
 
   it("marks nothing as read and is inactive while hidden or barely visible", async () => {
