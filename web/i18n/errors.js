@@ -3,7 +3,7 @@
 import { isEnglish, t } from "./i18n.js";
 
 /** `detail` is the original error message, which is included where the code alone is too vague. */
-function textsByCode(detail) {
+function textsByCode(detail, retryAfterMs) {
   const fault = t("Something went wrong. Reload the page.");
   const loggedOut = t("Your session has ended. Please log in again.");
   const needsCode = t("Enter a valid authentication code.");
@@ -30,7 +30,11 @@ function textsByCode(detail) {
     conflict: t("This action conflicts with a recent change."),
     too_large: t("The size limit was exceeded."),
     too_many_members: t("The group is full."),
-    quota_exceeded: t("You have reached your daily message quota or your storage quota."),
+    // Only the daily quota resets. Over HTTP, the file quota has the default `Retry-After` of 1 s.
+    quota_exceeded:
+      retryAfterMs > 1000
+        ? t("You have reached your daily quota.")
+        : t("Your file storage is full. Delete some of your files."),
     upgrade_pending: t("This feature will be available when the server upgrade is complete."),
     closed: t("This message has already finished streaming."),
     expired: t("The message expired while waiting for a connection."),
@@ -68,10 +72,10 @@ const IMPORT_FAILURE = /dynamically imported module|Importing a module script/;
  * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
  * server's message is used, because it is more specific.
  */
-export function errorText({ name, code, reason, message }) {
+export function errorText({ name, code, reason, message, retry_after_ms }) {
   if (name === TypeError.name && IMPORT_FAILURE.test(message))
     return t("This page could not be loaded. Please reload it.");
   if (name !== "CaucusError" || isEnglish()) return message;
-  const texts = textsByCode(message);
+  const texts = textsByCode(message, retry_after_ms);
   return texts[reason] ?? texts[code] ?? message;
 }

@@ -22,14 +22,25 @@ function namesOf({ members, from }, me, nameOf) {
   return listNames(members.map(user => (user === me ? you : nameOf(user))));
 }
 
-function peopleText({ ev, from, members }, name, people, me) {
+/** Describes what another user did to the current user alone. In Spanish, for example, "you" then precedes the verb. */
+function ownText({ ev, until, role }, name) {
+  if (ev === "conv.member_added") return t("{name} added you", { name });
+  if (ev === "conv.member_removed") return t("{name} removed you", { name });
+  if (ev === "conv.member_muted")
+    return until
+      ? t("{name} timed you out until {time}", { name, time: shortTimeOf(until) })
+      : t("{name} ended your timeout", { name });
+  if (role === "owner") return t("{name} made you an owner", { name });
+  return role === "admin" ? t("{name} made you an admin", { name }) : t("{name} made you a member", { name });
+}
+
+function peopleText({ ev, from, members }, name, people) {
   const isOnly = user => members.length === 1 && members[0] === user;
   if (ev !== "conv.member_added") {
     if (isOnly(from)) return name ? t("{name} left", { name }) : t("You left");
     return name ? t("{name} removed {people}", { name, people }) : t("You removed {people}", { people });
   }
   if (isOnly(from)) return name ? t("{name} joined", { name }) : t("You joined");
-  if (isOnly(me)) return t("{name} added you", { name });
   return name ? t("{name} added {people}", { name, people }) : t("You added {people}", { people });
 }
 
@@ -146,9 +157,10 @@ function groupText(entry, name, earlier) {
 /** Returns a system message's text. `earlier` is the previous event with the group's settings, or null. */
 export function noticeText(entry, me, earlier, nameOf = id => id) {
   const name = entry.from === me ? null : nameOf(entry.from);
+  if (name && entry.members?.length === 1 && entry.members[0] === me) return ownText(entry, name);
   const people = entry.members && namesOf(entry, me, nameOf);
   if (entry.ev === "conv.member_muted") return muteText(entry, name, people);
-  if (entry.ev !== "conv.updated") return peopleText(entry, name, people, me);
+  if (entry.ev !== "conv.updated") return peopleText(entry, name, people);
   if (entry.avatar !== undefined) return pictureText(entry, name);
   if (entry.topic !== undefined) return topicText(entry, name);
   if (entry.role === undefined) return policyText(entry, name, earlier) ?? groupText(entry, name, earlier);

@@ -146,3 +146,10 @@ test("every error code of the contract and of the client has a message", async (
     [],
   );
 });
+
+test("Spanish puts the object pronoun before the verb, and names the exceeded quota", async () => {
+  await setLanguage("es");
+  assert.match(noticeText({ ev: "conv.updated", from: "ben", members: ["ann"], role: "admin" }, "ann"), / te dio /);
+  assert.match(errorText(new CaucusError("quota_exceeded", "", { retry_after_ms: 60_000 })), /límite diario\.$/);
+  assert.match(errorText(new CaucusError("quota_exceeded", "", { retry_after_ms: 1000 })), /^Tu espacio/);
+});
