@@ -1,6 +1,7 @@
-// Persists messages that are waiting for their uploads, so that they survive reloads and closed tabs. A Web Lock per
-// message ensures that only one tab uploads it, and passes to another tab when that one closes. Web Locks are
-// unavailable over plain HTTP, so nothing is persisted there.
+// Persists messages that are waiting for their uploads, so that they survive reloads and closed tabs. A lock per
+// message ensures that only one tab uploads it, and passes to another tab when that one closes.
+
+import { holdLock } from "../browser/locks.js";
 
 /** Total storage limits. A message that exceeds them is not persisted, and is lost if its tab closes. */
 const BYTES_MAX = 200 * 1024 * 1024;
@@ -13,12 +14,12 @@ function isWithinLimits(records) {
 
 export class WaitingFiles {
   #storage;
-  /** Maps each waiting message's key to the AbortController that releases its Web Lock or cancels the request. */
+  /** Maps each waiting message's key to the AbortController that releases its lock or cancels the request. */
   #locks = new Map();
 
   /** Without `storage`, nothing is persisted. */
   constructor(storage) {
-    this.#storage = storage && navigator.locks ? storage : null;
+    this.#storage = storage;
   }
 
   async isEmpty() {
@@ -41,7 +42,7 @@ export class WaitingFiles {
     this.release(key);
   }
 
-  /** Releases a waiting message's Web Lock, so that another tab or a later `adopt` can take it over. */
+  /** Releases a waiting message's lock, so that another tab or a later `adopt` can take it over. */
   release(key) {
     this.#locks.get(key)?.abort();
     this.#locks.delete(key);
@@ -51,7 +52,7 @@ export class WaitingFiles {
     [...this.#locks.keys()].forEach(key => this.release(key));
   }
 
-  /** Calls `onRecord` for each waiting message that matches `isWanted`, once this tab has acquired its Web Lock. */
+  /** Calls `onRecord` for each waiting message that matches `isWanted`, once this tab has acquired its lock. */
   async adopt(isWanted, onRecord) {
     const wanted = [...(await this.#update()).values()].filter(isWanted);
     for (const { key } of wanted.sort((a, b) => a.at - b.at))
@@ -65,18 +66,7 @@ export class WaitingFiles {
   #lock(key, onLocked) {
     if (!this.#storage || this.#locks.has(key)) return;
     const { signal } = this.#locks.set(key, new AbortController()).get(key);
-    navigator.locks
-      .request(
-        `caucus ${key}`,
-        { signal },
-        () =>
-          signal.aborted ||
-          new Promise(resolve => {
-            signal.addEventListener("abort", resolve);
-            onLocked(signal);
-          }),
-      )
-      .catch(() => {}); // the lock request was cancelled
+    holdLock(`caucus ${key}`, signal, () => onLocked(signal));
   }
 
   /** Treats a storage error as empty storage. */

@@ -68,10 +68,14 @@ export class MentionResolver {
     );
   }
 
-  /** Resolves mentions and returns `use({text, mentions, mentions_all})`. Synchronous unless a lookup is pending. */
-  resolve(conv, text, use) {
+  /**
+   * Resolves mentions and returns `use({text, mentions, mentions_all})`. Synchronous unless a lookup is pending. In that
+   * case, `onWait` is first called with the mentions that can be resolved locally.
+   */
+  resolve(conv, text, use, onWait) {
     const lookup = this.#lookUp(conv, text);
     if (!lookup && !this.#waiting) return use(this.#read(conv, text, lookup));
+    onWait?.(this.#read(conv, text, [], () => {}));
     const turn = (this.#waiting = Promise.all([lookup, this.#waiting]));
     return turn.then(([found]) => {
       if (this.#waiting === turn) this.#waiting = null;
@@ -128,7 +132,7 @@ export class MentionResolver {
     });
   }
 
-  #read(conv, typed, found = []) {
+  #read(conv, typed, found = [], warn = text => this.#store.emit("problem", { text })) {
     if (!/[@＠]/.test(typed)) return { text: typed };
     const store = this.#store;
     const people = new Map([
@@ -146,19 +150,18 @@ export class MentionResolver {
       id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me,
     );
     if (ambiguous)
-      store.emit("problem", {
-        text: t("Several people are called {name}. Edit your message, and choose one from the list.", {
+      warn(
+        t("Several people are called {name}. Edit your message, and choose one from the list.", {
           name: ambiguous,
         }),
-      });
+      );
     else if (found === null && !this.#knowsAllNames(conv) && unknown)
-      store.emit("problem", {
-        text: t("Could not look up {username}, so they may not be notified. Check your message after it is sent.", {
+      warn(
+        t("Could not look up {username}, so they may not be notified. Check your message after it is sent.", {
           username: `@${unknown}`,
         }),
-      });
-    else if (all && !isAllowed && !conv.startsWith("d:"))
-      store.emit("problem", { text: t("You cannot mention all members of this group.") });
+      );
+    else if (all && !isAllowed && !conv.startsWith("d:")) warn(t("You cannot mention all members of this group."));
     return {
       text,
       mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),

@@ -3,6 +3,7 @@
 
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { countReplies, isInTimeline, withoutReplies } from "../client/threads.js";
+import { randomId } from "../client/timers.js";
 import { hasVersion11 } from "../client/versions.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { errorText } from "../i18n/errors.js";
@@ -38,6 +39,7 @@ export class Store extends People {
   pins;
   waitingFiles;
   reading = new Reading(this);
+  #written;
   #dividers = new Map();
   #loading = new Set();
   #prepared = new Set();
@@ -55,6 +57,7 @@ export class Store extends People {
   /** `written` is the local storage for drafts. Without it, drafts are disabled. */
   constructor(client, { written, waitingFiles = new WaitingFiles() } = {}) {
     super(client);
+    this.#written = written;
     this.waitingFiles = waitingFiles;
     this.mentions = new MentionResolver(this);
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
@@ -272,12 +275,15 @@ export class Store extends People {
     const one = this.client.conversations.get(conv);
     if (!thread_only) one?.clearUnreadMark(); // the server also clears it on a send
     if (!one?.unread && !thread_only) this.#dividers.set(conv, null);
+    const bodyOf = text => (text ? { text } : {});
+    const send = ({ text, mentions, mentions_all }) =>
+      this.client.send(conv, bodyOf(text), mentions, { mentions_all, reply_to, ...options });
+    const hold = ({ text, ...named }) => {
+      options.cid ??= randomId();
+      this.#written?.hold({ conv, body: bodyOf(text), ...named, reply_to, ...options, link_preview: undefined });
+    };
     // The error is ignored here, because the timeline shows it next to the failed message.
-    this.mentions
-      .resolve(conv, typed, ({ text, mentions, mentions_all }) =>
-        this.client.send(conv, text ? { text } : {}, mentions, { mentions_all, reply_to, ...options }),
-      )
-      .catch(() => {});
+    this.mentions.resolve(conv, typed, send, hold).catch(() => {});
   }
 
   /** Loads the unread messages and a few earlier ones for context, at most 100 in total. */

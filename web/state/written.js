@@ -38,7 +38,16 @@ export class Written {
   // -- unsent messages; `load`, `save` and `reread` are the SDK's `outboxStore` --
 
   load() {
-    return this.#adopt(() => true);
+    return this.#adopt(({ isHeld }) => !isHeld);
+  }
+
+  /** Stores a message that is not in the outbox yet. `save` replaces it. After a crash, `leftBehind` returns it. */
+  hold(message) {
+    this.#write(this.#unsent + message.cid, { ...message, at: Date.now(), order: this.#nextOrder(), isHeld: true });
+  }
+
+  #nextOrder() {
+    return (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
   }
 
   /** Takes over and returns the messages that other tabs have not sent within LEFT_AFTER_MS. */
@@ -76,7 +85,7 @@ export class Written {
     const version = versionOf(entry);
     const known = this.#own.get(entry.cid);
     if (known?.version === version || this.reread(entry) === null) return;
-    const order = known?.order ?? (this.#lastOrder = Math.max(Date.now(), this.#lastOrder + 1));
+    const order = known?.order ?? this.#nextOrder();
     const key = this.#unsent + entry.cid;
     this.#write(key, { ...entry, order });
     this.#own.set(entry.cid, { order, version, isSaved: this.#storage.getItem(key) !== null });

@@ -23,6 +23,22 @@ withClub("the web client offline", [], club => {
     await page.waitForFunction(() => /^\((9|10|11)\)/.test(document.title));
   });
 
+  it("a pending upload survives a reload without Web Locks, as over plain HTTP", async () => {
+    const ann = await club.visit("ann", `#/c/${await club.group("ann", "Plain")}`);
+    const { page } = ann;
+    await page.addInitScript(() => delete Navigator.prototype.locks);
+    await page.evaluate(() => {
+      delete Navigator.prototype.locks;
+      window.fetch = () => new Promise(() => {}); // stalls the upload
+    });
+    await page.locator("#composer").waitFor();
+    await chooseFiles(page, [{ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("plan") }]);
+    await ann.write("The plan");
+    await waitUntilStored(page, "draftKey");
+    await page.reload();
+    await page.locator(".stored .file-card").waitFor();
+  });
+
   it("starts, queues a message and a photo, sends each once from two tabs, and clears its storage", async () => {
     const conv = await club.group("ben", "Hiking", ["ann", "zola"]);
     await club.ask("ann", "block.add", { user: "zola" });

@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
+import { MemoryStorage } from "../../../web/browser/storage.js";
 import { withIds } from "../../../web/mentions/resolver.js";
 import { Store } from "../../../web/state/store.js";
+import { Written } from "../../../web/state/written.js";
 import { mentionsIn } from "../../../web/ui/markdown.js";
 import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { connected, oneGroup, reconnect } from "../support/client.mjs";
@@ -152,6 +154,25 @@ describe("a message with a mention", () => {
     store.send("@ben and @clara and @anna");
     await settled();
     assert.deepEqual(node.heard.findLast(({ op }) => op === "msg.send").mentions, ["ben"]);
+  });
+
+  it("is stored while its names are looked up, and sent once if another tab takes it over", async t => {
+    const { node, group } = oneGroup();
+    const storage = new MemoryStorage();
+    const [written, other] = [new Written("anna", storage), new Written("anna", storage)];
+    const { client, timers } = await connected(node, { outboxStore: written });
+    const store = new Store(client, { written });
+    store.open("c");
+    await settled();
+    store.send("@ben and @Clara");
+    assert.deepEqual(other.load(), []);
+    const later = Date.now() + 60_000;
+    t.mock.method(Date, "now", () => later);
+    const left = other.leftBehind();
+    assert.deepEqual([left[0].body.text, left[0].mentions], ["@ben and @Clara", ["ben"]]);
+    (await connected(node)).client.takeOver(left);
+    await timers.advance(1000);
+    assert.deepEqual([node.count("msg.send"), group.log.length, storage.length], [2, 1, 0]);
   });
 
   it("marks the conversation until it is read", async () => {

@@ -1,0 +1,44 @@
+// Locks that are shared between tabs. Pages served over plain HTTP have no Web Locks, and use a lease in localStorage.
+
+import { randomId } from "../client/timers.js";
+import { deviceStorage } from "./storage.js";
+
+const POLL_MS = 500;
+/** The lease of a crashed or frozen tab expires after this time. A hidden tab's timers may run only once a minute. */
+const LEASE_MS = 90_000;
+
+function holdLease(name, signal, onLocked) {
+  const id = randomId();
+  const read = () => deviceStorage.getItem(name)?.split(" ") ?? [];
+  let isLocked = false;
+  function poll() {
+    const [owner, renewedAt] = read();
+    if (owner !== id && Math.abs(Date.now() - renewedAt) < LEASE_MS) return;
+    deviceStorage.setItem(name, `${id} ${Date.now()}`);
+    // Two tabs can claim a free lease at once, so a claim counts only if it survives until the next poll.
+    if (owner !== id || isLocked) return;
+    isLocked = true;
+    onLocked();
+  }
+  const timer = setInterval(poll, POLL_MS);
+  const release = () => read()[0] === id && deviceStorage.removeItem(name);
+  addEventListener("pagehide", release, { signal });
+  signal.addEventListener("abort", () => {
+    clearInterval(timer);
+    release();
+  });
+  poll();
+}
+
+/**
+ * Calls `onLocked` once this tab has the lock, and holds the lock until `signal` aborts. A frozen tab can lose a lease
+ * without noticing, so the protected work must be idempotent.
+ */
+export function holdLock(name, signal, onLocked) {
+  if (!navigator.locks) return holdLease(name, signal, onLocked);
+  const hold = resolve => {
+    signal.addEventListener("abort", resolve);
+    onLocked();
+  };
+  navigator.locks.request(name, { signal }, () => signal.aborted || new Promise(hold)).catch(() => {}); // cancelled
+}
