@@ -71,6 +71,21 @@ function makeClient(session, written) {
   });
 }
 
+/** Gives the client its failover nodes in the background, and sends HTTP requests to the node that it is connected to. */
+function followNodes(client) {
+  const useConnectedNode = () => {
+    if (client.state === "online") nodes.current = baseOf(client.url);
+  };
+  const update = async () => {
+    await findNodes();
+    useConnectedNode(); // `nodes` may be a new list
+    client.setUrl(socketUrls());
+  };
+  update();
+  client.on("ready", useConnectedNode);
+  client.on("ready", update); // the page may have been opened offline
+}
+
 function setTitle(store) {
   const unread = store.totalUnread;
   const server = serverName(store.client.hello);
@@ -136,12 +151,9 @@ function accountActions(store, session, notifications, written) {
 function showConversations(remembered) {
   const written = new Written(remembered.user);
   const client = makeClient(remembered, written);
-  findNodes().then(() => client.setUrl(socketUrls())); // not awaited, so that cached conversations render at once
+  followNodes(client);
   client.on("ready", () => nameApp(client.hello));
   client.on("ready", () => hideUseless(client.commands));
-  client.on("ready", () => {
-    nodes.current = baseOf(client.url);
-  });
   const waitingFiles = new WaitingFiles(fileStorageOf(remembered.user));
   const store = new Store(client, { written, waitingFiles });
   const ended = new AbortController();

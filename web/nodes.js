@@ -1,11 +1,13 @@
 // The nodes that the web client can use: the one that served it, and others for failover (decision 0118).
 
-import { BASE } from "./base_url.js";
+import { BASE, keyOf } from "./base_url.js";
+import { deviceStorage } from "./browser/storage.js";
 import { fetchJson } from "./client/http.js";
 import { NodeList } from "./client/node_list.js";
 
-/** If node discovery takes longer than this, the web client runs without failover nodes. */
+/** If node discovery takes longer than this, the web client uses the nodes from its previous visit. */
 const REQUEST_TIMEOUT_MS = 5_000;
+const NODES_KEY = keyOf("nodes");
 
 /** The failover list for HTTP requests. */
 export let nodes = new NodeList(BASE);
@@ -14,13 +16,18 @@ let search = null;
 async function loadNodes() {
   const { urls = [] } = await fetchJson(fetch, `${BASE}/api/v1/nodes`, {
     signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS),
-  }).catch(() => ({}));
+  }).catch(error => {
+    if (error.retry) search = null;
+    return { urls: deviceStorage.getItem(NODES_KEY)?.split(" ") };
+  });
+  if (urls.length > 0) deviceStorage.setItem(NODES_KEY, urls.join(" "));
+  else deviceStorage.removeItem(NODES_KEY);
   nodes = new NodeList([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
 }
 
 /**
- * Fetches the other nodes' URLs once, and never rejects. Call it early, because the Content Security Policy allows only
- * the nodes that existed when the page was loaded.
+ * Fetches the other nodes' URLs, unless an earlier call got a response. Never rejects. Call it early, because the Content
+ * Security Policy allows only the nodes that existed when the page was loaded.
  */
 export function findNodes() {
   return (search ??= loadNodes());

@@ -57,6 +57,12 @@ describe("the web client in a three-node cluster", { timeout: LIMIT_MS }, () => 
     await anna.startConversation(["ben"]);
     await anna.write("before");
     await anna.seesTick("before", "sent");
+    // As when the page is opened offline, only the previous visit's node list is available.
+    await anna.page.route("**/api/v1/nodes", route => route.abort());
+    await anna.page.reload();
+    await anna.connected();
+    await anna.sees("before");
+    await anna.page.unrouteAll();
 
     await own.kill();
     await anna.write("after");
