@@ -1,4 +1,4 @@
-// Toggles Markdown formatting. Each function takes the text and its selection as {text, start, end}, and returns the
+// Toggles Markdown formatting. Each toggle takes the text and its selection as {text, start, end}, and returns the
 // argument for `TextEditor.replace`.
 
 import { t } from "../i18n/i18n.js";
@@ -12,6 +12,8 @@ const LINK = /\[([^[\]\n]*)\]\(((?:[^\s()]|\([^\s()]*\))*)\)/g;
 const FORMATTED = /^(\*{1,3}|~~|`|_)((?:(?!\1).)+)\1$/;
 /** Matches a span that has a single style. */
 const SPAN = /(?<![\w*~`])(\*\*?|~~|`)([^\s*~`][^*~`\n]*)\1/g;
+/** Matches code, or else an emphasised span as (opening delimiters, text, closing delimiters). */
+const CODE_OR_EMPHASIS = /```.*?(?:```|$)|`[^`]*`|(?<![\w*~\\])([*~]+)([^\s*~][^*~`\n]*)([*~]+)(?![\w*~])/gs;
 
 const leadingMarks = text => /^[*~`]*/.exec(text)[0];
 const mirrored = marks => [...marks].reverse().join("");
@@ -122,6 +124,15 @@ function toggleLink({ text, start, end }) {
   return /^((https?:\/\/|www\.)\S+)?$/i.test(selected)
     ? { from, to, insert: `[](${selected})`, select: [from + 1] }
     : { from, to, insert: `[${selected}]()`, select: [to + 3] };
+}
+
+/** Turns "*it *" into "*it* ", because a delimiter after a space does not close its span. */
+export function closeSpans(text) {
+  return text.replace(CODE_OR_EMPHASIS, (span, opening, inner, closing) => {
+    if (!opening || closing !== mirrored(opening)) return span;
+    const words = inner.trimEnd();
+    return opening + words + closing + inner.slice(words.length);
+  });
 }
 
 /** Slack's shortcuts. `keys` are pressed together with Ctrl or Cmd. */

@@ -3,7 +3,7 @@
 
 import { shortcutOf } from "../ui/keys.js";
 import { EditHistory } from "./edit_history.js";
-import { FORMATS } from "./formatting.js";
+import { closeSpans, FORMATS } from "./formatting.js";
 
 /** How many drafts keep their undo history. The least recently opened one is dropped first. */
 const HISTORIES_MAX = 10;
@@ -16,6 +16,8 @@ export class TextEditor {
   #onChange;
   #histories = new Map();
   #history = new EditHistory("");
+  /** The histories of the drafts in which a formatting shortcut was used. */
+  #formatted = new WeakSet();
   /** Whether an IME composition or `replace` is running. Its input events form a single undo step. */
   #isComposing = false;
   #isReplacing = false;
@@ -36,6 +38,12 @@ export class TextEditor {
   get #state() {
     const { value: text, selectionStart: start, selectionEnd: end } = this.#input;
     return { text, start, end };
+  }
+
+  /** The text to send. Without a formatting shortcut, delimiters stay as typed, as in "rm *.o *". */
+  get finishedText() {
+    const { value } = this.#input;
+    return (this.#formatted.has(this.#history) ? closeSpans(value) : value).trim();
   }
 
   /** Shows the draft with this key. If its text has changed since it was last shown, that change can be undone. */
@@ -77,8 +85,12 @@ export class TextEditor {
     if (!format && !STEPS[shortcut]) return false;
     event.preventDefault();
     this.#record();
-    if (format) this.replace(format.toggle(this.#state));
-    else this.#show(this.#history[STEPS[shortcut]]());
+    if (format) {
+      this.#formatted.add(this.#history);
+      this.replace(format.toggle(this.#state));
+    } else {
+      this.#show(this.#history[STEPS[shortcut]]());
+    }
     return true;
   }
 

@@ -363,7 +363,7 @@ export class Composer {
   }
 
   #send() {
-    const text = this.input.value.trim();
+    const text = this.#editor.finishedText;
     if (this.sendButton.disabled) return;
     if (this.#edited) return this.#saveEdit(text);
     if (this.#written.isFull) {

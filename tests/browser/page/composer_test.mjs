@@ -34,6 +34,11 @@ withClub("the composer and the message menu", [], club => {
     await box.evaluate(input => input.setRangeText("bypasses the editor"));
     await gives("Control+z", "hi @ben x");
 
+    await box.fill("");
+    await gives("Control+i", "**");
+    await box.pressSequentially("it \n");
+    await page.locator(".message[data-seq] em").waitFor();
+
     await box.fill("```");
     await gives("Enter", "```\n");
     await box.pressSequentially("ls```");

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { EditHistory } from "../../../web/editing/edit_history.js";
-import { FORMATS } from "../../../web/editing/formatting.js";
+import { closeSpans, FORMATS } from "../../../web/editing/formatting.js";
 import { shortcutOf } from "../../../web/ui/keys.js";
 import { codeBlockAt } from "../../../web/ui/markdown/code_blocks.js";
 
@@ -53,6 +53,12 @@ it("a formatting shortcut puts delimiters where Markdown accepts them", () => {
     ["I", "«_word_»", "«word»"],
   ])
     assert.equal(press(keys, before), after);
+});
+
+it("a trailing space moves out of a formatted span, except in code", () => {
+  assert.equal(closeSpans("*it * and ~~**both **~~"), "*it*  and ~~**both**~~ ");
+  for (const text of ["**a**, **b**", "*a **b***", "2 * 3 * 4", "*.o *a", "`*a *`", "```\n*a *"])
+    assert.equal(closeSpans(text), text);
 });
 
 it("shortcuts work in other keyboard layouts, and use Cmd on a Mac", () => {

@@ -5,6 +5,7 @@ import { describe, it } from "node:test";
 
 import { toJson } from "../../../clients/javascript/client/json.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
+import { closeSpans } from "../../../web/editing/formatting.js";
 import { withIds } from "../../../web/mentions/resolver.js";
 import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
@@ -28,6 +29,7 @@ const USERS = Array.from({ length: 50 }, (_, i) => `a${i}`).concat("anna", "a");
 const isUser = name => USERS.includes(name);
 
 const FORMATTERS = {
+  closeSpans,
   linkParts,
   initialsOf,
   hueOf,
