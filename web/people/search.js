@@ -37,6 +37,7 @@ export class PeopleSearch {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
     this.#askSoon(text, conv, asAuthors);
+    if (text && !conv) store.loadAllConversations(); // for the peers of older direct conversations
     const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownPeople();
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
     const matching = users => suggestions(text, [...users].filter(isWanted), user => store.profiles.get(user).name);

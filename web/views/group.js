@@ -172,8 +172,10 @@ export class GroupDialog {
     if (!one || one.conv !== this.#conv) return this.#dialog.close();
     const mayChange = actingRole(one, this.#store.client) !== "member" && !one.mutedUntil;
     this.heading.textContent = nameOf(one);
-    this.picture.hidden = !mayChange;
-    this.textForms.forEach(form => form.draw(one, mayChange));
+    // Read-only mode suspends `send` only for messages.
+    const mayWrite = mayChange && (this.#store.mayHere("send") || one.readOnly === "all");
+    this.picture.hidden = !mayWrite;
+    this.textForms.forEach(form => form.draw(one, mayWrite));
     reconcile(
       this.topic,
       one.topic

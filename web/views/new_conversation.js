@@ -96,7 +96,7 @@ export class NewConversation {
   }
 
   #draw() {
-    this.groupRow.hidden = this.#people.length > 1;
+    this.groupRow.hidden = this.#people.length > 1 || !this.#store.may("send");
     this.titleRow.hidden = !this.#isGroup;
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;

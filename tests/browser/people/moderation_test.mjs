@@ -132,6 +132,8 @@ withNode(
       await page.getByRole("button", { name: "New conversation" }).click();
       await page.getByLabel("Make it a group").check();
       assert(await page.locator("#new-open").isHidden());
+      await shop("PUT", `users/${anna.name}`, { rights: { start: true, send: false } });
+      await page.getByLabel("Make it a group").waitFor({ state: "hidden" });
       await club.close();
     });
   },
