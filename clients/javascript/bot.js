@@ -8,7 +8,6 @@ import { retryWaitMs } from "./client/backoff.js";
 import { bearer, checkedOptions } from "./client/checks.js";
 import { bodyTextOf } from "./client/entries.js";
 import { CaucusError } from "./client/errors.js";
-import { warnOnce } from "./client/warnings.js";
 
 /** After this many entries, a conversation goes to the end of the queue, so that a backlog cannot starve the others. */
 const PAGE = 20;
@@ -16,6 +15,8 @@ const PAGE = 20;
 const ATTEMPTS_MAX = 5;
 /** How long `stop` waits for running handlers. Unfinished handlers run again at the next start. */
 const STOP_MS = 5000;
+/** A handler that runs for this long is logged. It is not abandoned, because that would skip its message. */
+const SLOW_MS = 60_000;
 /** The prefix of a reply's idempotency key, in both SDKs. */
 const REPLY_PREFIX = "bot-";
 
@@ -27,6 +28,10 @@ function checkedHandler(handler) {
 function logError(error, entry) {
   if (entry) console.error(`caucus-chat: a handler failed in ${entry.conv} at seq ${entry.seq}:`, error);
   else console.error(`caucus-chat: ${error.message} (${error.code})`);
+}
+
+function logSlowHandler({ conv, seq }) {
+  console.warn(`caucus-chat: a handler has blocked ${conv} at seq ${seq} for ${SLOW_MS / 1000} s`);
 }
 
 /** Records whether the handler has awaited a reply, and can therefore receive the reply's error. */
@@ -96,22 +101,13 @@ class Replies {
   async #send(body, options) {
     const { conv } = this.#message;
     try {
-      const ack = await this.#client.send(conv, body, options);
-      if (options.for) await this.#checkApprovers(options.for).catch(() => {}); // the reply itself has succeeded
-      return ack;
+      return await this.#client.send(conv, body, options);
     } catch (error) {
       if (this.#client.outbox.get(options.cid, conv)) this.#client.discard(options.cid, conv);
       const earlier = error.code === "conflict" && (await this.#findSent(options.cid));
       if (!earlier) throw error;
       return { conv, seq: earlier.seq, id: earlier.id, ts: earlier.ts };
     }
-  }
-
-  /** The server accepts any user ids in `for`, because those users may join later. */
-  async #checkApprovers(users) {
-    const { conv } = this.#message;
-    const { members } = await this.#client.request("conv.members", { conv, users });
-    if (members.length === 0) warnOnce(this.#client, `no member of ${conv} can click buttons that are for ${users}`);
   }
 
   /** Finds the reply that an earlier call of the handler sent with different content. */
@@ -333,6 +329,8 @@ export class Bot {
     const text = bodyTextOf(click && message.decided?.body ? message.decided : message);
     for (const [index, handler] of this.#handlers[click ? "click" : "message"].entries()) {
       const { reply, stream, settle } = new Replies(this.client, message, `${REPLY_PREFIX}${entry.id}-${index}`);
+      const warning = setTimeout(() => logSlowHandler(entry), SLOW_MS);
+      warning.unref?.(); // do not keep a stopped bot's process alive
       try {
         await handler({ message, text, reply, stream, ...(click && { click }) });
         const [error] = await settle();
@@ -344,6 +342,8 @@ export class Bot {
         const attempts = (this.#attempts.get(entry.conv) ?? 0) + 1;
         this.#attempts.set(entry.conv, attempts);
         if (attempts < ATTEMPTS_MAX) throw error;
+      } finally {
+        clearTimeout(warning);
       }
     }
   }

@@ -471,8 +471,7 @@ export class CaucusClient<B extends object = Body> {
   unwatch(users?: string[]): Promise<Empty>;
   /**
    * Subscribes to a group's `typing` and `presence.batch` events. Use it while the group is on screen. The subscription
-   * ends on a disconnect or when the server requests a resync, so call this again on the `ready` and `heads` events.
-   * For the current presence, call `members` afterwards.
+   * survives reconnects. For the current presence, call `members` afterwards, and on the `ready` and `heads` events.
    */
   watchGroup(conv: string): Promise<{ profiles_unchanged_ms?: number }>;
   /** Cancels a `watchGroup` subscription. */

@@ -42,6 +42,7 @@ import { bearer, checkedFields, checkedOptions, sendOptionsOf, TOKEN_FIELDS } fr
 import { BatchCommands } from "./client/batches.js";
 import { Emitter } from "./client/emitter.js";
 import { CaucusError } from "./client/errors.js";
+import { GroupWatches } from "./client/group_watches.js";
 import { Inbox } from "./client/inbox.js";
 import { toJson } from "./client/json.js";
 import { ReconnectingSocket } from "./client/reconnecting_socket.js";
@@ -110,6 +111,7 @@ export class CaucusClient extends BatchCommands {
   #active;
   #rights;
   #typists;
+  #groupWatches;
   /** The `warnOnce` key for background errors. Each connection replaces the key, so that every outage is logged. */
   #outage = {};
 
@@ -144,6 +146,7 @@ export class CaucusClient extends BatchCommands {
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#active = new Choice("session.set", "active", { ...shared, random: this.#options.random });
     this.#rights = new Rights({ ...shared, client: this, random: this.#options.random });
+    this.#groupWatches = new GroupWatches(this, this.#timers);
     this.#typists = new Typists({ ...shared, emit: event => this.emit("typing", event) });
     this.on("state", ({ state }) => state !== "online" && this.#typists.endAll());
     this.on("messages", event => this.#onMessages(event));
@@ -160,6 +163,7 @@ export class CaucusClient extends BatchCommands {
       longestHole: this.#options.longestHole,
       onMarked: conv => this.#onMarked(conv),
       hasAll: () => this.#catchUp.hasAll,
+      syncNow: () => this.#catchUp.syncNow(),
       reportsPins: () => hasVersion11(this),
       emit: (name, detail) => this.emit(name, detail),
     });
@@ -175,7 +179,10 @@ export class CaucusClient extends BatchCommands {
       random: this.#options.random,
       preconditions: this.#preconditions,
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
-      onAck: (entry, ack) => this.#inbox.takeAck(entry, ack),
+      onAck: (entry, ack) => {
+        this.#inbox.takeAck(entry, ack);
+        this.#checkApprovers(entry.conv, entry.buttons?.for);
+      },
     });
     // Try to send after every outbox change: removing a message that was waiting for a retry unblocks the next one.
     this.on("outbox", ({ conv }) => this.#sender.pump(conv));
@@ -366,11 +373,19 @@ export class CaucusClient extends BatchCommands {
     toJson(checkedFields(fields)); // throws for invalid fields immediately, even when offline
     const { random } = this.#options;
     const preconditions = this.#preconditions;
-    return requestPersistently(
+    const answer = await requestPersistently(
       { socket: this.#socket, preconditions, timers: this.#timers, random },
       op,
       preconditions.add(op, fields),
     );
+    if (op === "msg.send") this.#checkApprovers(fields.conv, fields.for);
+    return answer;
+  }
+
+  /** The server accepts any user ids in `for`, because those users may join later. */
+  async #checkApprovers(conv, users) {
+    const page = users && (await this.request("conv.members", { conv, users }).catch(() => null));
+    if (page?.members?.length === 0) warnOnce(this, `no member of ${conv} can click buttons that are for ${users}`);
   }
 
   _read(op, fields, options) {
@@ -445,13 +460,16 @@ export class CaucusClient extends BatchCommands {
       if (this.state === "stopped") throw new CaucusError("disconnected", "The client is closed.");
       return { base: baseOf(this.url), headers: { Authorization: bearer(this.#tokenManager.token) } };
     };
-    return new Upload(conv, file, {
+    const upload = new Upload(conv, file, {
       ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
       findTarget,
+      checkTarget: () => this.#socket.online && this.wake(),
       fetch,
       timers: this.#timers,
       random: this.#options.random,
-    }).run();
+    });
+    const stopFollowing = this.on("ready", () => upload.moveTo(baseOf(this.url)));
+    return upload.run().finally(stopFollowing);
   }
 
   async fileLinks(ids) {
@@ -611,11 +629,11 @@ export class CaucusClient extends BatchCommands {
   }
 
   watchGroup(conv) {
-    return this.request("presence.watch", { conv });
+    return this.#groupWatches.add(conv);
   }
 
   unwatchGroup(conv) {
-    return this.request("presence.unwatch", { conv });
+    return this.#groupWatches.remove(conv);
   }
 
   // -- events from the node ---------------------------------------------------

@@ -66,6 +66,8 @@ export class CatchUp {
   /** The pagination cursor at which `#listImportant` starts. Undefined once there is nothing left to list. */
   #importantAfter;
   #isRunning = false;
+  /** The promise of the latest sync round. */
+  #round = null;
   /** Whether another sync round is needed, even if one is already running. */
   #isBehind = false;
   #owesHeads = false;
@@ -100,7 +102,7 @@ export class CatchUp {
   async begin(connection) {
     const hadCursor = this.#cursor !== null;
     try {
-      return await this.#runRound(connection);
+      return await this.#startRound(connection);
     } catch (error) {
       if (this.#cursor === null || this.#unconfirmed.size > 0) throw error;
       return hadCursor; // a retry is already scheduled
@@ -142,6 +144,15 @@ export class CatchUp {
 
   get #lacksImportant() {
     return this.#wantsImportant && !this.hasAll && this.#importantAfter !== undefined;
+  }
+
+  /** Fetches all changes up to now, if there is a sync cursor. Concurrent calls share a sync round. */
+  async syncNow() {
+    const { socket } = this.#options;
+    if (this.#cursor === null) return;
+    await this.#round.catch(() => {}); // a running round may have started too early
+    if (!socket.online) throw CaucusError.disconnected();
+    await (this.#isRunning ? this.#round : this.#startRound(socket));
   }
 
   /** Schedules a sync round after a random delay of up to `limitMs`. */
@@ -203,13 +214,17 @@ export class CatchUp {
       return; // if a round is running, `#endRound` schedules the next one
     this.#clearTimer();
     this.#dueAt = dueAt;
-    this.#timer = timers.set(() => socket.online && this.#runRound(socket).catch(() => {}), delayMs);
+    this.#timer = timers.set(() => socket.online && this.#startRound(socket).catch(() => {}), delayMs);
   }
 
   #clearTimer() {
     this.#options.timers.clear(this.#timer);
     this.#timer = null;
     this.#dueAt = Infinity;
+  }
+
+  #startRound(connection) {
+    return (this.#round = this.#runRound(connection));
   }
 
   /** Runs one sync round. Returns true if it was incremental. */

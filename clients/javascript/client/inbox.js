@@ -36,6 +36,7 @@ export class Inbox {
   #timers;
   #emit;
   #hasAll;
+  #syncNow;
   #reportsPins;
   #holes;
   #streams;
@@ -48,11 +49,13 @@ export class Inbox {
    * `emit(name, detail)` emits the events listed in caucus.js.
    * `onMarked(conv)` is called after sending a receipt, because the server does not echo it as an event.
    * `hasAll()` returns whether all conversations are loaded, in which case any unknown conversation is new.
+   * `syncNow()` fetches all changes since the sync cursor.
    * `reportsPins()` returns whether the server sets `has_pins` in conversation summaries.
    */
-  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, reportsPins, longestHole }) {
+  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, syncNow, reportsPins, longestHole }) {
     this.#reportsPins = reportsPins;
     this.#hasAll = hasAll;
+    this.#syncNow = syncNow;
     this.#socket = socket;
     this.#outbox = outbox;
     this.#timers = timers;
@@ -157,6 +160,11 @@ export class Inbox {
     return (asked.promise ??= this.#askRow(conv, asked));
   }
 
+  /** Whether only `sync` can tell which of a conversation's messages are new, and which are history. */
+  #needsSync(conv) {
+    return !this.conversations.has(conv) && !this.#hasAll();
+  }
+
   async #askRow(conv, asked) {
     let row, error;
     do {
@@ -165,6 +173,10 @@ export class Inbox {
         answer => [answer],
         failure => [null, failure],
       );
+      if (row && this.#needsSync(conv))
+        await this.#syncNow().catch(failure => {
+          [row, error] = [null, failure];
+        });
     } while (!error?.retry && (asked.isStale || (error && asked.wasAdded)));
     this.#asked.delete(conv);
     if (row) {
@@ -299,7 +311,14 @@ export class Inbox {
   }
 
   /** Adds an acknowledged message to the log without waiting for its event, which may be lost. */
-  takeAck({ conv, cid, body, buttons, mentions, mentions_all, reply_to, files, link_preview }, ack) {
+  takeAck(entry, ack) {
+    const add = () => this.#addAcked(entry, ack);
+    if (!this.#needsSync(entry.conv)) add();
+    // If this sync fails, a later one delivers the message.
+    else this.#syncNow().then(add, () => {});
+  }
+
+  #addAcked({ conv, cid, body, buttons, mentions, mentions_all, reply_to, files, link_preview }, ack) {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body };
     const mayMention = mentions?.length || mentions_all || bodyTextOf(message).includes("@");

@@ -137,7 +137,13 @@ export class Rights {
       if (loading)
         // The pending load may have started offline, so retry if it fails.
         loading.catch(() => this.#refresh(conv));
-      else if (isStale || this.#client.conversations.get(conv)?.mutedUntil) this.#refresh(conv);
+      else if (isStale || this.#mayChangeUnnoticed(conv)) this.#refresh(conv);
+  }
+
+  /** A timeout ends without an event. `hello` does not reveal the denial of a permission that only `conv` granted. */
+  #mayChangeUnnoticed(conv) {
+    const { mutedUntil, rights } = this.#client.conversations.get(conv) ?? {};
+    return mutedUntil || rights?.some(right => !this.own.includes(right));
   }
 
   #refreshIn(conv, delayMs) {

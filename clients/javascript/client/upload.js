@@ -31,10 +31,12 @@ export class Upload {
   #offset = null; // null if the offset must be queried from the server
   #furthest = 0;
   #stall = null; // {since, tries} while requests fail without progress
+  #latest = null; // {base, request} of the latest HTTP request
 
   /**
    * `conv` is null for the user's own avatar. `options` has the options of `CaucusClient.upload`, plus:
    * - `findTarget()`: returns {base, headers} for each request, because the node and the token may change.
+   * - `checkTarget()`: optional. Called before a retry, so that a hung node is detected.
    * - `patienceMs`: how long to keep retrying without progress.
    * - `fetch`, `timers` and `random`.
    */
@@ -60,6 +62,11 @@ export class Upload {
       throw error;
     }
     return { id: this.#id, name: this.#options.name, type, size };
+  }
+
+  /** Call it after a failover. Aborts and retries a request that is still waiting for another node than `base`. */
+  moveTo(base) {
+    if (this.#latest?.base !== base) this.#latest?.request.abort();
   }
 
   async #advance() {
@@ -111,6 +118,7 @@ export class Upload {
     const target = findTarget();
     const url = `${target.base}/api/v1/uploads${this.#id ? `/${this.#id}` : ""}`;
     const request = new AbortController();
+    this.#latest = { base: target.base, request };
     const stopTimer = this.#startTimer(REQUEST_TIMEOUT_MS, signal, () => request.abort());
     try {
       const response = await fetch(url, {
@@ -143,6 +151,7 @@ export class Upload {
     this.#stall ??= { since: timers.now(), tries: 0 };
     const waitMs = retryWaitMs(error, this.#stall.tries++, random);
     if (!error.retry || timers.now() + waitMs - this.#stall.since > patienceMs) throw error;
+    this.#options.checkTarget?.();
     this.#options.onRetry?.(error);
     let stopTimer;
     await new Promise(resolve => {

@@ -74,7 +74,7 @@ export class Users extends Emitter {
   /** Subscribes to a group. If a view has just left another group, the same command ends that subscription. */
   #subscribe(conv) {
     const replaces = [...this.#groups.keys()].find(other => other !== conv && this.groupWatches.isEnding(other));
-    if (!replaces || !hasVersion11(this.#client)) return this.#client.watchGroup(conv);
+    if (!replaces || !hasVersion11(this.#client)) return this.#client.request("presence.watch", { conv });
     this.#groups.delete(replaces);
     this.groupWatches.reload(replaces); // in case a view watches that group again before it is unloaded
     return this.#client.request("presence.watch", { conv, replaces }).catch(error => {

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { PeopleSearch } from "../../../web/people/search.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
@@ -42,6 +43,13 @@ it("the web client opens a conversation that is not on the first page", async ()
   assert.equal(store.current.log.lines.length, 1);
 });
 
+it("the web client's user search loads the older conversations", async () => {
+  const { client, timers } = await connected(manyConversations());
+  new PeopleSearch(new Store(client), () => {}).find("b");
+  await timers.advance(LONG_MS);
+  assert.ok(client.hasAllConversations);
+});
+
 it("fetches every missed message, in pages, also of unlisted conversations", async () => {
   const node = manyConversations();
   const { timers, shown } = await connected(node);
@@ -78,6 +86,32 @@ it("an event of an unlisted conversation does not hide a lost one", async () => 
   node.tellEntry(node.append("old", "ben", "heard"));
   await timers.advance(1000);
   assert.deepEqual(shown, ["lost", "heard"]);
+});
+
+for (const [name, load, ...sent] of [
+  ["loading", client => client.known("old")],
+  ["sending to", client => client.send("old", { text: "own" }), "own"],
+])
+  it(`${name} an unlisted conversation does not turn its new messages into history`, async () => {
+    const node = manyConversations();
+    const { client, timers, shown } = await connected(node);
+    node.tellEntry(node.append("old", "ben", "new"));
+    await load(client);
+    await timers.advance(LONG_MS);
+    assert.deepEqual([shown, client.outbox.pending()], [["new", ...sent], []]);
+  });
+
+it("renews a group subscription after a reconnect and a resync, until it is cancelled", async () => {
+  const node = oneConversation();
+  const { client, timers } = await connected(node);
+  await client.watchGroup("c");
+  await reconnect(node, timers);
+  node.tell({ ev: "resync" });
+  await timers.advance(LONG_MS);
+  assert.equal(node.count("presence.watch"), 3);
+  await client.unwatchGroup("c");
+  await reconnect(node, timers);
+  assert.equal(node.count("presence.watch"), 3);
 });
 
 it("moves the cursor once after changes in five conversations", async () => {

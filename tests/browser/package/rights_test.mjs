@@ -28,6 +28,20 @@ describe("the permissions in a conversation", () => {
       assert.deepEqual(scene.conversation.rights, []);
     });
 
+  it("are loaded again after a reconnect only if they exceed the server-wide permissions", async () => {
+    const { node, group, timers, conversation } = await withRights();
+    await reconnect(node, timers);
+    assert.equal(node.count("conv.info"), 1);
+    node.intercept = ({ op, rid }, socket) => {
+      if (op === "hello") socket.say({ re: rid, ok: { user: "anna", rights: [] } });
+      return op === "hello";
+    };
+    await reconnect(node, timers);
+    group.row.rights = [];
+    await reconnect(node, timers);
+    assert.deepEqual(conversation.rights, []);
+  });
+
   it("are not loaded again after an entry about others", async () => {
     const { node, group } = await withRights();
     node.tellEntry(group.giveRole("anna", ["ben"], "admin"));

@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { describe, it } from "node:test";
 
 import { Upload } from "../../../clients/javascript/client/upload.js";
+import { connected, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 const BYTES = randomBytes(300_000);
@@ -67,6 +68,20 @@ describe("an upload", () => {
       outcome: BYTES,
       methods: "POST PATCH HEAD POST PATCH PATCH PATCH",
     }));
+
+  it("leaves a hung node before its second request times out", async t => {
+    const node = oneConversation();
+    const { client, timers } = await connected(node, { url: ["ws://hung/ws", "ws://other/ws"] });
+    node.intercept = () => client.url.includes("hung");
+    const created = new Response(null, { headers: { Location: "uploads/1", "Upload-Offset": 0 } });
+    const { fetch } = globalThis;
+    t.after(() => Object.assign(globalThis, { fetch }));
+    globalThis.fetch = async (url, request) => (url.includes("hung") ? faults["a silent node"](request) : created);
+    await timers.advance(1000);
+    node.tell({ ev: "presence", user: "ben" }); // postpones the probe of an idle connection
+    const uploaded = client.upload("c", new Blob([]));
+    assert.equal((await Promise.race([uploaded, timers.advance(80_000)]))?.id, "1");
+  });
 
   it("fails at once if the quota is exceeded", async () => {
     const { outcome, methods } = await upload(() => refuse(429, "quota_exceeded"));

@@ -191,13 +191,15 @@ for (const language of LANGUAGES)
       await chat.expect("re request", "re imitation");
     });
 
-    test("warns about buttons that no member can click", async t => {
+    test("warns about buttons that no member can click, and about a handler that hangs", async t => {
       const bot = await install(t, "six");
       const chat = await Chat.open(caucus, "six", 0);
       for (const text of ["for ann", "for typo"]) await chat.say(text);
       bot.start();
       await until("the warning", () => bot.output.includes("buttons that are for typo"));
       assert.doesNotMatch(bot.output, /buttons that are for ann/);
+      const { conv, seq } = await chat.say("twice");
+      await until("the second warning", () => bot.output.includes(`a handler has blocked ${conv} at seq ${seq} `));
     });
 
     // Python itself warns about a coroutine that is never awaited.

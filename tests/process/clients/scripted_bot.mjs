@@ -11,6 +11,11 @@ for (const wrong of [{ key: undefined }, { url: undefined }, { concurrency: 0 },
 assert.throws(() => bot.onMessage("ping", () => {}), TypeError);
 await assert.rejects(bot.run(), /onMessage/);
 
+if (RUN === "1") {
+  const { setTimeout } = globalThis; // shortens the time until a handler counts as slow
+  globalThis.setTimeout = (callback, ms, ...rest) => setTimeout(callback, ms === 60_000 ? 1 : ms, ...rest);
+}
+
 const hangInFirstRun = () => RUN === "1" && new Promise(() => {});
 
 async function* words(written) {

@@ -5,9 +5,12 @@ import contextlib
 import os
 import unittest
 
+import caucus_chat.bot
 from caucus_chat import Bot, CaucusError
 
 URL, KEY, RUN = (os.environ[name] for name in ("CAUCUS_URL", "CAUCUS_KEY", "RUN"))
+if RUN == "1":
+    caucus_chat.bot._SLOW_S = 0
 bot = Bot(URL, KEY, concurrency=3)
 check = unittest.TestCase()
 for wrong in ({"key": None}, {"url": None}, {"concurrency": 0}, {"token": KEY}):

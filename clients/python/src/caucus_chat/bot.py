@@ -25,6 +25,8 @@ _ATTEMPTS_MAX = 5
 """An entry is skipped after its handlers have failed this often with a temporary CaucusError."""
 _STOP_S = 5.0
 """How long `stop` waits for running handlers. Unfinished handlers run again at the next start."""
+_SLOW_S = 60
+"""A handler that runs for this long is logged. It is not cancelled, because that would skip its message."""
 _PERMANENT_RETRY_S = 15.0
 _REPLY_PREFIX = "bot-"
 """The prefix of a reply's idempotency key, in both SDKs."""
@@ -61,15 +63,11 @@ class MessageContext:
             raise TypeError("actions, once and for_ are options, not body fields: reply(text, actions=...)")
         conv, options = self.message["conv"], self._with_defaults(options)
         try:
-            ack = await self._client.send(conv, {"text": body} if isinstance(body, str) else body, **options)
+            return await self._client.send(conv, {"text": body} if isinstance(body, str) else body, **options)
         except CaucusError as error:
             if error.code == "conflict" and (earlier := await self._find_sent(options["cid"])):
                 return earlier
             raise
-        if options.get("for_"):
-            with contextlib.suppress(CaucusError):  # the reply itself has succeeded
-                await self._check_approvers(list(options["for_"]))
-        return ack
 
     async def stream(
         self, source: Source | ResumableSource, *, resume: Resume = "replace", **options: Any
@@ -84,12 +82,6 @@ class MessageContext:
     def _with_defaults(self, options: dict[str, Any]) -> dict[str, Any]:
         thread = {"reply_to": self.message["seq"], "thread_only": True} if "thread_only" in self.message else {}
         return {**thread, **options, "cid": options.get("cid") or next(self._cids)}
-
-    async def _check_approvers(self, users: list[str]) -> None:
-        """The server accepts any user ids in `for`, because those users may join later."""
-        conv = self.message["conv"]
-        if not (await self._client.command("conv.members", conv=conv, users=users))["members"]:
-            _log.warning("no member of %s can click buttons that are for %s", conv, ",".join(users))
 
     async def _find_sent(self, cid: str) -> Ack | None:
         """Finds the reply that an earlier call of the handler sent with different content."""
@@ -129,6 +121,10 @@ async def _log_error(error: BaseException, entry: Entry | None) -> None:
         _log.error("a handler failed in %s at seq %d", entry["conv"], entry["seq"], exc_info=error)
     else:
         _log.error("the bot will retry after an error: %r", error)
+
+
+def _log_slow_handler(entry: Entry) -> None:
+    _log.warning("a handler has blocked %s at seq %d for %d s", entry["conv"], entry["seq"], _SLOW_S)
 
 
 class Bot:
@@ -338,6 +334,7 @@ class Bot:
         is_click = entry.get("ev") == "message.acted"
         for index, handler in enumerate(self._click_handlers if is_click else self._message_handlers):
             arguments = self.client, message, f"{_REPLY_PREFIX}{entry['id']}-{index}"
+            warning = asyncio.get_running_loop().call_later(_SLOW_S, _log_slow_handler, entry)
             try:
                 await handler(ClickContext(*arguments, entry) if is_click else MessageContext(*arguments))
             except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was cancelled
@@ -348,3 +345,5 @@ class Bot:
                     self._attempts[entry["conv"]] += 1
                     if self._attempts[entry["conv"]] < _ATTEMPTS_MAX:
                         raise
+            finally:
+                warning.cancel()

@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 import inspect
 import itertools
+import logging
 import random
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
@@ -38,6 +39,8 @@ _TOKEN_S = 30.0
 """The timeout for the `token` callback."""
 _REFUSALS_MAX = 3
 """The client gives up after the server has rejected this many tokens in a row."""
+
+_log = logging.getLogger("caucus_chat")
 
 
 async def _open_socket(url: str) -> ClientConnection:
@@ -269,13 +272,22 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             yield nodes, {}
 
     async def _persist(self, op: str, /, **fields: Any) -> Any:
-        if op == "msg.send" and not fields.get("stream"):
-            return await self._ask_for_ever(op, checked_fields(fields))
+        if op == "msg.send":
+            ack = await self._ask(op, checked_fields(fields), True, _RETRY_TIMEOUT_S if fields.get("stream") else None)
+            if fields.get("for"):
+                await self._check_approvers(fields["conv"], fields["for"])
+            return ack
         if op in ("mark.read", "mark.delivered"):
             return await self._marks.send(op, **fields)
         if op == "mark.unread":  # a pending read receipt would otherwise clear the unread marker
             await self._marks.wait_for_read(fields["conv"])
         return await self.command(op, repeat=True, **fields)
+
+    async def _check_approvers(self, conv: str, users: list[str]) -> None:
+        """The server accepts any user ids in `for`, because those users may join later."""
+        with contextlib.suppress(CaucusError):  # the message itself was sent
+            if not (await self.command("conv.members", conv=conv, users=users))["members"]:
+                _log.warning("no member of %s can click buttons that are for %s", conv, ",".join(users))
 
     async def _ask_for_ever(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         return await self._ask(op, fields, True, None)
