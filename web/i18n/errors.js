@@ -39,6 +39,7 @@ function textsByCode(detail, retryAfterMs) {
     closed: t("This message has already finished streaming."),
     expired: t("The message expired while waiting for a connection."),
     discarded: t("The message was discarded."),
+    storage_failed: t("Browser storage is blocked or full. Allow cookies and site data for this site, and try again."),
     unknown_op: fault,
     hello_required: fault,
     already_hello: fault,

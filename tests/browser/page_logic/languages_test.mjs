@@ -31,6 +31,10 @@ const NOT_SHOWN = [
   "Files",
   "no pushes",
   "The page belongs to another build.",
+  // embed.js reports this error to the developer of the host page.
+  "Conversation ",
+  " does not exist, or ",
+  " is not a member.",
   "Edge",
   "Opera",
   "Samsung Internet",
