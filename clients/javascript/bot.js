@@ -15,7 +15,7 @@ const PAGE = 20;
 const ATTEMPTS_MAX = 5;
 /** How long `stop` waits for running handlers. Unfinished handlers run again at the next start. */
 const STOP_MS = 5000;
-/** A handler that runs for this long is logged. It is not abandoned, because that would skip its message. */
+/** A handler that runs for this long is logged, and stops counting towards `concurrency`. */
 const SLOW_MS = 60_000;
 /** The prefix of a reply's idempotency key, in both SDKs. */
 const REPLY_PREFIX = "bot-";
@@ -28,10 +28,6 @@ function checkedHandler(handler) {
 function logError(error, entry) {
   if (entry) console.error(`caucus-chat: a handler failed in ${entry.conv} at seq ${entry.seq}:`, error);
   else console.error(`caucus-chat: ${error.message} (${error.code})`);
-}
-
-function logSlowHandler({ conv, seq }) {
-  console.warn(`caucus-chat: a handler has blocked ${conv} at seq ${seq} for ${SLOW_MS / 1000} s`);
 }
 
 /** Records whether the handler has awaited a reply, and can therefore receive the reply's error. */
@@ -136,6 +132,8 @@ export class Bot {
   #serving = new Map();
   #saving = new Map();
   #paused = new Map();
+  /** The conversations in `#serving` that count towards `concurrency`. */
+  #slotHolders = new Set();
   #isRunning = false;
   #finish = null;
 
@@ -224,18 +222,26 @@ export class Bot {
 
   #startDue() {
     for (const conv of this.#due) {
-      if (!this.#isRunning || this.client.state !== "online" || this.#serving.size >= this.#concurrency) return;
+      if (!this.#isRunning || this.client.state !== "online" || this.#slotHolders.size >= this.#concurrency) return;
       if (this.#serving.has(conv) || this.#paused.has(conv)) continue;
       this.#due.delete(conv);
+      this.#slotHolders.add(conv);
       const task = this.#servePage(conv)
         .catch(error => this.#retryLater(conv, error))
         .then(() => {
           this.#serving.delete(conv);
+          this.#slotHolders.delete(conv);
           if (this.#due.delete(conv)) this.#due.add(conv);
           this.#startDue();
         });
       this.#serving.set(conv, task);
     }
+  }
+
+  #noteSlowHandler({ conv, seq }) {
+    console.warn(`caucus-chat: a handler has blocked ${conv} at seq ${seq} for ${SLOW_MS / 1000} s`);
+    this.#slotHolders.delete(conv);
+    this.#startDue();
   }
 
   #retryLater(conv, error) {
@@ -256,6 +262,7 @@ export class Bot {
     const { entries, more } = await this.#readPage(conv);
     for (const entry of entries) {
       if (!this.#isRunning) return;
+      if (!this.#slotHolders.has(conv)) return this.#schedule(conv);
       await this.#handle(entry);
       this.#attempts.delete(conv);
       this.#unsaved.set(conv, { seq: entry.seq, id: entry.id });
@@ -329,7 +336,7 @@ export class Bot {
     const text = bodyTextOf(click && message.decided?.body ? message.decided : message);
     for (const [index, handler] of this.#handlers[click ? "click" : "message"].entries()) {
       const { reply, stream, settle } = new Replies(this.client, message, `${REPLY_PREFIX}${entry.id}-${index}`);
-      const warning = setTimeout(() => logSlowHandler(entry), SLOW_MS);
+      const warning = setTimeout(() => this.#noteSlowHandler(entry), SLOW_MS);
       warning.unref?.(); // do not keep a stopped bot's process alive
       try {
         await handler({ message, text, reply, stream, ...(click && { click }) });

@@ -191,15 +191,22 @@ for (const language of LANGUAGES)
       await chat.expect("re request", "re imitation");
     });
 
-    test("warns about buttons that no member can click, and about a handler that hangs", async t => {
+    test("warns about buttons that no member can click, and keeps serving when more handlers hang than `concurrency`", async t => {
       const bot = await install(t, "six");
       const chat = await Chat.open(caucus, "six", 0);
       for (const text of ["for ann", "for typo"]) await chat.say(text);
       bot.start();
       await until("the warning", () => bot.output.includes("buttons that are for typo"));
       assert.doesNotMatch(bot.output, /buttons that are for ann/);
-      const { conv, seq } = await chat.say("twice");
-      await until("the second warning", () => bot.output.includes(`a handler has blocked ${conv} at seq ${seq} `));
+      await chat.say("hurry");
+      await chat.expect("for ann", "for typo", "re hurry");
+      for (const name of [1, 2, 3, 4]) {
+        const other = await Chat.open(caucus, "six", name);
+        await other.say("slow");
+        const { conv, seq } = await other.say("twice");
+        await other.expect("re slow", "first in 1");
+        await until("the warning", () => bot.output.includes(`a handler has blocked ${conv} at seq ${seq} `));
+      }
     });
 
     // Python itself warns about a coroutine that is never awaited.

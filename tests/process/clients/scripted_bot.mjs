@@ -11,8 +11,8 @@ for (const wrong of [{ key: undefined }, { url: undefined }, { concurrency: 0 },
 assert.throws(() => bot.onMessage("ping", () => {}), TypeError);
 await assert.rejects(bot.run(), /onMessage/);
 
-if (RUN === "1") {
-  const { setTimeout } = globalThis; // shortens the time until a handler counts as slow
+function shortenSlowTime() {
+  const { setTimeout } = globalThis;
   globalThis.setTimeout = (callback, ms, ...rest) => setTimeout(callback, ms === 60_000 ? 1 : ms, ...rest);
 }
 
@@ -29,6 +29,7 @@ bot.onMessage(async ({ text, reply, stream }) => {
   assert.throws(() => reply(text, []), /options object/);
   if (text === "throw") throw new Error("permanent");
   if (text === "retry") throw new CaucusError("unavailable", "temporary", { retry: true, retry_after_ms: 1 });
+  if (text === "hurry") shortenSlowTime();
   if (text === "stop") bot.stop();
   if (text === "ask") await reply("sure?", { actions: [{ id: "yes", label: "Yes" }], once: true });
   else if (text.startsWith("for "))

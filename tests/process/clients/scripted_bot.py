@@ -9,8 +9,6 @@ import caucus_chat.bot
 from caucus_chat import Bot, CaucusError
 
 URL, KEY, RUN = (os.environ[name] for name in ("CAUCUS_URL", "CAUCUS_KEY", "RUN"))
-if RUN == "1":
-    caucus_chat.bot._SLOW_S = 0
 bot = Bot(URL, KEY, concurrency=3)
 check = unittest.TestCase()
 for wrong in ({"key": None}, {"url": None}, {"concurrency": 0}, {"token": KEY}):
@@ -39,6 +37,8 @@ async def answer(ctx):
         raise ValueError("permanent")
     if ctx.text == "retry":
         raise CaucusError("unavailable", "temporary", retry=True, retry_after=0.001)
+    if ctx.text == "hurry":
+        caucus_chat.bot._SLOW_S = 0
     if ctx.text == "stop":
         bot.stop()
     if ctx.text == "ask":

@@ -10,7 +10,7 @@ import inspect
 import itertools
 import logging
 from collections import Counter
-from collections.abc import Awaitable, Callable, Iterable
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
 from typing import Any, TypeVar, cast
 
 from .client import CaucusClient
@@ -26,7 +26,7 @@ _ATTEMPTS_MAX = 5
 _STOP_S = 5.0
 """How long `stop` waits for running handlers. Unfinished handlers run again at the next start."""
 _SLOW_S = 60
-"""A handler that runs for this long is logged. It is not cancelled, because that would skip its message."""
+"""A handler that runs for this long is logged, and stops counting towards `concurrency`."""
 _PERMANENT_RETRY_S = 15.0
 _REPLY_PREFIX = "bot-"
 """The prefix of a reply's idempotency key, in both SDKs."""
@@ -123,10 +123,6 @@ async def _log_error(error: BaseException, entry: Entry | None) -> None:
         _log.error("the bot will retry after an error: %r", error)
 
 
-def _log_slow_handler(entry: Entry) -> None:
-    _log.warning("a handler has blocked %s at seq %d for %d s", entry["conv"], entry["seq"], _SLOW_S)
-
-
 class Bot:
     """Runs handlers at least once for each message and click, including those that arrived while the bot was down.
 
@@ -148,6 +144,7 @@ class Bot:
         self._attempts: Counter[str] = Counter()  # temporary handler failures for each conversation's next entry
         self._due: set[str] = set()  # the conversations that may have unhandled entries
         self._slots = asyncio.Semaphore(concurrency)
+        self._slot_holders: set[str] = set()
         self._serving: dict[str, asyncio.Task[None]] = {}
         self._saving: dict[str, asyncio.Task[None]] = {}
         self._stopped = asyncio.Event()
@@ -236,7 +233,7 @@ class Bot:
         try:
             while conv in self._due:
                 try:
-                    async with self._slots:
+                    async with self._hold_slot(conv):
                         if self._stopped.is_set():
                             return
                         self._due.remove(conv)
@@ -245,6 +242,24 @@ class Bot:
                     await self._retry_later(conv, error)
         finally:
             del self._serving[conv]
+
+    @contextlib.asynccontextmanager
+    async def _hold_slot(self, conv: str) -> AsyncIterator[None]:
+        await self._slots.acquire()
+        self._slot_holders.add(conv)
+        try:
+            yield
+        finally:
+            self._release_slot(conv)
+
+    def _release_slot(self, conv: str) -> None:
+        if conv in self._slot_holders:
+            self._slot_holders.remove(conv)
+            self._slots.release()
+
+    def _note_slow_handler(self, entry: Entry) -> None:
+        _log.warning("a handler has blocked %s at seq %d for %d s", entry["conv"], entry["seq"], _SLOW_S)
+        self._release_slot(entry["conv"])
 
     async def _retry_later(self, conv: str, error: CaucusError) -> None:
         if error.code == "conv_not_found":  # the bot is no longer a member
@@ -268,6 +283,9 @@ class Bot:
         for entry in entries:
             if self._stopped.is_set():
                 return
+            if conv not in self._slot_holders:
+                more = True
+                break
             await self._handle(entry)
             del self._attempts[conv]
             self._unsaved[conv] = entry["seq"], entry["id"]
@@ -334,7 +352,7 @@ class Bot:
         is_click = entry.get("ev") == "message.acted"
         for index, handler in enumerate(self._click_handlers if is_click else self._message_handlers):
             arguments = self.client, message, f"{_REPLY_PREFIX}{entry['id']}-{index}"
-            warning = asyncio.get_running_loop().call_later(_SLOW_S, _log_slow_handler, entry)
+            warning = asyncio.get_running_loop().call_later(_SLOW_S, self._note_slow_handler, entry)
             try:
                 await handler(ClickContext(*arguments, entry) if is_click else MessageContext(*arguments))
             except (Exception, asyncio.CancelledError) as error:  # a handler may await a task that was cancelled
