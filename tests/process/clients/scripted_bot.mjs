@@ -4,6 +4,7 @@ import { CaucusError } from "caucus-chat";
 import { Bot } from "caucus-chat/bot";
 import WebSocket from "ws";
 
+console.warn = console.log; // the test reads only stdout
 const { CAUCUS_URL: url, CAUCUS_KEY: key, RUN } = process.env;
 const bot = new Bot({ url, key, WebSocket, concurrency: 3 });
 for (const wrong of [{ key: undefined }, { url: undefined }, { concurrency: 0 }, { token: key }])

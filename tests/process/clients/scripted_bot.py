@@ -2,12 +2,15 @@
 
 import asyncio
 import contextlib
+import logging
 import os
+import sys
 import unittest
 
 import caucus_chat.bot
 from caucus_chat import Bot, CaucusError
 
+logging.basicConfig(stream=sys.stdout)  # the test reads only stdout
 URL, KEY, RUN = (os.environ[name] for name in ("CAUCUS_URL", "CAUCUS_KEY", "RUN"))
 bot = Bot(URL, KEY, concurrency=3)
 check = unittest.TestCase()
