@@ -28,6 +28,16 @@ options:
 # Example: [{secretRef: {name: my-bucket}}]
 envFrom: []
 
+# Allow only this release's pods to connect to the cluster port.
+networkPolicy:
+  enabled: true
+  # Who may connect to the client port, which also serves /metrics. Default: everyone.
+  # Example: [{namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ingress}}}]
+  clients: []
+
+# If false, an update stops no pod. Each pod is updated when you delete it.
+rollingUpdate: true
+
 # Enforce an even spread across zones. Pods stay Pending if no Kubernetes node
 # with a suitable zone label is available.
 requireZones: false

@@ -16,6 +16,7 @@ const chart = fileURLToPath(new URL("../../../deploy/helm/caucus", import.meta.u
 const zones = ["zone-a", "zone-b", "zone-c"];
 const addresses = 4; // few enough that pods reuse each other's IP addresses
 const conv = "a:tea";
+const statefulSet = "/apis/apps/v1/namespaces/default/statefulsets/chat";
 const survivesOne = /survives the failure of 1 node or 1 zone/;
 
 const dir = mkdtempSync(join(tmpdir(), "caucus-helm-"));
@@ -23,6 +24,7 @@ const api = new ControlPlane(dir);
 const network = new Network(addresses);
 const kubelet = new Kubelet({ api, network, addresses, dir });
 const admin = (...args) => kubelet.containers.get("chat-0").exec("caucus", "admin", ...args);
+const upgrade = (...args) => api.helm("upgrade", "chat", chart, "--reuse-values", ...args);
 let shop;
 let lastSent;
 
@@ -69,6 +71,13 @@ async function sendNext() {
   lastSent = seq;
 }
 
+/// Stops a pod, and keeps its replacement from starting until `kubelet.pending` is cleared.
+async function takeDown(name) {
+  kubelet.pending.add(name);
+  await api.ask("DELETE", `pods/${name}`);
+  await until(`${name} to stop`, () => !kubelet.containers.has(name));
+}
+
 const steps = {
   async "the pods found one cluster in three zones"() {
     await api.helm("install", "chat", chart, "--wait");
@@ -84,13 +93,29 @@ const steps = {
     await sendNext();
   },
 
+  async "the network policy opens the cluster port only to the pods of the release"() {
+    const readPolicy = async () =>
+      (await api.ask("GET", "/apis/networking.k8s.io/v1/namespaces/default/networkpolicies/chat")).spec;
+    const { selector: podSelector, template } = (await api.ask("GET", statefulSet)).spec;
+    const { http, cluster } = Object.fromEntries(
+      template.spec.containers[0].ports.map(({ name, protocol, containerPort }) => [
+        name,
+        [{ protocol, port: containerPort }],
+      ]),
+    );
+    const peers = { ports: cluster, from: [{ podSelector }] };
+    assert.deepEqual(await readPolicy(), { podSelector, policyTypes: ["Ingress"], ingress: [peers, { ports: http }] });
+    const clients = [{ ipBlock: { cidr: "192.0.2.0/24" } }];
+    await upgrade("--set-json", `networkPolicy.clients=${JSON.stringify(clients)}`);
+    assert.deepEqual((await readPolicy()).ingress, [peers, { ports: http, from: clients }]);
+    await upgrade("--set", "networkPolicy.enabled=false");
+    await assert.rejects(readPolicy(), /not found/);
+  },
+
   async "a rolling update stops a pod only when the others have caught up"() {
     const statuses = [];
     kubelet.beforeStop = async container => statuses.push(await container.exec("caucus", "admin", "status"));
-    const update = api.helm(
-      "upgrade",
-      "chat",
-      chart,
+    const update = upgrade(
       "--wait",
       "--set",
       "requireZones=true",
@@ -101,6 +126,41 @@ const steps = {
     kubelet.beforeStop = () => {};
     assert.equal(statuses.length, 3);
     for (const status of statuses) assert.match(status, survivesOne);
+  },
+
+  async "while a pod is down, helm upgrade fails, unless it stops no other pod"() {
+    const repair = ["--set", "resources.limits.memory=2Gi"];
+    await replacePods(1, async () => {
+      await takeDown("chat-0");
+      await assert.rejects(upgrade(...repair), /pod chat-0 is not ready/);
+      await upgrade(...repair, "--set", "rollingUpdate=false");
+      await api.ask("DELETE", "pods/chat-0");
+      await until("an updated pod", async () => (await api.ask("GET", statefulSet)).status.updatedReplicas === 1);
+      await sendNext();
+      kubelet.pending.clear();
+    });
+    await until("three ready pods", async () => (await api.ask("GET", statefulSet)).status.readyReplicas === 3);
+    await replacePods(2, () => upgrade("--set", "rollingUpdate=true"));
+  },
+
+  async "a rolling restart keeps a pod running while the quorum needs it"() {
+    await replacePods(3, async () => {
+      await takeDown("chat-0");
+      const needed = kubelet.containers.get("chat-2");
+      // `kubectl rollout restart` also changes an annotation.
+      await api.ask("PATCH", statefulSet, { spec: { template: { metadata: { annotations: { restart: "1" } } } } });
+      await until("the preStop hook to wait", () => /no: /.test(needed.hookOutput));
+      await sendNext();
+      assert(!needed.process.killed);
+      kubelet.pending.clear();
+      await until("the hook to pass", () => needed.hook.exitCode === 0);
+      await until(
+        "the restart to finish",
+        async () => (await api.ask("GET", statefulSet)).status.updatedReplicas === 3,
+        { ms: 180000 },
+      );
+    });
+    await sendNext();
   },
 
   async "the budget allows one eviction, and a pod that lost its disk is ready with its replicas"() {
@@ -117,6 +177,7 @@ const steps = {
   },
 
   async "pods that all restart at once find each other again"() {
+    kubelet.runsHooks = false; // a hook could keep a pod running
     await replacePods(3, () => api.ask("DELETE", "pods"));
     await sendNext();
   },

@@ -24,6 +24,9 @@ function fieldOf({ metadata }, path) {
 
 class Container {
   isReady = false;
+  /// The process of the preStop hook, and its stderr so far.
+  hook;
+  hookOutput = "";
   #spec;
   #enter; // the command prefix for entering the container
   #aliveAt = null; // when the startup or liveness probe last passed
@@ -60,6 +63,15 @@ class Container {
     return stdout + stderr;
   }
 
+  /// Starts the preStop hook on the first call. Returns whether the hook has ended.
+  runHook() {
+    if (!this.hook) {
+      this.hook = spawn(this.#enter[0], [...this.#enter.slice(1), ...this.#spec.lifecycle.preStop.exec.command]);
+      this.hook.stderr.on("data", bytes => (this.hookOutput += bytes));
+    }
+    return this.hook.exitCode !== null;
+  }
+
   /// Runs the probes. Throws if a real kubelet would restart the container.
   async probe() {
     const { startupProbe, livenessProbe, readinessProbe } = this.#spec;
@@ -87,6 +99,9 @@ export class Kubelet {
   beforeStop = () => {};
   /// Called with the folder of a persistent volume before its pod starts.
   beforeMount = () => {};
+  /// The names of pods that stay Pending instead of starting.
+  pending = new Set();
+  runsHooks = true;
   #options;
   #starts = 0;
   #isStopped = false;
@@ -108,7 +123,10 @@ export class Kubelet {
           if (pod.spec.nodeName) await this.#sync(pod);
       }
     } finally {
-      for (const { process } of this.containers.values()) process.kill("SIGKILL");
+      for (const { process, hook } of this.containers.values()) {
+        process.kill("SIGKILL");
+        hook?.kill("SIGKILL");
+      }
     }
   }
 
@@ -119,7 +137,10 @@ export class Kubelet {
   async #sync(pod) {
     const { api } = this.#options;
     const { name, deletionTimestamp } = pod.metadata;
-    if (!this.containers.has(name)) this.containers.set(name, await this.#start(pod));
+    if (!this.containers.has(name)) {
+      if (this.pending.has(name)) return deletionTimestamp && api.ask("DELETE", `pods/${name}?gracePeriodSeconds=0`);
+      this.containers.set(name, await this.#start(pod));
+    }
     const container = this.containers.get(name);
     const { process, ip } = container;
     if (process.killed && process.exitCode === 0) {
@@ -127,8 +148,9 @@ export class Kubelet {
       return api.ask("DELETE", `pods/${name}?gracePeriodSeconds=0`);
     }
     assert.equal(process.exitCode ?? process.signalCode, null, `${name} has ended`);
-    if (process.killed) return assert(Date.now() < Date.parse(deletionTimestamp), `${name} overruns its grace period`);
     if (deletionTimestamp) {
+      assert(Date.now() < Date.parse(deletionTimestamp), `${name} overruns its grace period`);
+      if (process.killed || (this.runsHooks && !container.runHook())) return;
       await this.beforeStop(container);
       container.isReady = false;
       return process.kill();

@@ -11,6 +11,13 @@ spec:
   serviceName: {{ .Release.Name }}-nodes
   # The first pod cannot become ready without its peers. Updates are still rolling.
   podManagementPolicy: Parallel
+  {{- if dig "rollingUpdate" true .Values.AsMap }}
+  {{- include "caucus.checkRollingUpdate" . }}
+  # State the default, because Helm can remove only fields that it has set.
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- else }}
+  updateStrategy: {type: OnDelete}
+  {{- end }}
   selector:
     matchLabels: {{ include "caucus.labels" . }}
   template:
@@ -20,6 +27,8 @@ spec:
       automountServiceAccountToken: false
       # caucusd would mistake injected variables such as CAUCUS_PORT for options.
       enableServiceLinks: false
+      # The preStop hook's wait, plus the shutdown.
+      terminationGracePeriodSeconds: 660
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
@@ -73,15 +82,21 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 7600}
+          # Rolling updates ignore the disruption budget, so keep running while a quorum needs this pod.
+          lifecycle:
+            preStop:
+              exec: {command: [caucus, admin, upgrade, check, --wait=600]}
           # A large database may take minutes to open.
           startupProbe:
             httpGet: {path: /healthz, port: http}
             periodSeconds: 2
             failureThreshold: 300
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /healthz, port: http}
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30 # do not wait for the preStop hook of a hung node
           # Fails until the node has caught up, so a rolling update waits for that.
           readinessProbe:
             httpGet: {path: /readyz, port: http}
