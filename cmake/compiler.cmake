@@ -44,15 +44,18 @@ endif()
 add_link_options(LINKER:-z,relro,-z,now)
 
 # The hardening flags of Debian 13's dpkg-buildflags. Debian's compiler enables PIE by default.
+# pinned.cmake also compiles CAF and C-Raft with them.
+set(caucus_hardening_flags "")
 if(CAUCUS_HARDEN)
-  add_compile_options(-fstack-protector-strong -fstack-clash-protection
-                      -Wformat -Werror=format-security
-                      -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
+  set(caucus_hardening_flags -fstack-protector-strong -fstack-clash-protection
+                             -Wformat -Werror=format-security
+                             -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
-    add_compile_options(-fcf-protection)
+    list(APPEND caucus_hardening_flags -fcf-protection)
   elseif(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
-    add_compile_options(-mbranch-protection=standard)
+    list(APPEND caucus_hardening_flags -mbranch-protection=standard)
   endif()
+  add_compile_options(${caucus_hardening_flags})
 endif()
 
 # Skip ranlib, which would copy the archive again. GNU ar already writes the index.

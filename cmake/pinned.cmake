@@ -169,6 +169,10 @@ function(caucus_provide_caf out)
     # pass messages on, and reports races that do not exist.
     string(APPEND name -tsan)
     set(options -DCMAKE_BUILD_TYPE=RelWithDebInfo "-DCMAKE_CXX_FLAGS=-fsanitize=thread -g1 -w")
+  elseif(CAUCUS_HARDEN)
+    string(APPEND name -hardened)
+    list(JOIN caucus_hardening_flags " " flags)
+    list(APPEND options "-DCMAKE_CXX_FLAGS=${flags} -w")
   endif()
   list(APPEND options -DBUILD_SHARED_LIBS=OFF -DCMAKE_INSTALL_LIBDIR=lib -DCAF_LOG_LEVEL=QUIET
        -DCAF_ENABLE_TESTING=OFF -DCAF_ENABLE_EXAMPLES=OFF -DCAF_ENABLE_TOOLS=OFF)
@@ -186,9 +190,16 @@ endfunction()
 # Builds the pinned C-Raft if needed, and sets OUT to its install prefix.
 function(caucus_provide_craft out)
   set(name craft-${craft_version}${caucus_target_suffix})
-  # The cache key is empty, so that old caches with Debian's C-Raft binary stay valid. Changing the
-  # key rebuilds C-Raft on every machine.
-  caucus_build_once(craft ${name} "" -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
+  # The cache key is empty by default, so that old caches with Debian's C-Raft binary stay valid.
+  # Changing the key rebuilds C-Raft on every machine.
+  set(options "")
+  if(CAUCUS_HARDEN)
+    string(APPEND name -hardened)
+    list(JOIN caucus_hardening_flags " " flags)
+    set(options "-DCMAKE_C_FLAGS=${flags}")
+  endif()
+  caucus_build_once(craft ${name} "${options}" ${options}
+                    -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
                     "-DSOURCE=${caucus_cache}/tmp/${name}/source")
   set(${out} "${caucus_cache}/${name}/usr" PARENT_SCOPE)
 endfunction()
