@@ -16,15 +16,9 @@ include(manuals.cmake)
 include("${tree}/cmake/pinned.cmake")
 
 caucus_install_manuals("${PROGRAMS}")
-# Keep the source tree's layout, so that relative links between documents work.
-# Links to source code work only in a clone.
-foreach(file README.md CHANGELOG.md SECURITY.md deploy/README.md
-             clients/javascript/README.md clients/python/README.md
-             docs/screenshots/group_desk_dark.png)
-  cmake_path(GET file PARENT_PATH folder)
-  install(FILES "${tree}/${file}" DESTINATION "${CMAKE_INSTALL_DOCDIR}/${folder}")
-endforeach()
-install(DIRECTORY "${tree}/docs" TYPE DOC PATTERN screenshots EXCLUDE)
+execute_process(COMMAND_ERROR_IS_FATAL ANY COMMAND python3
+  "${PROJECT_SOURCE_DIR}/documents.py" "${tree}" "${PROJECT_BINARY_DIR}/documents")
+install(DIRECTORY "${PROJECT_BINARY_DIR}/documents/" TYPE DOC)
 install(DIRECTORY "${tree}/deploy/prometheus" "${tree}/deploy/grafana"
         DESTINATION share/caucus)
 

@@ -25,5 +25,8 @@ install_npm_packages() {
   say "installing npm packages for ${dir#"$root"/}"
   (cd "$dir" && npm ci --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error) \
     || fail "cannot install npm packages for ${dir#"$root"/}; its error is above"
+  # As root, npm keeps the owners in a package's archive. Under rootless Podman, those files would
+  # belong to another user of the host.
+  [ "$(id -u)" != 0 ] || find "$dir/node_modules" \( ! -uid 0 -o ! -gid 0 \) -exec chown -h 0:0 {} + || true
   printf '%s' "$want" >"$dir/node_modules/.installed"
 }
