@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# ./dev check upgrade: upgrades a cluster under load from the previous release to
-# this build, and rolls it back. CAUCUSD may name this build's binary. Source lib.sh
-# first.
+# ./dev check upgrade [MESSAGES]: upgrades a cluster under load from the previous release to this
+# build, and rolls it back. The previous release first stores MESSAGES messages. CAUCUSD may name
+# this build's binary. Source lib.sh first.
 
-[ $# = 0 ] || fail "usage: ./dev check upgrade"
+[[ "$*" =~ ^([1-9][0-9]*)?$ ]] || fail "usage: ./dev check upgrade [MESSAGES]"
+messages="${1:-1000000}"
 . "$root/scripts/deps/node.sh"
 . "$root/scripts/deps/previous_release.sh"
 
@@ -15,5 +16,6 @@ install_npm_packages "$root/tests/process"
 export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release"
 for scenario in rollback rolling_upgrade; do
   # The timeout is needed because the SDK retries indefinitely after a failure.
-  timeout --foreground 1200 node --test-reporter=spec "$root/tests/process/releases/upgrade/$scenario.mjs"
+  timeout --foreground $((1200 + messages / 200)) \
+    node --test-reporter=spec "$root/tests/process/releases/upgrade/$scenario.mjs" "$messages"
 done

@@ -76,7 +76,8 @@ const AUTHORS = 50;
 
 /// Groups that each have one author. The node must run without rate limits.
 export class LongHistory {
-  /// [{ conv, author, checksum }]. The checksum covers the seq and text of the messages that `growTo` sent.
+  /// [{ conv, author, checksum, samples }]. The checksum covers the seq and text of the messages that `growTo`
+  /// sent. `samples` has the { seq, text } of one message from the first burst, and one from the last.
   groups;
   /// The account of an API key, for `Client.open`.
   service;
@@ -115,6 +116,8 @@ export class LongHistory {
           texts.map(text => ({ op: "msg.send", conv: group.conv, cid: randomUUID(), body: { text } })),
         );
         for (const [i, { seq }] of results.entries()) group.checksum += hashOf(`${seq} ${texts[i]}`);
+        const sample = { seq: results[0].seq, text: texts[0] };
+        group.samples = [group.samples?.[0] ?? sample, sample];
       }
     });
     this.#messagesPerGroup += count;
@@ -131,6 +134,23 @@ export class LongHistory {
         }
         assert.equal(found, checksum, `${conv} has lost or changed messages on ${node.http}`);
       }
+    });
+  }
+
+  /// Fails unless a search finds the samples of every group. The search index must be complete.
+  async verifySearch(node) {
+    await this.#forEachAuthor(node, async (connection, groups) => {
+      for (const { conv, samples } of groups)
+        for (const { seq, text } of samples) {
+          const rarest = text.split(" ").sort((a, b) => vocabulary.indexOf(b) - vocabulary.indexOf(a));
+          const [page] = await connection.ask([
+            { op: "msg.search", conv, text: rarest.slice(0, 4).join(" "), limit: 100 },
+          ]);
+          assert(
+            page.messages.some(match => match.seq === seq),
+            `${node.http} does not find ${conv} ${seq}: ${JSON.stringify(page)}`,
+          );
+        }
     });
   }
 

@@ -1,31 +1,42 @@
 // ./dev check upgrade: follows docs/guides/upgrade.md from the previous release to this
 // build, while the SDKs of both releases write.
+//
+// Usage: node rolling_upgrade.mjs MESSAGES
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { addKey } from "../../lib/back_end.mjs";
+import { promisify } from "node:util";
+import { addKey, call } from "../../lib/back_end.mjs";
 import { adminAt, runCli } from "../../lib/caucus.mjs";
 import { Cluster } from "../../lib/cluster.mjs";
 import { fileStates } from "../../lib/files.mjs";
-import { run, tempDir } from "../../lib/node.mjs";
+import { Node, run, tempDir } from "../../lib/node.mjs";
+import { adminToken } from "../../lib/token.mjs";
+import { LongHistory } from "../../lib/traffic/long_history.mjs";
 import { Traffic } from "../../lib/traffic/traffic.mjs";
-import { longMs, parallel, until } from "../../lib/wait.mjs";
+import { longMs, parallel, rest, until } from "../../lib/wait.mjs";
 import { command, replay, send } from "../exchanges.mjs";
 import { current, previous } from "./builds.mjs";
 import { SdkUser } from "./sdk_user.mjs";
 
+const messageCount = Number(process.argv[2]);
+const noRateLimits = ["--commands-per-second=0", "--user-commands-per-second=0"];
 const work = tempDir();
 /// A token and a sync cursor from each stage of the upgrade.
 const issued = [];
-let cluster, nodes, traffic, sdkUsers, token, conv, message, version;
+let cluster, nodes, history, traffic, sdkUsers, token, conv, message, version;
 
 const ask = async (node, op, fields) => (await send(node, command(token, op, fields))).answer;
 
 before(async () => {
-  cluster = await Cluster.start(3, { program: previous.caucusd });
+  cluster = await Cluster.start(3, { program: previous.caucusd, args: noRateLimits });
   nodes = cluster.nodes;
   version = (await cluster.status()).cluster_version;
+  history = await LongHistory.create(nodes[0], 200);
+  await history.growTo(nodes[0], messageCount);
   [{ token }] = await nodes[0].accounts("ann");
   ({ conv } = (await ask(nodes[0], "conv.create", { kind: "group", members: [] })).ok);
   message = (await ask(nodes[0], "msg.send", { conv, cid: "1", body: { text: "Lunch?" } })).ok;
@@ -50,10 +61,40 @@ async function admin(node, ...words) {
   return text;
 }
 
+/// Runs a command whose duration grows with the data, without a time limit. Rejects if it fails.
+const slowAdmin = (build, ...words) => promisify(execFile)(build.caucus, ["admin", ...words]);
+
 /// Takes a backup. Exit code 3 is accepted: the backup has all shards, but a leader has just moved.
-async function backUp(dir) {
-  const { code, text } = await adminAt(nodes[0], "backup", "--dir", dir);
-  assert(code === 0 || code === 3, text);
+const backUp = dir =>
+  slowAdmin(current, "backup", "--dir", dir, "--data", nodes[0].data).catch(error =>
+    assert.equal(error.code, 3, error),
+  );
+
+const indexed = node =>
+  until("the search index", async () => /^caucus_search_shards_behind 0$/m.test(await node.metrics()), {
+    ms: 2 * longMs + messageCount,
+    pause: 200,
+  });
+
+/// Checks that the node has every message that the previous release stored, and can search them.
+async function expectHistory(node) {
+  await history.verify(node);
+  await indexed(node);
+  await history.verifySearch(node);
+}
+
+/// Returns the errors that the load's clients have received since the last call.
+const takeRejections = () => traffic.roamers.flatMap(({ refusals }) => refusals.splice(0));
+
+/// Kills the node, and restarts it after the failover. Only meanwhile may commands need a retry.
+async function crash(node) {
+  const earlier = takeRejections();
+  await node.kill();
+  await traffic.everyoneWrites();
+  await node.up();
+  await cluster.balanced();
+  takeRejections();
+  assert.deepEqual(earlier, []);
 }
 
 async function issueAt(node) {
@@ -67,6 +108,7 @@ async function expectCompatibility() {
   for (const node of nodes) {
     for (const { token, cursor } of issued)
       await replay(node, { ...command(token, "sync", { cursor }), status: 200, answer: { ok: {} } });
+    await indexed(node);
     await replay(node, {
       ...command(token, "msg.search", { text: "lunch" }),
       status: 200,
@@ -83,10 +125,11 @@ async function stop(node) {
 
 /// Restarts the node with `build`. Waits until the node leads shards, so that each release writes
 /// Raft log entries that the other release applies.
-async function install(node, build) {
+async function install(node, build, afterStart = () => {}) {
   await stop(node);
   node.program = build.caucusd;
   await node.up();
+  await afterStart(node);
   await cluster.balanced();
   await traffic.everyoneWrites();
   await issueAt(node);
@@ -99,9 +142,9 @@ async function tryNewField(node) {
   return answer.ok ? "ok" : (answer.err ?? answer).code;
 }
 
-test("two nodes are upgraded, and new features must wait", async () => {
+test("two nodes are upgraded, one crashes after its first start, and new features must wait", async () => {
   await install(nodes[0], current);
-  await install(nodes[1], current);
+  await install(nodes[1], current, crash);
   assert.equal(await tryNewField(nodes[0]), "upgrade_pending");
   assert.equal(await tryNewField(nodes[2]), "bad_request");
   const { code, text } = await adminAt(nodes[0], "upgrade", "finish");
@@ -115,17 +158,35 @@ test("a node rolls back after all were upgraded, and reads what they wrote", asy
   await install(nodes[1], previous);
   const { ok } = await ask(nodes[1], "msg.get", { conv, seqs: [sent.ok.seq] });
   assert.deepEqual(ok.messages[0].body, { text: "Hi" });
+  await expectHistory(nodes[1]);
   await install(nodes[1], current);
 });
 
 test("until `upgrade finish`, the previous release verifies new backups", async () => {
   await backUp(join(work, "before"));
-  const { code, text } = await runCli(previous.caucus, "admin", "backup", "verify", "--from", join(work, "before"));
-  assert.equal(code, 0, text);
+  await slowAdmin(previous, "backup", "verify", "--from", join(work, "before"));
+});
+
+test("the controller crashes during `upgrade finish`, and repeating the command completes it", async () => {
+  const { controller } = await cluster.status();
+  const node = nodes.find(({ number }) => number === controller);
+  const finish = call(node, adminToken(node), "POST", "admin/upgrade/finish").catch(() => null);
+  // The command commits in several steps, so each run interrupts it at another point.
+  const delay = randomInt(2, 30);
+  await Promise.race([finish, rest(delay)]);
+  await crash(node);
+  const response = await finish;
+  if (response) assert.equal(response.status, 200, JSON.stringify(response.body));
+  const reached = (await cluster.status()).cluster_version;
+  console.log(
+    `upgrade: killed within ${delay} ms, ${response ? "after" : "before"} the response, at version ${reached}`,
+  );
+  if (response) assert.equal(reached, version + 1);
+  const text = await admin(nodes[0], "upgrade", "finish");
+  if (reached === version) assert.match(text, RegExp(`from version ${version} to ${version + 1}`));
 });
 
 test("after `upgrade finish`, every node has the new features, and nobody is logged out", async () => {
-  assert.match(await admin(nodes[0], "upgrade", "finish"), RegExp(`from version ${version} to ${version + 1}`));
   for (const node of nodes)
     await until("the node to learn the new version", async () => (await tryNewField(node)) === "ok");
   await install(nodes[0], current); // a restart, so that clients reconnect
@@ -151,13 +212,18 @@ test("then the previous release rejects the data and the backup, and changes no 
   await node.up();
 });
 
-test("no command was rejected, and no message was lost", async () => {
+test("no command was rejected except during a crash, and no message was lost", async () => {
   await traffic.everyoneWrites();
   for (const user of sdkUsers) console.log(`upgrade: ${await user.end()} approvals in ${user.conv}`);
   console.log(`upgrade: ${await traffic.end(cluster)}`);
-  assert.deepEqual(
-    traffic.roamers.flatMap(({ refusals }) => refusals),
-    [],
-  );
+  assert.deepEqual(takeRejections(), []);
+  for (const node of nodes) await expectHistory(node);
   for (const node of nodes) assert.doesNotMatch(node.said, /link_item_unknown|malformed|quarantined|link_refused/);
+});
+
+test("a backup of the upgraded cluster restores every old message", async () => {
+  const data = join(work, "restored");
+  await slowAdmin(current, "restore", "--from", join(work, "after"), "--data", data);
+  const node = await Node.start({ data, args: noRateLimits });
+  await expectHistory(node).finally(() => node.remove());
 });
