@@ -76,6 +76,7 @@ packages_of() {
     package-check)
       echo lintian man-db mmdebstrap procps systemd-container
       echo pebble openssl iproute2 iptables nftables netavark aardvark-dns
+      echo tini libdevmapper1.02.1 # for docker.sh
       # Install these only if missing, because Debian's packages would replace Docker's own.
       command -v runc >/dev/null || echo runc
       command -v docker-compose >/dev/null || echo docker-compose

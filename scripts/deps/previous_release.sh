@@ -20,3 +20,17 @@ build_previous_release() {
   mv "$bin.partial" "$bin"
   rm -rf "$previous_release/build"
 }
+
+# Builds the release's .deb with its own packaging scripts, and sets `previous_deb` to its path.
+package_previous_release() {
+  local dir="$previous_release/packages"
+  if [ ! -d "$dir" ]; then
+    build_previous_release quick bin
+    "$previous_release/scripts/bundle_web.sh" "$previous_release/bin/web" # writes the licence list
+    CAUCUSD="$previous_release/bin/caucusd" DEBEMAIL=nobody@localhost SOURCE_DATE_EPOCH=$(date +%s) \
+      "$previous_release/dev" package deb
+    mv "$previous_release/build/packages" "$dir"
+  fi
+  # shellcheck disable=SC2034 # the caller reads it
+  previous_deb=$(echo "$dir"/*.deb)
+}

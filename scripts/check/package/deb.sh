@@ -2,9 +2,11 @@
 # Tests the .deb's lifecycle under systemd in minimal Debian containers. Each test continues from
 # the state that the previous test left.
 . "$root/scripts/check/package/machine.sh"
+. "$root/scripts/deps/previous_release.sh"
 
 backups=/var/lib/caucus/backups
 port=8080
+account='"user":"ann","password":"a long password"'
 
 # Usage: request PATH [CURL_OPTION]...
 request() { in_machine_network curl -sS --fail-with-body "${@:2}" "http://127.0.0.1:$port/$1"; }
@@ -30,9 +32,10 @@ make_next_package() {
   dpkg-deb -Znone --build "$work/next" "$work/next.deb" >/dev/null
 }
 
+# The optional argument is another .deb to install.
 installing_starts_a_node_that_requires_the_setup_link() {
-  local code account='"user":"ann","password":"a long password"'
-  expect_output 'Setting up caucus' in_machine apt-get install -y "./${deb##*/}"
+  local code
+  expect_output 'Setting up caucus' in_machine apt-get install -y "./${1:-${deb##*/}}"
   expect_error '^$' in_machine sh -c 'command -v cc'
   expect_output '<html' request '' # no retry: systemctl waits for the port to open
   wait_until request readyz
@@ -161,12 +164,54 @@ a_new_installation_bootstraps_a_cluster_as_the_guide_says() {
   wait_until in_machine sh -c 'caucus admin status | grep "survives the failure of 1 node"'
 }
 
-make_next_package
-for suite in $(list_suites); do
-  say "booting Debian $suite"
-  boot_machine "$suite"
+the_previous_release_is_in_use() {
+  cp "$previous_deb" "$machine/root/previous.deb"
+  installing_starts_a_node_that_requires_the_setup_link previous.deb
+  admin_commands_need_root_and_no_options
+  token=$(request api/v1/login --json "{$account}" | sed -E 's/.*"token":"([^"]+)".*/\1/')
+  echo 'listen = 127.0.0.1:80' >>"$machine/etc/caucus/caucus.conf"
+  port=80
+}
+
+finds_old_message() { [[ "$(key=$token send_command '{"op":"msg.search","text":"still"}')" = *'still here'* ]]; }
+
+# Installs a .deb over the running one, keeping the edited caucus.conf. Usage: switch_to FILE
+switch_to() {
+  expect_output 'Setting up caucus' in_machine apt-get install -y --allow-downgrades \
+    -o Dpkg::Options::=--force-confold "./$1"
+  in_machine cmp /usr/bin/caucusd "/proc/$(print_node_pid)/exe"
+  expect_old_message
+  wait_until finds_old_message
+}
+
+an_upgrade_and_a_rollback_keep_data_logins_and_options() {
+  switch_to "${deb##*/}"
+  switch_to previous.deb
+  switch_to "${deb##*/}"
+  expect_output "^caucusd $version" in_machine caucusd --version
+  wait_until in_machine caucus admin upgrade finish
+  wait_until finds_old_message
+  expect_output complete in_machine caucus admin backup
+  in_machine caucus admin backup verify --from "$backups" >/dev/null
+}
+
+boot_for_tests() {
+  say "booting Debian $1"
+  boot_machine "$@"
+  port=8080
   # The tests restart the node more often than systemd allows.
   printf '[Unit]\nStartLimitIntervalSec=0\n' | add_drop_in caucus.service
+}
+
+package_previous_release
+make_next_package
+for suite in $(list_suites); do
+  boot_for_tests "$suite"
+  run_test the_previous_release_is_in_use
+  run_test an_upgrade_and_a_rollback_keep_data_logins_and_options
+  stop_machine
+
+  boot_for_tests "$suite"
   run_test installing_starts_a_node_that_requires_the_setup_link
   run_test admin_commands_need_root_and_no_options
   run_test the_service_is_confined

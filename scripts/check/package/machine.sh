@@ -34,6 +34,19 @@ download_into() {
   "${apt[@]}" "${download[@]}"
 }
 
+# Creates a minimal root file system in which the PACKAGEs can be installed offline.
+# Usage: copy_bare_root SUITE FOLDER PACKAGE...
+copy_bare_root() {
+  local bare="$caucus_cache/roots/$1"
+  mkdir -p "${bare%/*}"
+  {
+    flock 9
+    [ -d "$bare" ] || make_bare_root "$1" "$bare"
+    download_into "$bare" "${@:3}"
+    cp -a "$bare" "$2"
+  } 9>"$bare.lock"
+}
+
 # Debian 13 needs cgroup v2 at /sys/fs/cgroup, but the host may mount it elsewhere.
 # shellcheck disable=SC2016 # the inner shell expands these
 start_container='
@@ -47,15 +60,8 @@ start_container='
 # PACKAGEs can be installed offline, without recommended packages.
 # Usage: boot_machine bookworm|trixie [PACKAGE]...
 boot_machine() {
-  local bare="$caucus_cache/roots/$1"
   machine="$work/$1"
-  mkdir -p "${bare%/*}"
-  {
-    flock 9
-    [ -d "$bare" ] || make_bare_root "$1" "$bare"
-    download_into "$bare" "$deb" "${@:2}"
-    cp -a "$bare" "$machine"
-  } 9>"$bare.lock"
+  copy_bare_root "$1" "$machine" "$deb" "${@:2}"
   cp "$deb" "$machine/root/"
   echo 'APT::Install-Recommends "false";' >"$machine/etc/apt/apt.conf.d/90offline"
   machine_cgroup=$(mktemp -d -p "$(findmnt -fn -t cgroup2 -o TARGET)" caucus-XXXXXX)
