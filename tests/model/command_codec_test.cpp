@@ -176,7 +176,7 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // The hash pins the encoding, so it also changes if a struct's fields are
   // reordered. After appending a field, update the hash.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0xb4c6305248bc39ec);
+  CHECK(stable_hash(batch_of(one_of_each())) == 0x881fd8bbdc6bfd22);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {
