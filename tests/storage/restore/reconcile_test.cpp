@@ -207,7 +207,7 @@ TEST_CASE_FIXTURE(uneven_shards, "storage quotas follow the file rows") {
 TEST_CASE_FIXTURE(uneven_shards, "only an orphaned upload expires, and late") {
   const auto shard = shard_of(group);
   const auto id = make_file_id(shard, node_id{1}, std::string(13, 'x'));
-  const auto name = object_name(id, std::string(sha256_digits, 'a'));
+  const auto name = object_name(id, std::string(files::sha256_digits, 'a'));
   const auto end = in_ms(limits::orphan_lifetime);
   const begin_file orphan{files::make_orphan_row(name, 0)};
   SUBCASE("without a row") {
