@@ -100,13 +100,15 @@ jobs:
       - name: Push the image
         env:
           TOKEN: ${{ github.token }}
+          REGISTRY: ${{ vars.IMAGE_REGISTRY }}
           IS_LATEST: ${{ needs.ci.outputs.latest == github.ref_name }}
         run: |
-          version="${GITHUB_REF_NAME#v}" name="REGISTRY/${GITHUB_REPOSITORY,,}"
+          : "${REGISTRY:?set the repository variable IMAGE_REGISTRY}"
+          version="${GITHUB_REF_NAME#v}" name="$REGISTRY/${GITHUB_REPOSITORY,,}"
           docker load --input caucus-*-image-*.tar
           docker tag "localhost/caucus:$version" "$name:$version"
           [ "$IS_LATEST" = false ] || docker tag "$name:$version" "$name:latest"
-          docker login REGISTRY --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
           docker push --all-tags "$name"
 
   site:
