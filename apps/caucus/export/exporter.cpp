@@ -109,17 +109,37 @@ private:
 
   /// Returns the ID of the button that the user chose, or an empty string.
   std::string read_own_vote(const std::string& conv, json_view message) {
-    std::string action;
     if (message["decided"]["by"].text() == user_)
-      action = message["decided"]["action"].text();
-    if (!message["counts"].is_null())
-      read_all_rows(
-        node_, make_op("msg.votes").set("conv", conv).copy(message, {"seq"}),
-        "votes", [&](json_view vote) {
-          if (vote["user"].text() == user_)
-            action = vote["action"].text();
-        });
-    return action;
+      return message["decided"]["action"].text();
+    if (message["counts"].is_null())
+      return {};
+    const auto seq = message["seq"].number().value_or(0);
+    try {
+      std::string action;
+      read_all_rows(node_,
+                    make_op("msg.votes").set("conv", conv).set("seq", seq),
+                    "votes", [&](json_view vote) {
+                      if (vote["user"].text() == user_)
+                        action = vote["action"].text();
+                    });
+      return action;
+    } catch (const node_refusal&) {
+      return read_vote_as_user(conv, seq); // `msg.votes` is new in 1.1
+    }
+  }
+
+  std::string read_vote_as_user(const std::string& conv, std::uint64_t seq) {
+    try {
+      const auto answer
+        = call_node(node_, make_op("msg.get")
+                             .set("as", user_)
+                             .set("conv", conv)
+                             .set_list("seqs", {std::to_string(seq)}));
+      const auto found = answer.ok()["messages"];
+      return found.count() == 0 ? "" : (*found.begin())["chosen"].text();
+    } catch (const node_refusal&) {
+      return {}; // the user cannot read the conversation
+    }
   }
 
   static void add_own_details(json_object& row, json_view message) {
