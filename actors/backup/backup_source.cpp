@@ -153,7 +153,7 @@ private:
     publish_holds();
     auto finished = holds_.all();
     std::erase_if(finished, [](auto& one) { return one.destination == 0; });
-    // After a failure, a restart finds older holds, which retain more entries.
+    // A failed write is harmless: the older holds on disk retain more entries.
     (void)db_.node().put(log_holds_fact, to_bytes(finished));
     start_timer();
   }

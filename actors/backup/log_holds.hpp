@@ -19,7 +19,7 @@ namespace caucus {
 /// a full backup.
 class log_holds {
 public:
-  /// Reads a page of a shard's Raft log, from the first index to the second.
+  /// Reads a page of a shard's Raft log, between the two given indexes.
   using log_reader
     = std::function<std::vector<log_entry>(log_index, log_index)>;
 

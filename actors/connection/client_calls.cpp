@@ -270,7 +270,8 @@ const caf::message& client_calls::message_to_send(ticket id) {
 
 /// Resends an admin's rejected request with admin permissions, like `sudo`.
 /// Only this second attempt is audited, so an admin's ordinary chat activity
-/// stays out of the audit log. Returns false if `why` still applies.
+/// stays out of the audit log. Returns false if the caller must report `why` to
+/// the client.
 bool client_calls::escalate(ticket id, errc why) {
   auto& own = scheduler_.at(id);
   if ((why != errc::conv_not_found && without_reason(why) != errc::forbidden)

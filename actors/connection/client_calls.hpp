@@ -50,7 +50,8 @@ public:
   /// Sends the receipts that overload has delayed, because a browser tab sends
   /// its last receipts as it closes. Does not wait for responses.
   void flush_receipts();
-  /// Call this when a message is queued, which waits for the earlier requests.
+  /// Lets the conversation's queued requests bypass admission. Call this for
+  /// each `msg.send`, which must wait for those requests.
   void expedite(const conv_id& conv) { scheduler_.expedite(conv.value()); }
 
   /// Sends a command to the conversation `conv`.

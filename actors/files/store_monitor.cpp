@@ -144,7 +144,7 @@ private:
       if (const auto listed = objects->list({}, prefix, names); !listed.ok())
         co_return error_with(errc::unavailable, listed.problem);
       for (const auto& name : names) {
-        // This local read only saves work: the state machine decides.
+        // This read may be stale, but `begin_file` never overwrites a row.
         const auto id = files::parse_object_name(name);
         if (!id || db_.state().file(*id))
           continue;

@@ -38,8 +38,8 @@ struct log_bounds {
 /// several times cheaper. The first entry is therefore dropped once the log
 /// outgrows one snapshot chunk, which makes Raft send a snapshot instead.
 ///
-/// Entries loaded at startup otherwise count as 0 bytes, so the
-/// log can temporarily reach twice its byte limit.
+/// Entries loaded at startup do not count towards the byte limit, so the log
+/// can temporarily reach twice that limit.
 class log_retention {
 public:
   explicit log_retention(log_bounds bounds = {}) : bounds_(bounds) {}
@@ -180,8 +180,8 @@ private:
   log_bounds bounds_;
   std::deque<mark> marks_; // ascending by index
   std::uint64_t bytes_ = 0;
-  /// The log's size at startup if it had its first entry, until the next
-  /// snapshot.
+  /// The log's size at startup. 0 if the log was already truncated then, and
+  /// after the next snapshot.
   std::uint64_t replayable_bytes_ = 0;
   std::map<replica_id, progress> followers_;
 };

@@ -13,7 +13,7 @@ namespace caucus {
 /// Gives all shards of a busy node the same deadline for deferred commands, so
 /// that their Raft log entries share a disk sync. The deadline follows the wall
 /// clock, so a follower also receives the entries of all leaders together.
-/// Clock skew only costs syncs. Thread safe.
+/// Clock skew only causes extra disk syncs. Thread safe.
 class deferral_clock {
 public:
   /// Counts a command with `propose::can_wait`, and returns its deadline.
@@ -34,8 +34,8 @@ public:
 
 private:
   std::mutex mutex_;
-  /// When the leaky bucket is empty. Deferred commands fill the bucket too, so
-  /// a busy node defers every command.
+  /// The time at which the leaky bucket will be empty. Deferred commands fill
+  /// the bucket too, so a busy node defers every command.
   mono_ms drained_at_ = 0;
   mono_ms deadline_ = 0;
 };

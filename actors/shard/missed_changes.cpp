@@ -105,7 +105,7 @@ task<> find_missed_changes(takeover job,
     on_users(changed.take_users());
 }
 
-/// Waits for the Raft commands in flight first.
+/// Like `tell_heads`, but first waits for the Raft commands in flight.
 task<> tell_final_heads(takeover job, std::vector<conv_id> convs) {
   const auto shard = job.leadership.shard;
   AWAIT(
@@ -117,7 +117,7 @@ task<> tell_final_heads(takeover job, std::vector<conv_id> convs) {
 
 void announce_head(shard_actor::pointer self, const actor_registry& actors,
                    const frame_origin& leadership, const conv_id& conv) {
-  // An error means a failover, after which the new leader does the same.
+  // An error means a failover, after which the new leader publishes the seq.
   tell_final_heads({self, actors, {}, leadership, [] { return true; }}, {conv})
     .detach();
 }

@@ -51,7 +51,8 @@ inline constexpr auto link_ping_interval = 500ms;
 inline constexpr auto link_timeout = 3s;
 /// If a peer is unreachable or a shard is leaderless for longer than this,
 /// clients are asked to fetch missed events (`resync`) once all shards have a
-/// leader. If that takes as long again, they are also asked then.
+/// leader. If a shard is still leaderless after a second such period, clients
+/// get an additional `resync` at that time.
 inline constexpr auto resync_absence = 2 * link_timeout;
 inline constexpr auto link_hello_timeout = 2s;
 /// The TCP connect timeout, needed because a host that is down sends no reset.

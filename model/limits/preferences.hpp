@@ -42,7 +42,8 @@ inline constexpr changed_limit recounted_replies_max{0, 4, 1000};
 /// unread.
 inline constexpr changed_limit marked_threads_max{0, 4, 1000};
 /// Up to this many followed threads of a departing member are deleted row by
-/// row. More take a range deletion, which slows down reads until compaction.
+/// row. A larger number needs a range deletion, which slows down reads until
+/// compaction.
 inline constexpr changed_limit erased_follows_max{0, 4, 32};
 /// A member's own messages after their read position do not count as unread. At
 /// most this many are tracked individually, and older ones are merged into a

@@ -55,8 +55,8 @@ inline constexpr std::size_t alert_search_max = 256;
 inline constexpr changed_limit listed_closes_max{0, 3, 8};
 /// Message text in a push is truncated to this size.
 inline constexpr std::size_t push_text_bytes_max = 300;
-/// A phone's text is rendered from this much Markdown. Markup that is closed
-/// later is displayed as typed.
+/// Maximum Markdown that is rendered for an FCM or APNs notification. Markup
+/// that closes beyond this limit is displayed as typed.
 inline constexpr std::size_t push_source_bytes_max = 2048;
 /// Maximum size of an APNs or FCM payload. A larger payload is sent without the
 /// message text.

@@ -36,7 +36,7 @@ inline constexpr std::uint64_t expired_count_exact = 500;
 inline constexpr std::chrono::minutes clock_jump_max{1};
 inline constexpr std::chrono::hours clock_jump_wait{24};
 /// If a node's clock differs from its peers' clocks by more than this, the node
-/// reports a problem, and retention follows the peers.
+/// reports a problem, and retention never runs ahead of the peers' time.
 inline constexpr std::chrono::minutes clock_skew_max{1};
 /// How often a node persists the clock that it uses to expire messages. After a
 /// restart, any advance beyond `clock_stop_max` from the stored time is treated

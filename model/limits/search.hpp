@@ -35,7 +35,7 @@ inline constexpr std::chrono::milliseconds index_interval{5000};
 /// intervals. One search can catch up with this backlog in all shards.
 inline constexpr std::size_t index_deferred_bytes_max = 4096;
 inline constexpr unsigned index_deferred_rounds = 12;
-/// A search index transaction starts no further segment after the equivalent of
+/// A search index transaction stops adding segments after the equivalent of
 /// this many short messages. A search may have to wait for one transaction.
 inline constexpr std::size_t index_step_messages = 1000;
 /// A search first indexes pending changes, up to the equivalent of this many

@@ -7,8 +7,8 @@ namespace caucus {
 
 std::optional<user_rights> rights_of_user(const user_row& user,
                                           right_set denied) {
-  // A bot that could invite could bring in a second account of its own, and
-  // approve its requests with that account.
+  // With the `invite` permission, a bot could add a second account that it
+  // controls, and use that account to approve its own requests.
   if (user.is_bot)
     denied = denied | right::invite;
   const user_rights rights{user.restricted ? (all_rights - right::send) | denied

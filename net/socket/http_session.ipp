@@ -796,7 +796,7 @@ private:
   std::shared_ptr<http_call> call_;    // set while a client's command runs
   cancel_token client_;                // set during an account request
   std::array<asio::const_buffer, 2> unsent_; // of `head_` and `answer_`
-  std::shared_ptr<http_session> closing_;    // set until the output has left
+  std::shared_ptr<http_session> closing_;    // set while output is unsent
   std::shared_ptr<http_transfer> transfer_;
   on_piece on_piece_;
   std::chrono::milliseconds piece_due_{0};

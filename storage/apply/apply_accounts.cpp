@@ -727,8 +727,8 @@ struct account_commands : state_machine {
     login.tokens.issuer = login.jwt_issuer = 0;
     if (!command.after.empty())
       login.reset_ms = 0;
-    // An equal username could claim an unclaimed account, so the account must
-    // not become unclaimed again, even if an API key is revoked.
+    // Anyone with the same username could claim an unclaimed account, so the
+    // account must not become unclaimed again, even if an API key is revoked.
     account.row.unclaimed = false;
     erase_grants(account.row.grants, grant_kind::claim);
     if (command.disables)

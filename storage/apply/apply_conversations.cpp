@@ -573,7 +573,8 @@ struct conversation_commands : state_machine {
   // -- former members --------------------------------------------------------
 
   /// Whether the command may store bans of users unknown to the group. A group
-  /// admin's may not, because the daily write quota does not limit removals.
+  /// admin's command may not, because the daily write quota does not limit
+  /// removals.
   [[nodiscard]] bool bans_unknown_users(const remove_people& command) const {
     return version_ >= version_1_1 && command.privileged;
   }

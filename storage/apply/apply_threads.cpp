@@ -381,13 +381,14 @@ state_machine::follow_by_reply(const conversation_row& conv,
   const bool is_new = !threads.find_thread(root);
   if (version_ < version_1_1 || (is_new && !reply.is_thread_reply()))
     return participants;
-  // `reply_to_user` does not follow again: clients of 1.0.0 set it in every
-  // reply, so the root message's author could never unfollow.
+  // `reply_to_user` does not make that user a follower again: clients of 1.0.0
+  // set it in every reply, so the root message's author could never unfollow.
   auto users = is_new ? participants : std::vector<user_id>{};
   add_people_of(users, reply);
   threads.prune_followers(root);
   const auto followers = threads.add_followers(root, users).followers;
-  // Non-members, such as a backend's bots, cannot follow and stay participants.
+  // Non-members, such as a backend's bots, remain participants although they
+  // cannot follow.
   std::erase_if(participants, [&](const user_id& user) {
     return !lists_user(followers, user) && !mentions_in_thread(reply, user)
            && view_.member(keys_, conv.conv, user) != nullptr;

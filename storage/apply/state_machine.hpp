@@ -212,8 +212,8 @@ protected:
   /// command, because a `cid` can be reused after limits::dedupe_age_max.
   void forget_hash(const conv_id& conv, const user_id& from,
                    const std::string& cid, message_id id);
-  /// Clears the content hash of the message's last edit (see `forget_hash`), if
-  /// that edit had an idempotency key.
+  /// Calls `forget_hash` for the message's last edit, if that edit had an
+  /// idempotency key.
   void forget_last_edit(const conv_id& conv, const conv_entry& message);
   /// Calls `change` unless the idempotency key (`cid`) was already applied, so
   /// that a late retry cannot undo newer changes. No-op commands are recorded

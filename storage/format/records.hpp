@@ -118,7 +118,7 @@ struct dedupe_row {
 };
 
 /// The idempotency key of a message's last edit. It locates the edit's content
-/// hash, which must be cleared when the edited text is removed.
+/// hash, which is reduced to a checksum when the edited text is removed.
 struct last_edit_row {
   static constexpr version_number added_in = 3;
 

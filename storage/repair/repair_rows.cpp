@@ -333,7 +333,7 @@ private:
   static void replay_entry(conversation_row& conv, const conv_entry& entry) {
     conv.last_id = std::max(conv.last_id, entry.id);
     conv.ordinal = entry.ordinal;
-    // The last message may be lost or expired, but was counted.
+    // The ordinal also counts messages that are lost or expired.
     conv.last_message = std::max(conv.last_message, message_seq{conv.ordinal});
     if (entry.is_message()) {
       conv.last_message = entry.seq;

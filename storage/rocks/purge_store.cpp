@@ -60,8 +60,8 @@ public:
   };
 
   /// The text to purge must already have been deleted from the tables. The
-  /// caller must hold the mutex of `table`, so that no record of a `stale_list`
-  /// is numbered but not yet written.
+  /// caller must hold the mutex of `table`, so that every numbered record of a
+  /// `stale_list` has been written.
   run(const rocks_handles& handles, shard_table& table,
       std::vector<started_task> tasks)
     : handles_(handles), db_(*handles.db), table_(table),
@@ -283,7 +283,7 @@ io_status purge_store::step(std::atomic<bool>& stop, progress& out) {
 
 io_status purge_store::merge_stale_list(shard_id shard,
                                         std::size_t records_max) {
-  // With the lock held, no record is numbered but not yet written.
+  // The lock ensures that every numbered record has been written.
   std::unique_lock lock{table_.mutex()};
   const auto sequence = handles_.db->GetLatestSequenceNumber();
   const auto drops = table_.drops(shard);

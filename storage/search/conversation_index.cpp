@@ -14,8 +14,8 @@ namespace {
 constexpr std::size_t entries_per_read = 128;
 constexpr std::size_t short_message_bytes = 128;
 constexpr std::size_t short_message_terms = 16;
-/// A segment of this weight fills about one page, so nothing smaller is cheaper
-/// to write.
+/// A segment of this weight fills about one page, so a smaller segment costs as
+/// much to write.
 constexpr std::size_t small_segment_weight = 16;
 
 /// Segment sizes fall geometrically towards the newest message. A message is

@@ -36,7 +36,7 @@ export function findStorage(name) {
   }
 }
 
-/** A storage that never throws. Values that the browser rejects are kept until the page closes. */
+/** A storage wrapper that never throws. Values that the browser rejects are kept until the page closes. */
 class TolerantStorage {
   #name;
   #unsaved = new MemoryStorage();

@@ -51,8 +51,9 @@ export async function setLanguage(tags, browserTag = globalThis.navigator?.langu
 }
 
 /**
- * Formats follow the browser's locale, even if it has no translation. If it has one and another language was chosen,
- * they follow that language, because the user may be unable to read the browser's month names.
+ * Formats follow the browser's locale, even if it has no translation. If that locale has a translation but the user
+ * chose another language, formats follow the chosen language, because the user may be unable to read the browser's
+ * month names.
  */
 function findFormatTag(browserTag) {
   const offered = findLanguage(browserTag);

@@ -80,9 +80,9 @@ task<auth::claims> enter_with_jwt(auth::claims who,
   co_return who;
 }
 
-/// Links a free identity to the account that the JWT names, and creates that
-/// account if necessary. If an SSO login races with this, the first mapping
-/// wins.
+/// Links an unmapped identity to the account that the JWT names, and creates
+/// that account if necessary. If an SSO login races with this, the first
+/// mapping wins.
 task<identity_link> link_named_account(link_context at, auth::claims who,
                                        identity_link link) {
   const auto& settings = at.services->settings;
@@ -205,13 +205,14 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
       link = *made;
     else if (!is_jwt_only || code_of(made) != errc::overloaded) // a full disk
       co_return made.error();
-    // The account has no `sub` to compare with, so let operators review this.
+    // Audit the link, because the account had no `sub` to verify the JWT
+    // against.
     if (is_jwt_only && link.account && link.mapped == who.user)
       at.services->audit.add(
         {.role = "jwt", .action = "op=sso.link user=" + who.user.value()},
         errc::none);
   }
-  // If 1.0.0 has created two accounts for one user, the JWT keeps its own.
+  // If 1.0.0 has created two accounts for one user, the JWT keeps its account.
   if (link.account && (!is_jwt_only || link.mapped == who.user))
     co_return AWAIT(enter_with_jwt(who, *link.account));
   co_return who;

@@ -11,7 +11,7 @@ namespace caucus {
 struct identity_link {
   std::string identity{};
   user_id mapped{}; // the user in the identity's mapping, even if that is stale
-  /// Empty if the identity is free. Otherwise the account that stores the
+  /// Empty if the identity is unmapped. Otherwise the account that stores the
   /// identity, or a disabled or deleted account, which blocks the identity.
   std::optional<storage::credentials_row> account{};
 };

@@ -134,7 +134,8 @@ private:
   }
 
   /// Some providers omit the claim for every user without groups. A group
-  /// overage has its own log event, so that those logins cannot hide it.
+  /// overage has its own log event, so that such users' logins cannot hide the
+  /// overage.
   void log_missing_admin_claim(const user_id& user,
                                const auth::claim_set& claims) const {
     const auto& claim = deps_.settings.admin_claim;

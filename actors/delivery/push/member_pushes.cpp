@@ -188,8 +188,9 @@ merge_offer_results(std::vector<task<offer_results>> requests) {
   co_return all;
 }
 
-/// Replaces `offer` until an upgrade from 1.0 is finished. If the presence
-/// query fails, active users are queued too, and their shards skip them.
+/// Used instead of `offer` until an upgrade from 1.0 is finished. If the
+/// presence query fails, active users are queued too, and their shards skip
+/// them.
 task<offer_results>
 member_pushes::queue_inactive(std::vector<push_offer> offers) {
   presence_query query;

@@ -693,7 +693,7 @@ private:
     }
   }
 
-  /// A backlog for custom endpoints does not delay users who have none.
+  /// A backlog for custom endpoints delays only the users of such endpoints.
   [[nodiscard]] bool is_backlogged(const user_id& user) const {
     return requests_.size() >= limits::push_backlog_max
            && (to_vendors_.size >= limits::push_backlog_max

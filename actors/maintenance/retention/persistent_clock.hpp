@@ -65,8 +65,8 @@ private:
                           "synchronise the clocks of all nodes with NTP"};
     if (!has_jumped)
       return std::nullopt;
-    // Long downtime also looks like a jump, so it causes a warning only if all
-    // messages are at stake.
+    // Long downtime also looks like a jump, so it causes a warning only if a
+    // server-wide retention period is set.
     const bool has_retention
       = services.settings.get().keep_messages.count() > 0;
     return node_problem{

@@ -21,7 +21,7 @@ using pusher_actor = caf::typed_actor<
   // This node gained or lost leadership of a shard.
   caf::result<void>(leadership),
   // Notifications for users whose shards this node leads. Any pusher accepts
-  // this request and the next two.
+  // this message type and the two below.
   caf::result<offer_results>(offer_pushes),
   // These two return a message's delivery status in the shards that this node
   // leads, for `caucus admin explain`.

@@ -598,8 +598,8 @@ private:
     for (const std::string name : restored_settings) {
       auto value = row_[name];
       const bool is_history = name == "history";
-      // Reset no setting to its default, except where `add_latecomers` has
-      // changed it, in this run or in an interrupted one.
+      // Reset a setting to its default only if `add_latecomers` has changed it,
+      // in this run or in an interrupted one.
       const bool may_reset
         = is_history && (has_hidden_history_ || hidden_below_ > 0);
       if (value.raw() != before[name].raw()
@@ -661,8 +661,8 @@ private:
     keys_[number] = key_of(message);
   }
 
-  /// A message can only be appended, and all current members could then read
-  /// it.
+  /// Skips a message that must stay hidden from late joiners. An import can
+  /// only append messages, so all current members could read it.
   void skip_hidden(json_view message) {
     ++context_.summary.messages.left_out[reasons::refused];
     context_.summary.refused.add(

@@ -51,7 +51,7 @@ export class OutboxStore {
   }
 
   reread(message) {
-    // A store that is behind lacks new messages, which would look as if another client had removed them.
+    // A store with pending writes lacks new messages, which would look as if another client had removed them.
     return this.#state === "loaded" && !this.#isWriting ? this.#store.reread?.(message) : undefined;
   }
 

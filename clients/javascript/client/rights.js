@@ -140,7 +140,7 @@ export class Rights {
       else if (isStale || this.#mayChangeUnnoticed(conv)) this.#refresh(conv);
   }
 
-  /** A timeout ends without an event. `hello` does not reveal the denial of a permission that only `conv` granted. */
+  /** A timeout ends without an event, and `hello` does not report the loss of a per-conversation permission. */
   #mayChangeUnnoticed(conv) {
     const { mutedUntil, rights } = this.#client.conversations.get(conv) ?? {};
     return mutedUntil || rights?.some(right => !this.own.includes(right));

@@ -64,7 +64,7 @@ export class Upload {
     return { id: this.#id, name: this.#options.name, type, size };
   }
 
-  /** Call it after a failover. Aborts and retries a request that is still waiting for another node than `base`. */
+  /** Call this after a failover. Aborts and retries a request in flight to any node other than `base`. */
   moveTo(base) {
     if (this.#latest?.base !== base) this.#latest?.request.abort();
   }

@@ -69,7 +69,7 @@ describe("an upload", () => {
       methods: "POST PATCH HEAD POST PATCH PATCH PATCH",
     }));
 
-  it("leaves a hung node before its second request times out", async t => {
+  it("fails over from a hung node before its second request times out", async t => {
     const node = oneConversation();
     const { client, timers } = await connected(node, { url: ["ws://hung/ws", "ws://other/ws"] });
     node.intercept = () => client.url.includes("hung");

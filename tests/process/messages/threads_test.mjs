@@ -101,7 +101,7 @@ const IN_THREAD = { in_thread: true };
 const waitUntilListed = (client, conv) =>
   until("the membership", async () => (await client.ask("conv.list")).conversations.some(row => row.conv === conv));
 
-test("80 replies count as 80 and are no mentions, and the read position precedes the first", async () => {
+test("80 unread replies are all counted, are not mentions, and follow the read position", async () => {
   const conv = await newGroup();
   await ann.send(conv, "1");
   await Promise.all(Array.from({ length: 80 }, () => reply(bob, conv, 1, IN_THREAD)));

@@ -183,7 +183,7 @@ test("a yes from a node of 1.0.0 does not count while another node lags", async 
   assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
 });
 
-test("a node of 1.0.0 passes neither the status nor the upgrade check", async () => {
+test("a 1.0.0 node passes neither the status nor the upgrade check", async () => {
   const answer = JSON.stringify({ health: "ok", may_stop: true, obstacles: [], controller: 0, nodes: [] });
   for (const command of [["status"], ["upgrade", "check", "--wait", "600"]]) {
     const { code, text } = await askStatusOf((_, response) => response.end(answer), command);

@@ -5,7 +5,7 @@ import { Generator, UNLIMITED } from "../../../bench/generator.mjs";
 import { DAY_LIMITS, countDay } from "../lib/costs/day.mjs";
 import { Node } from "../lib/node.mjs";
 
-test("a user's minute in the `day` scenario stays within the limits", async t => {
+test("the cost per user and minute in the `day` scenario stays within the limits", async t => {
   const node = await Node.start({ args: UNLIMITED });
   t.after(() => node.remove());
   // One simulated company has conversations of every size. The speed-up lets more commands share a log sync, so

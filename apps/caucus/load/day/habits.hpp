@@ -69,8 +69,8 @@ inline constexpr std::array<habit, 7> rates{{
   // Searches all of the user's conversations for a word. Rare, but expensive.
   {action::search, 2},
   // Switches to another window until the next action, 20 s later on average.
-  // Simulates the expensive case, a web client without the desktop's grace
-  // period, which reports every switch.
+  // Simulates the expensive case, a web client that reports every window switch
+  // because it has no grace period.
   {action::look_away, 20},
   // Loses the connection and resumes, like a phone that changes networks.
   {action::roam, 12},

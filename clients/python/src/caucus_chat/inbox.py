@@ -382,7 +382,7 @@ class Inbox:
         """Whether an event predates the restore. `ids` maps its conversation's remembered seqs to their ids."""
         if seq in ids:
             return id_ == ids[seq]
-        # Only the time in the id is left, which is wrong if the restored node's clock is behind.
+        # Fall back to the timestamp in the id, which is wrong if the restored node's clock is behind.
         limit = min((ids[later] for later in ids if later > seq), default=self._newest_id)
         return not limit or id_ <= limit
 

@@ -7,7 +7,7 @@ namespace push_notices_test {
 
 using namespace caucus;
 
-TEST_CASE("a phone's text is rendered before it is truncated") {
+TEST_CASE("mobile push text is rendered before it is truncated") {
   outbound::notice push;
   CHECK(phone_text_of(push).empty());
   push.preview.files = {{"*a*.pdf"}, {"b.png"}};

@@ -148,7 +148,7 @@ TEST_CASE_FIXTURE(three_nodes, "an unresponsive file store blocks no job") {
   CHECK(left->file_problem == "the store is away");
 }
 
-TEST_CASE_FIXTURE(three_nodes, "a purge is told that the disk is full") {
+TEST_CASE_FIXTURE(three_nodes, "the purge status reports a full disk") {
   start_runner(0);
   node(0).services->status.space_level = disk_space_level::exhausted;
   CHECK(ask<node_jobs>(runners[0], read_jobs{})->problem == "the disk is full");
