@@ -44,72 +44,68 @@ withNode("threads", scene => {
     await club.close();
   });
 
-  it(
-    "that the user follows have one row each with the exact unread count, and open at the first unread reply",
-    LIMIT,
-    async () => {
-      const club = await GroupScene.found(scene);
-      const inThread = reply_to => ({ reply_to, in_thread: true, thread_only: true });
-      const clocks = await club.say("anna", "Who brings the clocks on Friday?");
-      await club.fill("number", 80, () => inThread(clocks));
-      const room = await club.say("clara", "The room is booked");
-      await club.ask("anna", "conv.notify", { level: "mentions" });
-      const anna = await club.arrive();
-      const { page } = anna;
-      const panel = page.locator(".thread");
-      const rows = page.locator(".threads-page li");
-      await page.getByRole("button", { name: "80 replies 80 new" }).waitFor();
-      await anna.act("The room is booked", "Reply in thread");
-      await panel.getByRole("button", { name: "Follow", exact: true }).waitFor();
-      await page.keyboard.type("From when?\n");
-      const asked = await club.clients.clara.event("the question", event => event.thread === room);
-      assert.equal(asked.reply_to_user, undefined);
-      await panel.getByRole("button", { name: "Unfollow" }).waitFor();
+  it("that the user follows have one row and an exact count, and open at the first unread reply", LIMIT, async () => {
+    const club = await GroupScene.found(scene);
+    const inThread = reply_to => ({ reply_to, in_thread: true, thread_only: true });
+    const clocks = await club.say("anna", "Who brings the clocks on Friday?");
+    await club.fill("number", 80, () => inThread(clocks));
+    const room = await club.say("clara", "The room is booked");
+    await club.ask("anna", "conv.notify", { level: "mentions" });
+    const anna = await club.arrive();
+    const { page } = anna;
+    const panel = page.locator(".thread");
+    const rows = page.locator(".threads-page li");
+    await page.getByRole("button", { name: "80 replies 80 new" }).waitFor();
+    await anna.act("The room is booked", "Reply in thread");
+    await panel.getByRole("button", { name: "Follow", exact: true }).waitFor();
+    await page.keyboard.type("From when?\n");
+    const asked = await club.clients.clara.event("the question", event => event.thread === room);
+    assert.equal(asked.reply_to_user, undefined);
+    await panel.getByRole("button", { name: "Unfollow" }).waitFor();
 
-      await page.getByRole("link", { name: "Threads 1 unread" }).first().click();
-      await rows.first().getByText("80 new").waitFor();
-      await rows.last().getByText("From when?").waitFor();
-      await checkScreen(page, "threads");
-      await page.evaluate(() => {
-        window.Notification = class {
-          static permission = "granted";
-          constructor(_, { body }) {
-            window.notified = body;
-          }
-          close() {}
-        };
-      });
-      await club.say("clara", "From six", inThread(room));
-      await rows.first().getByText("1 new").waitFor();
-      await page.waitForFunction(() => document.title.startsWith("(81)") && window.notified?.includes("From six"));
-      await club.ask("anna", "thread.unfollow", { thread: room });
-      await rows.nth(1).waitFor({ state: "detached" });
-      assert.equal(club.count("thread.list"), 1);
+    await page.getByRole("link", { name: "Threads 1 unread" }).first().click();
+    await rows.first().getByText("80 new").waitFor();
+    await rows.last().getByText("From when?").waitFor();
+    await checkScreen(page, "threads");
+    await page.evaluate(() => {
+      window.Notification = class {
+        static permission = "granted";
+        constructor(_, { body }) {
+          window.notified = body;
+        }
+        close() {}
+      };
+    });
+    await club.say("clara", "From six", inThread(room));
+    await rows.first().getByText("1 new").waitFor();
+    await page.waitForFunction(() => document.title.startsWith("(81)") && window.notified?.includes("From six"));
+    await club.ask("anna", "thread.unfollow", { thread: room });
+    await rows.nth(1).waitFor({ state: "detached" });
+    assert.equal(club.count("thread.list"), 1);
 
-      await rows.getByRole("link").click();
-      await panel.locator(".divider + .message").getByText("number 0").waitFor();
-      const loadThread = () => club.ask("anna", "thread.info", { thread: clocks });
-      await until("a read receipt", async () => (await loadThread()).unread < 80);
-      assert.ok((await loadThread()).unread > 55);
-      await panel.getByRole("button", { name: "Unfollow" }).click();
-      await panel.getByRole("button", { name: "Follow", exact: true }).waitFor();
-      await panel.getByRole("button", { name: "Back to threads" }).click();
-      await page.getByText("Threads appear here").waitFor();
+    await rows.getByRole("link").click();
+    await panel.locator(".divider + .message").getByText("number 0").waitFor();
+    const loadThread = () => club.ask("anna", "thread.info", { thread: clocks });
+    await until("a read receipt", async () => (await loadThread()).unread < 80);
+    assert.ok((await loadThread()).unread > 55);
+    await panel.getByRole("button", { name: "Unfollow" }).click();
+    await panel.getByRole("button", { name: "Follow", exact: true }).waitFor();
+    await panel.getByRole("button", { name: "Back to threads" }).click();
+    await page.getByText("Threads appear here").waitFor();
 
-      // The link opens a conversation and its thread at once.
-      const { conv } = await club.clients.anna.ask("conv.create", { kind: "group", title: "Notes", members: [] });
-      const { seq } = await club.clients.anna.ask("msg.send", { conv, cid: "n", body: { text: "Note" } });
-      await club.clients.anna.ask("msg.send", { conv, cid: "r", body: { text: "Reply" }, ...inThread(seq) });
-      await rows.getByRole("link").click();
-      await panel.getByRole("button", { name: "Unfollow" }).waitFor();
-      assert.equal(await page.evaluate(() => document.activeElement.id), "thread-composer");
-      await page.goBack();
-      await rows.getByRole("link").click();
-      await panel.getByRole("button", { name: "Close thread" }).click();
-      await page.waitForURL(({ hash }) => hash === `#/c/${encodeURIComponent(conv)}`);
-      await club.close();
-    },
-  );
+    // The link opens a conversation and its thread at once.
+    const { conv } = await club.clients.anna.ask("conv.create", { kind: "group", title: "Notes", members: [] });
+    const { seq } = await club.clients.anna.ask("msg.send", { conv, cid: "n", body: { text: "Note" } });
+    await club.clients.anna.ask("msg.send", { conv, cid: "r", body: { text: "Reply" }, ...inThread(seq) });
+    await rows.getByRole("link").click();
+    await panel.getByRole("button", { name: "Unfollow" }).waitFor();
+    assert.equal(await page.evaluate(() => document.activeElement.id), "thread-composer");
+    await page.goBack();
+    await rows.getByRole("link").click();
+    await panel.getByRole("button", { name: "Close thread" }).click();
+    await page.waitForURL(({ hash }) => hash === `#/c/${encodeURIComponent(conv)}`);
+    await club.close();
+  });
 
   it("open at the first unread reply; sending does not mark off-screen replies as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);

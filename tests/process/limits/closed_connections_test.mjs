@@ -55,7 +55,7 @@ test("during a request, and during a long poll with or without further input", a
     await expectRelease(await sendRaw(node, text), `${text.length} bytes`);
 });
 
-test("a socket stays open while the kernel holds unread responses, so that they count towards the memory limit", async () => {
+test("a socket stays open while the kernel holds unread responses", async () => {
   const [ESTABLISHED, CLOSE_WAIT] = [1, 8];
   const socket = (await sendRaw(node, requestText("GET /healthz").repeat(1000))).end();
   const port = socket.localPort;

@@ -321,7 +321,7 @@ TEST_CASE_FIXTURE(of_ann, "linking replaces the password and 2FA, once") {
   CHECK(run(sign_on{ann, "1"}).error == errc::none);
 }
 
-TEST_CASE_FIXTURE(of_ann, "an equal name never claims an unlinked account") {
+TEST_CASE_FIXTURE(of_ann, "a matching name never claims an unlinked account") {
   by_issuer();
   CHECK(run(set_identity{.user = ann, .now_ms = 5000}).fresh);
   CHECK(by_issuer() == errc::user_exists);

@@ -453,7 +453,7 @@ TEST_CASE_FIXTURE(purged_node, "purging recent changes rewrites no history") {
   CHECK(listed().values.spans().empty());
 }
 
-TEST_CASE_FIXTURE(deep_node, "a former name leaves all keys and the MANIFEST") {
+TEST_CASE_FIXTURE(deep_node, "a purged name is in no key or MANIFEST") {
   commit(set_profile{user, "Bea", "", 2});
   REQUIRE(has("ormername"));
   const auto manifest = manifest_name();
@@ -475,7 +475,7 @@ TEST_CASE_FIXTURE(deep_node, "an old message's edit rewrites only its level") {
   CHECK_FALSE(has(to_bytes(message_hash(secret, {}))));
 }
 
-TEST_CASE_FIXTURE(deep_node, "a dropped replica leaves every level") {
+TEST_CASE_FIXTURE(deep_node, "a dropped replica is fully purged") {
   REQUIRE(db->log().drop(shard).ok());
   purge();
   CHECK_FALSE(has(secret));

@@ -37,7 +37,7 @@ struct quiet_user : pusher_fixture {
 
 TEST_CASE_FIXTURE(
   quiet_user,
-  "a quiet default causes no push and no Raft command for a plain message") {
+  "a muting default causes no push and no Raft command for a plain message") {
   const auto applied = disk.db->state().applied(shard_of(bob));
   say();
   CHECK(count_pushes() == 0);
@@ -76,7 +76,8 @@ TEST_CASE_FIXTURE(quiet_user,
   CHECK(count_pushes() == 0);
 }
 
-TEST_CASE_FIXTURE(quiet_user, "a temporary level ends in the previous choice") {
+TEST_CASE_FIXTURE(quiet_user,
+                  "a temporary level reverts to the previous choice") {
   const set_notify expired{tea, bob, notify_level::nothing, 1};
   run_at(home, expired);
   say();
@@ -88,7 +89,7 @@ TEST_CASE_FIXTURE(quiet_user, "a temporary level ends in the previous choice") {
 }
 
 TEST_CASE_FIXTURE(quiet_user,
-                  "a louder default does not push earlier messages") {
+                  "raising the default does not push earlier messages") {
   say();
   set_default(notify_level::all);
   CHECK(count_pushes() == 0);
