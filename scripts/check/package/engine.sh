@@ -6,6 +6,8 @@ engine_dir=$(mktemp -d -p "$work")
 engine_cgroup="caucus-${engine_dir##*.}"
 export DOCKER_HOST="unix://$engine_dir/socket" DOCKER_CONFIG="$engine_dir/client"
 unset DOCKER_CONTEXT DOCKER_TLS_VERIFY
+mkdir "$DOCKER_CONFIG"
+echo '{}' >"$DOCKER_CONFIG/config.json" # Podman requires this file
 
 # Runs a command in the engine's namespaces.
 on_host() { nsenter --target "$engine_init" --net --pid --mount "$@"; }
