@@ -2,6 +2,8 @@
 // docs/internals/raft_engine.md). C-Raft's own assertions are compiled out.
 #pragma once
 
+#include "support/abort_soon.hpp"
+
 #include <cstdio>
 #include <cstdlib>
 
@@ -13,6 +15,7 @@ namespace caucus::replication {
 inline void require(bool holds, const char* rule) noexcept {
   if (holds)
     return;
+  abort_soon();
   std::fprintf(stderr, "caucus: replication invariant violated: %s\n", rule);
   std::abort();
 }

@@ -5,6 +5,7 @@
 #include "model/limits/memory.hpp"
 #include "storage/rocks/file_partitioner.hpp"
 #include "storage/rocks/file_rewrite.hpp"
+#include "support/abort_soon.hpp"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
@@ -207,6 +208,7 @@ io_status status_of(const rocksdb::Status& status) {
 }
 
 void fatal(std::string_view problem) noexcept {
+  abort_soon();
   std::fprintf(stderr, "caucus: storage: %.*s. %.*s\n",
                static_cast<int>(problem.size()), problem.data(),
                static_cast<int>(damage_advice.size()), damage_advice.data());
