@@ -111,11 +111,16 @@ public:
   }
 
   /// Lets the queued requests with this ordering key bypass admission, because
-  /// a chat message has to wait for them.
-  void expedite(std::string_view key) {
+  /// a chat message has to wait for them. This is rate-limited, or a client
+  /// could avoid admission by following all its commands with a message.
+  void expedite(std::string_view key, mono_ms now) {
+    if (now < expedite_at_)
+      return;
     for (auto* call : find_unadmitted()) {
       if (call->key != key)
         continue;
+      expedite_at_
+        = std::max(expedite_at_, now) + in_ms(limits::expedite_interval);
       call->needs.admission = call->needs.keeps_lease = false;
       if (call->at != stage::admission)
         continue;
@@ -478,6 +483,7 @@ private:
   admission_queue::ticket waiter_ = 0;
   std::optional<admission_queue::lease> lease_;
   std::optional<mono_ms> no_memory_since_;
+  mono_ms expedite_at_ = INT64_MIN; // `expedite` does nothing before this
   std::uint32_t in_flight_ = 0;
   std::uint32_t in_window_ = 0;
   std::uint32_t wanting_window_ = 0; // `in_window_` plus the `window` stage

@@ -148,6 +148,11 @@ void client_calls::flush_receipts() {
   });
 }
 
+void client_calls::expedite(const conv_id& conv) {
+  if (!scheduler_.is_idle()) // saves reading the clock
+    scheduler_.expedite(conv.value(), mono_now(client_.self));
+}
+
 void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
                              continuation then) {
   call_own_user(ref, {user}, std::move(op), std::move(then));

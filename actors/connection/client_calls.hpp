@@ -52,7 +52,7 @@ public:
   void flush_receipts();
   /// Lets the conversation's queued requests bypass admission. Call this for
   /// each `msg.send`, which must wait for those requests.
-  void expedite(const conv_id& conv) { scheduler_.expedite(conv.value()); }
+  void expedite(const conv_id& conv);
 
   /// Sends a command to the conversation `conv`.
   void call_conversation(command_ref ref, const acting_user& by, conv_id conv,

@@ -15,5 +15,8 @@ inline constexpr std::size_t admitted_users_max = 128;
 /// after this time, so that stalled requests, such as those to a hung leader,
 /// cannot block other users.
 inline constexpr std::chrono::seconds admission_lease{1};
+/// Requests that delay a chat message bypass the admission queue. On average, a
+/// connection may have one such request per interval.
+inline constexpr std::chrono::milliseconds expedite_interval{500};
 
 } // namespace caucus::limits

@@ -264,4 +264,18 @@ TEST_CASE("random calls keep their limits, finish once and leak nothing") {
   }
 }
 
+TEST_CASE_FIXTURE(fixture, "messages let only a few calls bypass admission") {
+  constexpr call_needs a_read{.admission = true, .keeps_lease = true};
+  fill_admission_queue();
+  add("ab", a_read);
+  CHECK(sent() == "");
+  calls.expedite("g:1", now);
+  CHECK(sent() == "ab");
+  add("c", a_read);
+  calls.expedite("g:1", now + in_ms(limits::expedite_interval));
+  CHECK(sent() == "");
+  calls.expedite("g:1", now + 2 * in_ms(limits::expedite_interval));
+  CHECK(sent() == "c");
+}
+
 } // namespace call_scheduler_test
