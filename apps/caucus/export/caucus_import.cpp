@@ -45,7 +45,7 @@ struct caucus_import_context {
       if (!own_user)
         own_user = call_node(node, make_op("profile.set")).ok()["user"].text();
     } catch (const node_refusal&) {
-      own_user = ""; // every change then counts as another account's
+      own_user = ""; // the caller has no profile
     }
     return *own_user;
   }
@@ -205,11 +205,12 @@ private:
 
   void create(json_view row) {
     const auto user = row["user"].text();
+    auto put = make_op("user.put");
+    put.set("origin", origin_of(row)).copy(row, {"user", "restricted"});
+    if (new_.contains(user) || row["role"].text() != "admin")
+      put.copy(row, {"role"}); // never undo a demotion
     try {
-      context_.call_with_details(make_op("user.put")
-                                   .set("origin", origin_of(row))
-                                   .copy(row, {"user", "role", "restricted"}),
-                                 row, {"name", "data"}, user);
+      context_.call_with_details(put, row, {"name", "data"}, user);
     } catch (const node_refusal& reason) {
       auto& counts = context_.summary.users;
       --(new_.contains(user) ? counts.added : counts.known);
@@ -251,9 +252,25 @@ private:
     if (is_own && !account["claimed"].is_true()
         && (!account["disabled"].is_true() || row["removed"].is_true()))
       unused_.insert(row["user"].text());
+    if (is_own && !account.is_null())
+      report_existing(row, account);
     return is_own
            || (account["role"].text() == "service"
                && row["role"].text() == "service");
+  }
+
+  /// Accounts have no history, so a change made on this server looks like the
+  /// result of an interrupted import.
+  void report_existing(json_view row, json_view account) {
+    const auto user = row["user"].text();
+    const bool is_admin = account["role"].text() == "admin";
+    const bool wants_admin = row["role"].text() == "admin";
+    if (wants_admin && !is_admin)
+      context_.summary.kept.add(user + " is not a server admin");
+    if (unused_.contains(user))
+      context_.summary.reset_users.add(user);
+    else if (is_admin && !wants_admin)
+      context_.summary.conflicts.add(user + " stays a server admin");
   }
 
   void for_each_unused(const row_sink& take) {
@@ -350,13 +367,15 @@ public:
       = call_node(context_.node, command("conv.info"), "conv_not_found");
     const bool is_new = info.ok().is_null();
     const bool is_group = !is_direct(conv_id{conv_});
-    if (is_new)
-      changes_.emplace();
-    else
+    if (!is_new) {
+      changes_ = group_changes{context_.node, conv_, context_.find_own_user()};
       read_stored();
+    }
     read_members();
-    if (!is_new && is_group)
+    if (!is_new && is_group) {
       refuse_foreign_group();
+      leave_out_departed();
+    }
     if (is_new)
       create();
     if (has_bans()) {
@@ -378,12 +397,6 @@ private:
   }
 
   [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
-
-  const group_changes& read_changes() {
-    if (!changes_)
-      changes_.emplace(context_.node, conv_, context_.find_own_user());
-    return *changes_;
-  }
 
   /// An invalid ban fails the import of the whole group, because skipping it
   /// would let the banned user in.
@@ -448,6 +461,18 @@ private:
                          "or messages that the export lacks"};
   }
 
+  void leave_out_departed() {
+    for (auto& group : absent_)
+      std::erase_if(group.second, [this](const std::string& user) {
+        const auto subject = conv_ + ": the membership of " + user;
+        if (changes_.has_left(user))
+          context_.summary.kept.add(subject);
+        else if (changes_.has_expired())
+          context_.summary.redone.add(subject);
+        return changes_.has_left(user);
+      });
+  }
+
   /// Whether the group has bans that the export lacks. Adding members could
   /// lift them.
   [[nodiscard]] bool has_own_bans() {
@@ -457,6 +482,8 @@ private:
                   [&](json_view ban) {
                     found |= !exported.contains(ban["user"].text());
                     note_timeout(ban);
+                    if (ban["removed"].is_true())
+                      removed_.insert(ban["user"].text());
                   });
     return found;
   }
@@ -472,7 +499,7 @@ private:
     const auto until = row["muted_until"].number();
     if (!until || timeouts_[user] == *until)
       return false;
-    if (read_changes().allows_timeout(user))
+    if (changes_.allows_timeout(user))
       return true;
     context_.summary.kept.add(conv_ + ": the timeout of " + user);
     return false;
@@ -512,7 +539,11 @@ private:
             .set("until", raw_json{member["muted_until"].raw()}),
           conv_);
     restore_roles();
-    if (before["avatar"].is_null())
+    if (row_["avatar"].is_null() || !before["avatar"].is_null())
+      return;
+    if (!changes_.allows_setting("avatar"))
+      context_.summary.kept.add(conv_ + ": `avatar`");
+    else
       context_.set_avatar(command("conv.update"), row_["avatar"],
                           {.conv = conv_});
   }
@@ -525,7 +556,7 @@ private:
       wanted[member["user"].text()]
         = member["role"].is_null() ? "member" : member["role"].text();
     const auto roles = find_roles_to_set(
-      context_.node, conv_, wanted, [this] { return read_changes(); },
+      context_.node, conv_, wanted, [this] { return changes_; },
       context_.summary);
     for (const std::string_view role : {"owner", "admin", "member"})
       change_members(command("conv.update").set("role", role),
@@ -547,7 +578,7 @@ private:
   void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
-    if (read_changes().may_include_settings())
+    if (lacks_ban_ || changes_.may_include_settings())
       context_.summary.kept.add(conv_ + " stays private");
     else
       call_node(context_.node, command("conv.update").set("open", true));
@@ -555,6 +586,7 @@ private:
 
   /// `conv.remove` can ban only users that the group has a record of.
   /// `conv.mute` creates that record, even with an expiry time in the past.
+  /// Ending that timeout records in the history that the ban is complete.
   void restore_ban(json_view ban) {
     const auto mute = [&](std::uint64_t until) {
       call_node(context_.node,
@@ -562,17 +594,26 @@ private:
     };
     if (needs_timeout(ban))
       mute(ban["muted_until"].number().value_or(0));
-    if (!ban["removed"].is_true())
+    const auto user = ban["user"].text();
+    if (!ban["removed"].is_true() || removed_.contains(user))
       return;
-    if (ban["user"].text() == context_.find_own_user())
+    if (user == context_.find_own_user())
       throw node_refusal{"an account cannot ban itself; import again with the "
                          "API key of another account"};
+    if (changes_.is_banning(user)) {
+      context_.summary.redone.add(conv_ + ": the ban of " + user);
+    } else if (!changes_.allows_ban(user)) {
+      context_.summary.conflicts.add(conv_ + ": " + user + " is not banned");
+      lacks_ban_ = true;
+      return;
+    }
     const auto removal
-      = command("conv.remove").set("members", std::vector{ban["user"].text()});
+      = command("conv.remove").set("members", std::vector{user});
     if (call_node(context_.node, removal, "not_member").ok().is_null()) {
       mute(static_cast<std::uint64_t>(
         in_ms(std::chrono::system_clock::now().time_since_epoch())));
       call_node(context_.node, removal);
+      mute(0);
     }
   }
 
@@ -598,13 +639,13 @@ private:
     for (const std::string name : restored_settings) {
       auto value = row_[name];
       const bool is_history = name == "history";
-      // Reset a setting to its default only if `add_latecomers` has changed it,
-      // in this run or in an interrupted one.
-      const bool may_reset
-        = is_history && (has_hidden_history_ || hidden_below_ > 0);
-      if (value.raw() != before[name].raw()
-          && ((value.is_null() && !may_reset)
-              || !read_changes().allows_setting(name))) {
+      const bool differs = value.raw() != before[name].raw();
+      if (differs && is_history && changes_.is_hiding_history()
+          && (has_hidden_history_ || hidden_below_ > 0)) {
+        // An interrupted run got as far as `add_latecomers`.
+        context_.summary.redone.add(conv_ + ": `history`");
+      } else if (differs
+                 && (value.is_null() || !changes_.allows_setting(name))) {
         context_.summary.kept.add(conv_ + ": `" + name + '`');
         value = before[name];
       }
@@ -760,7 +801,9 @@ private:
   std::map<std::uint64_t, std::vector<std::string>> absent_;
   std::vector<json_view> members_; // the exported members to import
   std::map<std::string, std::uint64_t> timeouts_; // before this run, by user
-  std::optional<group_changes> changes_;          // cache of `read_changes`
+  std::set<std::string> removed_;                 // banned before this run
+  group_changes changes_;                         // before this run
+  bool lacks_ban_ = false;                        // this run has skipped a ban
   /// Exported messages before this number are hidden from a member who was in
   /// the group before this run.
   std::uint64_t hidden_below_ = 0;

@@ -13,11 +13,16 @@ group_changes::group_changes(const node_api& node, const std::string& conv,
       = !importer.empty() && entry["from"].text() == importer;
     if (event == "conv.updated" && entry["role"].is_null())
       note_settings(entry, is_imported);
+    half_banned_.clear();
     for (const auto user : entry["members"]) {
-      if (event == "conv.updated" || event == "conv.member_removed")
-        (is_imported ? imported_roles_ : roles_).insert(user.text());
-      else if (event == "conv.member_muted" && !is_imported)
+      if (event == "conv.updated")
+        roles_.insert(user.text());
+      else if (event == "conv.member_removed")
+        departed_.insert(user.text());
+      else if (event == "conv.member_muted")
         timeouts_.insert(user.text());
+      if (is_imported && entry["until"].number().value_or(0) != 0)
+        half_banned_ = user.text();
     }
   });
   const auto info = call_node(node, make_op("conv.info").set("conv", conv));
@@ -28,10 +33,15 @@ group_changes::group_changes(const node_api& node, const std::string& conv,
 /// Each entry lists all settings, so compare it with the previous one.
 void group_changes::note_settings(json_view entry, bool is_imported) {
   has_settings_ = true;
-  for (const auto* name : restored_settings) {
+  if (!entry["avatar"].is_null())
+    settings_.insert("avatar");
+  for (const std::string name : restored_settings) {
     const auto value = entry[name].is_null() ? "" : entry[name].raw();
-    if (values_[name] != value && !is_imported)
-      settings_.insert(name);
+    if (values_[name] == value)
+      continue;
+    if (name == "history")
+      is_hiding_history_ = is_imported && !settings_.contains(name);
+    settings_.insert(name);
     values_[name] = value;
   }
 }
@@ -54,13 +64,15 @@ roles_by_user find_roles_to_set(
     return wanted;
   const auto changes = read_changes();
   roles_by_user to_set;
-  for (const auto& [user, role] : wanted)
-    if (!changes.allows_role(user,
-                             role == "member" || role_of(user) == "owner"))
-      summary.kept.add(conv + ": " + user + " stays " + role_of(user)
-                       + " instead of " + role);
-    else
+  for (const auto& [user, role] : wanted) {
+    const bool is_demotion = role == "member" || role_of(user) == "owner";
+    auto& skipped = is_demotion ? summary.conflicts : summary.kept;
+    if (changes.allows_role(user))
       to_set[user] = role;
+    else
+      skipped.add(conv + ": " + user + " stays " + role_of(user)
+                  + " instead of " + role);
+  }
   return to_set;
 }
 

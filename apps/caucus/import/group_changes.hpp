@@ -17,14 +17,15 @@ inline constexpr const char* restored_settings[]{
   "read_only", "history", "check", "right_overrides", "keep_messages_s"};
 
 /// Scans a group's system messages for changes to roles, timeouts and settings.
+/// An import may set only what nobody has changed, not even an earlier import.
 /// If part of the history has expired, assumes that anything may have changed.
 class group_changes {
 public:
   /// A new group, which has no changes.
   group_changes() = default;
 
-  /// Reads the whole history. Changes by the account `importer` count as the
-  /// work of an earlier import. Throws `node_refusal`.
+  /// Reads the whole history. The account `importer` serves only to recognise
+  /// the steps of an interrupted import. Throws `node_refusal`.
   group_changes(const node_api& node, const std::string& conv,
                 const std::string& importer = {});
 
@@ -33,7 +34,7 @@ public:
     return has_expired_ || has_settings_;
   }
 
-  /// `name` is one of `restored_settings`.
+  /// `name` is `avatar`, or one of `restored_settings`.
   [[nodiscard]] bool allows_setting(const std::string& name) const {
     return !has_expired_ && !settings_.contains(name);
   }
@@ -42,12 +43,30 @@ public:
     return !has_expired_ && !timeouts_.contains(user);
   }
 
-  /// The importer may lower a role that only it has changed. It never raises a
-  /// changed role, because a moderator may have used the same account.
-  [[nodiscard]] bool allows_role(const std::string& user,
-                                 bool is_demotion) const {
-    return !has_expired_ && !roles_.contains(user)
-           && (is_demotion || !imported_roles_.contains(user));
+  [[nodiscard]] bool allows_role(const std::string& user) const {
+    return !has_expired_ && !roles_.contains(user) && !has_left(user);
+  }
+
+  /// Lifting a ban adds no system message, but every ban follows a timeout or a
+  /// departure, which does.
+  [[nodiscard]] bool allows_ban(const std::string& user) const {
+    return allows_timeout(user) && !has_left(user);
+  }
+
+  [[nodiscard]] bool has_left(const std::string& user) const {
+    return departed_.contains(user);
+  }
+
+  [[nodiscard]] bool has_expired() const { return has_expired_; }
+
+  /// Whether the history ends with the importer's first step of banning `user`.
+  [[nodiscard]] bool is_banning(const std::string& user) const {
+    return user == half_banned_;
+  }
+
+  /// Whether the importer has made the only change of the setting `history`.
+  [[nodiscard]] bool is_hiding_history() const {
+    return !has_expired_ && is_hiding_history_;
   }
 
 private:
@@ -56,19 +75,22 @@ private:
   bool has_expired_ = false;
   bool has_settings_ = false;
   std::map<std::string, std::string> values_; // of the settings, as JSON
-  // What other accounts have changed. Leaving counts as a change of role.
+  bool is_hiding_history_ = false;
+  std::string half_banned_;
+  // What has changed.
   std::set<std::string> settings_;
   std::set<std::string> timeouts_;
   std::set<std::string> roles_;
-  std::set<std::string> imported_roles_; // changed by the importer
+  std::set<std::string> departed_;
 };
 
 /// `owner`, `admin` or `member` for each user.
 using roles_by_user = std::map<std::string, std::string>;
 
 /// Returns the `wanted` roles that are not yet assigned. A role that was
-/// changed in Caucus is kept, and reported in `summary`. Calls `read_changes`
-/// only if a role differs. Throws `node_refusal`.
+/// changed in Caucus is kept, and reported in `summary`. A skipped demotion is
+/// an error. Calls `read_changes` only if a role differs. Throws
+/// `node_refusal`.
 [[nodiscard]] roles_by_user find_roles_to_set(
   const node_api& node, const std::string& conv, roles_by_user wanted,
   const std::function<group_changes()>& read_changes, import_summary& summary);

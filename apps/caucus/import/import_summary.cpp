@@ -52,7 +52,7 @@ bool import_summary::is_complete() const {
   for (const auto* counts : {&users, &rooms, &messages})
     if (!counts->adds_up() || count_lost(*counts) > 0)
       return false;
-  return unreadable.count == 0 && refused.count == 0;
+  return unreadable.count == 0 && refused.count == 0 && conflicts.count == 0;
 }
 
 std::string import_summary::to_text() const {
@@ -78,9 +78,21 @@ std::string import_summary::to_text() const {
          + write_lines("warning: these differ from the source, but a second "
                        "import does not change them:",
                        kept)
+         + write_lines(
+           "warning: these accounts have no login method yet, so their "
+           "profiles and permissions were set from the source again:",
+           reset_users)
          + write_lines("warning: --existing-user has no effect for these "
                        "names, which are not in the source:",
                        unmatched)
+         + write_lines(
+           "warning: these looked unfinished and were set from the source; "
+           "check that no change on this server was undone:",
+           redone)
+         + write_lines(
+           "error: these demotions and bans could undo a change on this "
+           "server; apply them manually, or remove them from the source:",
+           conflicts)
          + write_lines("error: parts of the source are missing:", unreadable)
          + write_lines("error: rejected by the node:", refused);
 }

@@ -267,7 +267,11 @@ test("an import gives no role that the export lacks, or that an admin has taken 
   assert.deepEqual(await rolesAt(target, conv), ["ann member", "bob owner", "cyd admin"]);
   await target.service.ask("conv.update", { as: "bob", conv, members: ["ann"], role: "owner" });
   await target.service.ask("conv.update", { conv, members: ["bob", "cyd"], role: "member" });
-  await expectRun(target.run("caucus", join(dir, "roles")), 0, /bob stays member instead of owner/);
+  await expectRun(
+    target.run("caucus", join(dir, "roles")),
+    1,
+    /bob stays member instead of owner.*error: .*ann stays owner/s,
+  );
   assert.deepEqual(await rolesAt(target, conv), ["ann owner", "bob member", "cyd member"]);
 });
 
@@ -285,7 +289,7 @@ function importGroup(group, { texts = [], users = [] } = {}) {
   return fresh.run("caucus", join(dir, "group"));
 }
 
-test("a newer export changes only what no other account has changed", async () => {
+test("a repeated import keeps every account's changes, and fails if it skips a demotion", async () => {
   const conv = "a:newer";
   const groupWith = (role, cancel) => ({
     conv,
@@ -298,13 +302,56 @@ test("a newer export changes only what no other account has changed", async () =
     ],
   });
   await expectRun(importGroup(groupWith("admin", true)), 0, /1 conversation/);
-  await fresh.service.ask("conv.update", { as: "eve", conv, read_only: "off", keep_messages_s: 0 });
-  await fresh.service.ask("conv.mute", { as: "eve", conv, user: "fay", until: 4.1e12 });
-  await expectRun(importGroup(groupWith("member", false)), 0, /timeout of fay.*read_only.*keep_messages_s/s);
+  await fresh.service.ask("conv.update", { as: "eve", conv, read_only: "off" });
+  await fresh.service.ask("conv.update", { conv, keep_messages_s: 0 });
+  await fresh.service.ask("conv.put", { conv, rights: { cancel: false } });
+  await fresh.service.ask("conv.mute", { conv, user: "fay", until: 4.1e12 });
+  await expectRun(
+    importGroup(groupWith("member", true)),
+    1,
+    /timeout of fay.*read_only.*right_overrides.*keep_messages_s.*error: .*fay stays admin/s,
+  );
   const { read_only, keep_messages_s, right_overrides } = await fresh.service.ask("conv.info", { conv });
   assert.deepEqual([read_only, keep_messages_s, right_overrides], [undefined, undefined, { cancel: false }]);
   const { role, muted_until } = (await fresh.service.ask("conv.members", { conv })).members[1];
-  assert.deepEqual([role, muted_until], ["member", 4.1e12]);
+  assert.deepEqual([role, muted_until], ["admin", 4.1e12]);
+});
+
+test("a repeated import restores neither a lifted ban nor a member who left", async () => {
+  const conv = "a:lifted";
+  const group = { conv, members: [{ user: "eve" }, { user: "fay" }], bans: [{ user: "troll", removed: true }] };
+  await expectRun(importGroup(group), 0, /1 conversation/);
+  await fresh.service.ask("conv.unban", { conv, user: "troll" });
+  await expectRun(importGroup(group), 1, /error: .*troll is not banned/s);
+  await fresh.service.ask("conv.leave", { as: "fay", conv });
+  await expectRun(importGroup({ ...group, bans: [] }), 0, /the membership of fay/);
+  assert.deepEqual((await fresh.service.ask("conv.bans", { conv })).bans, []);
+  assert.deepEqual(await rolesAt(fresh, conv), ["eve member"]);
+});
+
+test("an import resumes in the middle of a ban, and of adding late joiners", async () => {
+  const conv = "a:resumed";
+  const bans = [{ user: "troll", removed: true }];
+  const group = { conv, members: [{ user: "eve" }, { user: "fay", first_number: 1 }], bans };
+  const history = async () => (await fresh.service.ask("conv.info", { conv })).history;
+  await expectRun(importGroup({ conv, members: [{ user: "eve" }] }), 0, /1 conversation/);
+  await fresh.service.ask("conv.update", { conv, history: "joined" });
+  await fresh.service.ask("conv.mute", { conv, user: "troll", until: Date.now() - 60_000 });
+  await expectRun(importGroup(group), 0, /looked unfinished.*the ban of troll.*`history`/s);
+  assert.deepEqual((await fresh.service.ask("conv.bans", { conv })).bans, bans);
+  assert.equal(await history(), undefined);
+  await fresh.service.ask("conv.update", { conv, history: "joined" });
+  await expectRun(importGroup(group), 0, /does not change them.*`history`/s);
+  assert.equal(await history(), "joined");
+});
+
+test("a repeated import reports the accounts that it resets, and an admin that it cannot demote", async () => {
+  const run = () => importGroup({ conv: "a:accounts" }, { users: [{ user: "hal", role: "admin" }, { user: "ida" }] });
+  await expectRun(run(), 0, /1 conversation/);
+  await fresh.service.ask("user.put", { user: "hal", role: "member" });
+  await fresh.service.ask("user.put", { user: "ida", role: "admin", disabled: true });
+  await expectRun(run(), 1, /no login method.*  hal\n.*error: .*ida stays a server admin/s);
+  assert.equal((await fresh.service.ask("user.info", { user: "hal" })).role, "member");
 });
 
 test("an import gives late joiners neither ownership nor earlier messages", async () => {

@@ -40,4 +40,17 @@ TEST_CASE("a second import gives no role if a demotion may have expired") {
   CHECK(!promotes_ann(R"("first_seq":2)"));
 }
 
+TEST_CASE("a second import fails if expired history prevents a demotion") {
+  const node_api node{.run = [](const std::string&) -> std::string {
+    return R"([{"ok":{"members":[{"user":"ann","role":"admin"}],)"
+           R"("first_seq":2}}])";
+  }};
+  const auto read_changes = [&] { return group_changes{node, "a:tea"}; };
+  import_summary summary;
+  const auto roles = find_roles_to_set(node, "a:tea", {{"ann", "member"}},
+                                       read_changes, summary);
+  CHECK(roles.empty());
+  CHECK(!summary.is_complete());
+}
+
 } // namespace group_changes_test
