@@ -286,10 +286,7 @@ bool client_calls::escalate(ticket id, errc why) {
   call.privileged = true;
   commands_.audit(own.ref, call.op,
                   call.user == client_.user ? user_id{} : call.user);
-  if (grants_group_access(call.op) && client_.is_admin_with_old_login())
-    failed(id, caf::make_error(errc::login_too_old));
-  else
-    scheduler_.resend(id);
+  scheduler_.resend(id);
   return true;
 }
 

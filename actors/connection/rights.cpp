@@ -232,22 +232,11 @@ bool needs_recent_login(const frame::op& op) {
            || put->disabled.has_value() || put->restricted.has_value()
            || put->rights;
   if (const auto* put = get_if<frame::conv_put>(&op))
-    return put->policy || !put->members.empty() || put->open == true;
+    return put->policy && put->policy->check;
   return holds_alternative<frame::user_reset>(op)
-         || holds_alternative<frame::user_logout>(op)
          || holds_alternative<frame::user_remove>(op)
          || holds_alternative<frame::conv_delete>(op)
          || holds_alternative<frame::hook_create>(op);
-}
-
-bool grants_group_access(const frame::op& op) {
-  if (const auto* update = get_if<frame::conv_update>(&op))
-    return update->policy || update->open == true;
-  return holds_alternative<frame::conv_add>(op)
-         || holds_alternative<frame::conv_join>(op)
-         || holds_alternative<frame::conv_roles>(op)
-         || holds_alternative<frame::conv_unban>(op)
-         || holds_alternative<frame::invite_create>(op);
 }
 
 audit_step audit_of(user_role role, const frame::command& command) {

@@ -56,10 +56,6 @@ struct acting_user {
 /// `invite.create` has its own check, which depends on settings.
 [[nodiscard]] bool needs_recent_login(const frame::op& op);
 
-/// Whether the command can give a user lasting access to a group. A server
-/// admin needs a recent login for it, unless their role in the group suffices.
-[[nodiscard]] bool grants_group_access(const frame::op& op);
-
 enum class audit_step : std::uint8_t { none, count, log };
 
 /// Returns whether a command is written to the audit log, only counted, or

@@ -76,8 +76,6 @@ reply_task commit_or_escalate(command_context context, shard_id shard,
           && without_reason(code) != errc::forbidden))
     co_return reply.error();
   context.audit(op);
-  if (grants_group_access(op) && context.client.is_admin_with_old_login())
-    co_return error_with(errc::login_too_old);
   co_return AWAIT(context.call_log(shard, make(true)));
 }
 

@@ -27,9 +27,8 @@ bool is_code_withheld(const command_context& context,
                       const invite_row& invite) {
   const auto policy = invite_policy_of(context);
   return context.client.is_admin_with_old_login()
-         && (invite.privileged
-             || (policy.mode != registration::open
-                 && is_invite_for_admins(policy, invite.has_group())));
+         && policy.mode != registration::open
+         && is_invite_for_admins(policy, invite.has_group());
 }
 
 task<frame::invite_info> look_up_invite(command_context context,

@@ -98,15 +98,7 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   const owner = await post("login", { user: "root", password, token: stolen });
   const { token } = await post("token", {}, stolen);
   await shop("PUT", "conversations/a:room", { members: ["root"] });
-  await shop("PUT", "conversations/a:board", { members: ["ann"] });
   for (const command of [
-    { op: "conv.add", conv: "a:board", members: ["bob"] },
-    { op: "conv.update", conv: "a:board", members: ["bob"], role: "admin" },
-    { op: "conv.unban", conv: "a:board", user: "bob" },
-    { op: "conv.join", conv: "a:board" },
-    { op: "conv.update", conv: "a:board", open: true },
-    { op: "conv.put", conv: "a:room", members: ["bob"] },
-    { op: "user.logout", user: "bob" },
     { op: "invite.create" },
     { op: "invite.create", conv: "a:room" },
     { op: "hook.create", conv: "a:room", name: "x" },
@@ -128,19 +120,15 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   await logged(/op=key.add key=thief .*credential=login:.* outcome=login_too_old/);
 });
 
-test("with an old login, an admin manages their own group, but gets no secret that needs the server role", async () => {
-  await operate("PUT", "admin/settings/registration", { value: "open" });
+test("with an old login, an admin manages members as in 1.0.0, but reads no invite code or webhook URL", async () => {
   const recent = (await node.login("root")).token;
   const old = aged(node, recent, 301);
   const run = (token, op, fields) => post("commands", { op, ...fields }, token);
-  const own = (await run(old, "conv.create", { kind: "group", title: "Own", members: [] })).ok.conv;
-  assert((await run(old, "conv.add", { conv: own, members: ["bob"] })).ok);
-  await run(old, "invite.create", { conv: own });
-  assert((await run(old, "invite.list", { conv: own })).ok.invites[0].code);
-
   const conv = "a:vault";
-  await shop("PUT", `conversations/${conv}`, { members: ["bob"] });
-  assert.equal((await run(old, "invite.create", { conv })).err.reason, "login_too_old");
+  assert((await run(old, "conv.put", { conv, members: ["bob"] })).ok);
+  assert((await run(old, "conv.add", { conv, members: ["root"] })).ok);
+  assert((await run(old, "user.logout", { user: "bob" })).ok);
+
   await run(recent, "invite.create", { conv });
   await run(recent, "hook.create", { conv, name: "Alerts" });
   for (const token of [old, recent]) {
