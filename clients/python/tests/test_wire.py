@@ -199,18 +199,22 @@ class Order(unittest.IsolatedAsyncioTestCase):
 
     async def test_new_entries_arrive_even_if_the_restored_clock_is_behind(self) -> None:
         old, *lost = ({"ev": "message", "conv": "g", "seq": seq, "id": f"{seq}0"} for seq in (4, 5, 6))
-        self.inbox.start_at([], "before")
-        for entry in (old, *lost):
-            self.inbox.take(entry)
-        await self.seqs(3)
         new = [{"conv": "g", "seq": seq, "id": f"4{seq}"} for seq in (5, 6, 7)]
-        row = {"conv": "g", "head": 7, "first_seq": 1, "messages": new}
-        responses = [CaucusError("cursor_expired"), {"messages": [old, *new[:2]]}, {"conversations": [row]}]
-        inbox = Inbox(mock.AsyncMock(side_effect=responses), self.inbox.position)
-        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
-        inbox.catch_up()
-        for entry in new:
-            self.assertEqual(await inbox.next(), entry)
+        row = {"conv": "g", "head": 7, "first_seq": 4, "messages": [old, *new]}
+        history = {"messages": [old, *new[:2]], "more": False}
+        ask = mock.AsyncMock(side_effect=2 * [CaucusError("cursor_expired"), history, {"conversations": [row]}])
+        running = Inbox(ask, {"g": 6})
+        sizes = set()
+        for entry in (old, *lost):
+            running.start_at([{"conv": "g", "head": entry["seq"], "last": entry}], "before")
+            sizes.add(len(running.position))
+        self.assertEqual(len(sizes), 1)
+        # After a restart, only the newest id is known, so the doubtful event is delivered again.
+        for inbox, expected in ((running, new), (Inbox(ask, running.position), [old, *new])):
+            self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+            inbox.catch_up()
+            with self.assertLogs("caucus_chat"):
+                self.assertEqual([await inbox.next() for _ in expected], expected)
 
     async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
         ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))

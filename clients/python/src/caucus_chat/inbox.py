@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import json
+import logging
 import math
 import random
 from collections.abc import Awaitable, Callable, Mapping
@@ -29,13 +30,19 @@ _NEWEST_MAX = 10
 the user has left all of them.
 """
 _RECENT_MAX = 1000
-"""Maximum number of event ids that are remembered, to find out which events a restore from backup has replaced."""
+"""Maximum number of event ids kept in memory, to find out which events a restore from backup has replaced.
+`position` omits them, because applications save it after every event.
+"""
+_REPLAY_MAX = 100
+"""Maximum number of a conversation's events that are delivered again because a restore may have replaced them."""
 _CHECK_S = 5.0
 """Timeout for checking whether the server's data was rolled back. The check is then postponed, so that one unavailable
 shard does not block the others.
 """
 _AFTER_ALL = "~"
 """Sorts after every conversation id, so a `sync` that starts here only validates its cursor."""
+
+_log = logging.getLogger("caucus_chat")
 
 
 def _text_of(body: dict[str, Any]) -> str:
@@ -73,8 +80,7 @@ class Inbox:
         self._newest_id = int(saved.get("id", 0))  # the highest conversation event id seen so far
         # The (id, seq) of the newest event in each recently active conversation, to detect a server data rollback.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
-        recent = sorted((int(id_), conv, seq) for conv, ids in saved.get("recent", {}).items() for seq, id_ in ids)
-        self._recent_ids = {(conv, seq): id_ for id_, conv, seq in recent}  # oldest first
+        self._recent_ids = {(conv, seq): id_ for conv, (id_, seq) in self._newest.items()}
         self._is_verified = True  # False until a rollback of the server's data is ruled out
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # (conv, seq) -> the number of bytes delivered so far, for each streaming message.
@@ -87,16 +93,12 @@ class Inbox:
     @property
     def position(self) -> str:
         """A checkpoint. A new inbox that gets it as `since` resumes after the last event returned by `next`."""
-        recent: dict[str, list[tuple[int, str]]] = {}
-        for (conv, seq), id_ in self._recent_ids.items():
-            recent.setdefault(conv, []).append((seq, str(id_)))
         return json.dumps(
             {
                 "since": self.since,
                 "cursor": self._cursor or self._saved_cursor,
                 "id": str(self._newest_id),
                 "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
-                "recent": recent,
             }
         )
 
@@ -345,6 +347,7 @@ class Inbox:
 
         Seqs that were already delivered may now belong to new entries.
         """
+        _log.warning("the server may have been restored: if its clock is behind, events can be missed or repeated")
         await self._wait_for_program(0)  # drain the queue first, or its events would advance `since` again
         for seqs in (self._seen, self._left):
             for conv, seq in list(seqs.items()):
@@ -366,6 +369,7 @@ class Inbox:
         is not a member.
         """
         ids = {key[1]: id_ for key, id_ in self._recent_ids.items() if key[0] == conv}
+        replays_left = 0
         while seq > 0:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}
@@ -373,18 +377,19 @@ class Inbox:
             if not page:
                 return None
             for entry in reversed(page["messages"]):
-                if self._is_old(entry["seq"], int(entry["id"]), ids):
-                    return int(entry["seq"])
+                seq, id_ = int(entry["seq"]), int(entry["id"])
+                if id_ == ids.get(seq):
+                    return seq
+                if 0 < self._newest_id < id_:  # ids start with a timestamp
+                    continue
+                if seq in ids:  # a new event has an old timestamp, so the server's clock is behind
+                    replays_left = _REPLAY_MAX
+                elif replays_left:
+                    replays_left -= 1
+                else:
+                    return seq
             seq = page["from_seq"] - 1 if page["more"] else 0
         return 0
-
-    def _is_old(self, seq: int, id_: int, ids: dict[int, int]) -> bool:
-        """Whether an event predates the restore. `ids` maps its conversation's remembered seqs to their ids."""
-        if seq in ids:
-            return id_ == ids[seq]
-        # Fall back to the timestamp in the id, which is wrong if the restored node's clock is behind.
-        limit = min((ids[later] for later in ids if later > seq), default=self._newest_id)
-        return not limit or id_ <= limit
 
     def _since_behind(self, after: str) -> dict[str, int]:
         """Builds the `since` field for one page of `sync`, within the size limits.
