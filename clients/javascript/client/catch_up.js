@@ -67,7 +67,7 @@ export class CatchUp {
   #importantAfter;
   #isRunning = false;
   /** The promise of the latest sync round. */
-  #round = null;
+  #round = Promise.resolve();
   /** Whether another sync round is needed, even if one is already running. */
   #isBehind = false;
   #owesHeads = false;
