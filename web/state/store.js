@@ -39,6 +39,8 @@ export class Store extends People {
   pins;
   waitingFiles;
   reading = new Reading(this);
+  /** Runs an action that may need a recent login. app.js replaces it, but an embedded chat cannot reauthenticate. */
+  withRecentLogin = action => action();
   #written;
   #dividers = new Map();
   #loading = new Set();
@@ -276,8 +278,10 @@ export class Store extends People {
     if (!thread_only) one?.clearUnreadMark(); // the server also clears it on a send
     if (!one?.unread && !thread_only) this.#dividers.set(conv, null);
     const bodyOf = text => (text ? { text } : {});
-    const send = ({ text, mentions, mentions_all }) =>
-      this.client.send(conv, bodyOf(text), mentions, { mentions_all, reply_to, ...options });
+    const send = async ({ text, mentions, mentions_all }) => {
+      if (this.#written?.release(options.cid) === false) return;
+      await this.client.send(conv, bodyOf(text), mentions, { mentions_all, reply_to, ...options });
+    };
     const hold = ({ text, ...named }) => {
       options.cid ??= randomId();
       this.#written?.hold({ conv, body: bodyOf(text), ...named, reply_to, ...options, link_preview: undefined });

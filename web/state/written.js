@@ -25,6 +25,8 @@ export class Written {
   /** Idempotency key (`cid`) -> {order, version, isSaved} for this tab's messages. Other stored messages belong to
    * other tabs. */
   #own = new Map();
+  /** The `cid` of each message that this tab has stored with `hold`, and not released yet. */
+  #held = new Set();
   #lastOrder = 0;
   #forgotten = false;
 
@@ -44,6 +46,12 @@ export class Written {
   /** Stores a message that is not in the outbox yet. `save` replaces it. After a crash, `leftBehind` returns it. */
   hold(message) {
     this.#write(this.#unsent + message.cid, { ...message, at: Date.now(), order: this.#nextOrder(), isHeld: true });
+    if (this.#read(this.#unsent + message.cid)) this.#held.add(message.cid);
+  }
+
+  /** Ends a `hold`. Returns false if another tab has sent or discarded the message meanwhile. */
+  release(cid) {
+    return !this.#held.delete(cid) || this.#read(this.#unsent + cid) !== null;
   }
 
   #nextOrder() {
@@ -53,7 +61,7 @@ export class Written {
   /** Takes over and returns the messages that other tabs have not sent within LEFT_AFTER_MS. */
   leftBehind() {
     const limit = Date.now() - LEFT_AFTER_MS;
-    return this.#adopt(({ at }) => at < limit);
+    return this.#adopt(({ at, cid }) => at < limit && !this.#held.has(cid));
   }
 
   #adopt(isWanted) {

@@ -175,6 +175,23 @@ describe("a message with a mention", () => {
     assert.deepEqual([node.count("msg.send"), group.log.length, storage.length], [2, 1, 0]);
   });
 
+  it("is not sent by a suspended tab after another tab has sent it", async t => {
+    const { node } = oneGroup();
+    const storage = new MemoryStorage();
+    const [written, other] = [new Written("anna", storage), new Written("anna", storage)];
+    const { client, timers } = await connected(node, { outboxStore: written });
+    const store = new Store(client, { written });
+    store.open("c");
+    await settled();
+    store.send("@Clara");
+    const later = Date.now() + 60_000;
+    t.mock.method(Date, "now", () => later);
+    assert.deepEqual([written.leftBehind().length, other.leftBehind().length], [0, 1]);
+    other.save([]);
+    await timers.advance(1000);
+    assert.equal(node.count("msg.send"), 0);
+  });
+
   it("marks the conversation until it is read", async () => {
     const { node, group } = oneGroup();
     const { client } = await connected(node);
