@@ -52,12 +52,12 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
     conv = (await ann.create(kind="group", members=[], title="Chess"))["conv"]
     code = (await ann.create_invite(conv=conv))["code"]
     assert (await account.invite_info(url, code))["title"] == "Chess"
-    joined = await account.register(url, "cyd", "forgotten", invite=code)
+    joined = await account.register(url, "cyd", "a forgotten phrase", invite=code)
     assert joined == {"user": "cyd", "conv": conv}
     code = (await shop.create_reset("cyd"))["code"]
     assert await account.reset_info(url, code) == {"user": "cyd", "by": "shop"}
-    token = (await account.reset_password(url, code, "the second"))["token"]
-    await account.change_password(url, token, "the second", "the third")
+    token = (await account.reset_password(url, code, "the second phrase"))["token"]
+    await account.change_password(url, token, "the second phrase", "the third")
     token = (await account.login(url, "cyd", "the third"))["token"]
     renewed = await account.renew(url, token)
     _, other = (await account.logins(url, token))["logins"]

@@ -37,7 +37,7 @@ withNode(
       await checkScreen(page, "admin_settings");
       await row("registration").getByText("Reset to default").click();
       assert.equal(await save("registration"), "open");
-      await page.getByRole("switch", { name: "Show message text" }).click();
+      await page.getByRole("switch", { name: "Show message text", exact: true }).click();
       assert.equal(await save("push-text"), "off");
       await page.getByLabel("Pin messages").check();
       assert.equal(await save("deny"), "pin");
