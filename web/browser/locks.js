@@ -11,10 +11,14 @@ function holdLease(name, signal, onLocked) {
   const id = randomId();
   const read = () => deviceStorage.getItem(name)?.split(" ") ?? [];
   let isLocked = false;
+  let polls = 0;
+  let seen = {}; // the lease's latest renewal, and the poll that first saw it
   function poll() {
-    const [owner, renewedAt] = read();
-    if (owner !== id && Math.abs(Date.now() - renewedAt) < LEASE_MS) return;
-    deviceStorage.setItem(name, `${id} ${Date.now()}`);
+    const [owner, renewal] = read();
+    polls += 1;
+    if (renewal !== seen.renewal) seen = { renewal, at: polls };
+    if (owner && owner !== id && (polls - seen.at) * POLL_MS < LEASE_MS) return;
+    deviceStorage.setItem(name, `${id} ${polls}`);
     // Two tabs can claim a free lease at once, so a claim counts only if it survives until the next poll.
     if (owner !== id || isLocked) return;
     isLocked = true;
