@@ -98,11 +98,12 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
     await page.frames()[1].evaluate(() => {
       const { now } = Date;
       Date.now = () => now() + 200_000;
+      dispatchEvent(new Event("blur")); // causes a redraw, which checks the idle time
     });
-    await until("the idle state", async () => {
+    for (const count of [1, 2]) {
       await club.say("ben", conv, "Still there?");
-      return page.evaluate(() => unread.one > 1);
-    });
+      await reports(page, "one", count);
+    }
     await page.getByRole("heading", { name: "Shop" }).click();
     await reports(page, "one", 0);
   });

@@ -99,6 +99,7 @@ withNode("active sessions", scene => {
     await olga.storedToken(old);
     await page.goto(scene.node.url);
     await until("a renewal", async () => (await olga.storedToken()) !== old);
+    await olga.connected();
     await olga.chooseSetting("Active sessions");
     await page.getByRole("button", { name: "Review invite links and webhooks" }).click();
     await page.getByRole("list", { name: "Invite links" }).getByText("Board").waitFor();
