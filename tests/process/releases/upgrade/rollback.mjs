@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { adminAt, runCli } from "../../lib/caucus.mjs";
 import { Node, tempDir } from "../../lib/node.mjs";
+import { until } from "../../lib/wait.mjs";
 import { WebSites, article } from "../../lib/web_sites.mjs";
 import { replay } from "../exchanges.mjs";
 import { dropTables, scan } from "../rows.mjs";
@@ -14,6 +15,7 @@ import { startProvider } from "../sign_on.mjs";
 import { Story, storyArgs } from "../story.mjs";
 import { current, previous } from "./builds.mjs";
 
+const PUSH_TABLE = 18;
 const work = tempDir();
 const sites = await WebSites.start();
 sites.pages["/"] = article({ title: "News", description: "Of today" });
@@ -46,6 +48,10 @@ before(async () => {
   await withNode(previous, "data");
   await withNode(current, "data", async node => {
     exchanges = await new Story(node).tell({ purges: false });
+    // A node that replays the log would send a pending push and delete its row, so the databases would differ.
+    const isPendingPush = ([key]) => key[6] === PUSH_TABLE && key.includes("a:pushed");
+    await until("the `clear` push", async () => /^caucus_pushes_sent_total 2$/m.test(await node.metrics()));
+    await until("its row to be deleted", () => !scan(node.data, "data").some(isPendingPush), { pause: 200 });
     const { code, text } = await adminAt(node, "backup", "--dir", join(work, "backup"));
     assert.equal(code, 0, text);
   });
