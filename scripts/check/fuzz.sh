@@ -20,7 +20,7 @@ fuzz() {
   [ "$result" = ok ]
 }
 
-say "fuzzing each parser for ${seconds}s"
+say "fuzzing each parser for $seconds s of CPU time"
 export root seconds
 export -f fuzz
 printf '%s\0' "$root"/build/dev/*_fuzz | xargs -0 -n 1 -P "$(nproc)" bash -c 'fuzz "$1"' bash \

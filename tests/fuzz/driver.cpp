@@ -7,11 +7,11 @@
 #include "support/invariant.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -112,13 +112,13 @@ int main(int argc, char** argv) {
   if (__sanitizer_set_death_callback != nullptr)
     __sanitizer_set_death_callback(tell_current);
   std::atexit([] { std::fflush(stdout); });
-  using clock = std::chrono::steady_clock;
-  const auto end = clock::now() + std::chrono::seconds{std::atoi(argv[1])};
+  // CPU time, so that a busy machine does not shorten the run.
+  const auto end = std::clock() + std::atol(argv[1]) * CLOCKS_PER_SEC;
   const auto first = argc > 3 ? std::strtoull(argv[3], nullptr, 10) : 1;
   for (const auto& seed : seeds) // first the seeds themselves
     LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(seed.data()),
                            seed.size());
-  for (current = first; clock::now() < end; ++current) {
+  for (current = first; std::clock() < end; ++current) {
     const auto input = mutator{seeds, current}.make();
     LLVMFuzzerTestOneInput(reinterpret_cast<const std::uint8_t*>(input.data()),
                            input.size());
