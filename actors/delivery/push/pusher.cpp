@@ -6,12 +6,12 @@
 #include "actors/delivery/push/notices.hpp"
 #include "actors/delivery/push/push_failure.hpp"
 #include "actors/delivery/push/push_job.hpp"
+#include "actors/delivery/push/push_request_queue.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
 #include "storage/apply/access_rules.hpp"
 
-#include <list>
 #include <random>
 #include <set>
 
@@ -94,32 +94,6 @@ private:
     std::optional<task_source<>> test{}; // receives the `push.test` result
     bool is_to_vendor = uses_vendor(device);
     mono_ms queued_at = 0;
-  };
-
-  struct user_requests {
-    std::list<std::uint64_t> waiting; // the oldest first
-    std::size_t in_flight = 0;
-
-    [[nodiscard]] std::size_t size() const {
-      return waiting.size() + in_flight;
-    }
-  };
-
-  struct request_queue {
-    std::map<user_id, user_requests> by_user; // idle users are erased
-    std::list<user_id> waiting_users;         // in the order of arrival
-    std::size_t size = 0;                     // waiting or in flight
-    std::size_t in_flight = 0;
-
-    [[nodiscard]] std::size_t count(const user_id& user) const {
-      const auto own = by_user.find(user);
-      return own == by_user.end() ? 0 : own->second.size();
-    }
-
-    void forget_if_idle(const user_id& user) {
-      if (count(user) == 0)
-        by_user.erase(user);
-    }
   };
 
   struct user_jobs {
@@ -407,7 +381,7 @@ private:
     if (is_backlogged(key.user)) {
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       // Scan past this user only if custom endpoints have stalled the backlog.
-      return to_vendors_.size < limits::push_backlog_max
+      return queue_.count_to_vendors() < limits::push_backlog_max
              && now - requests_.begin()->second.queued_at
                   >= in_ms(limits::push_first_attempt_wait);
     }
@@ -640,55 +614,19 @@ private:
   // -- requests ---------------------------------------------------------------
 
   void add_request(request_row row) {
-    auto& queue = row.is_to_vendor ? to_vendors_ : to_others_;
-    ++queue.size;
     row.queued_at = mono_now(self_);
-    auto& waiting = queue.by_user[row.key.user].waiting;
-    if (waiting.empty())
-      queue.waiting_users.push_back(row.key.user);
-    waiting.push_back(++last_request_);
+    queue_.push(row.key.user, row.is_to_vendor, ++last_request_);
     requests_.emplace(last_request_, std::move(row));
   }
 
-  /// Sends queued requests, oldest first. Each user has a quota of requests in
-  /// flight, because an unresponsive endpoint holds a request open until
-  /// limits::push_timeout. The cost does not depend on the queue length,
-  /// because the loop skips only users with requests in flight.
   void send_waiting() {
-    send_from(to_others_, to_vendors_.in_flight);
-    send_from(to_vendors_, std::min(to_others_.in_flight,
-                                    limits::push_requests_max
-                                      - limits::push_vendor_requests_min));
-  }
-
-  /// `taken` is the number of slots that the other queue occupies.
-  void send_from(request_queue& queue, std::size_t taken) {
-    auto& users = queue.waiting_users;
-    for (auto user = users.begin();
-         user != users.end()
-         && taken + queue.in_flight < limits::push_requests_max;) {
-      auto& own = queue.by_user.at(*user);
-      send_share(queue, own, taken);
-      const bool has_more = !own.waiting.empty();
-      queue.forget_if_idle(*user);
-      user = has_more ? std::next(user) : users.erase(user);
-    }
-  }
-
-  void send_share(request_queue& queue, user_requests& own, std::size_t taken) {
-    while (!own.waiting.empty()
-           && limits::push_request_share.allows(own.in_flight,
-                                                taken + queue.in_flight)) {
-      const auto number = own.waiting.front();
-      own.waiting.pop_front();
-      if (const auto& row = requests_.at(number);
-          !row.job || is_current(row.key, row.job)) {
-        ++own.in_flight;
-        ++queue.in_flight;
-        send_one(number, row);
-      } else {
-        --queue.size;
-        requests_.erase(number); // the shard's new leader will send it
+    while (const auto number = queue_.pop()) {
+      const auto& row = requests_.at(*number);
+      if (!row.job || is_current(row.key, row.job)) {
+        send_one(*number, row);
+      } else { // the shard's new leader will send it
+        queue_.finish(row.key.user, row.is_to_vendor);
+        requests_.erase(*number);
       }
     }
   }
@@ -696,7 +634,7 @@ private:
   /// A backlog for custom endpoints delays only the users of such endpoints.
   [[nodiscard]] bool is_backlogged(const user_id& user) const {
     return requests_.size() >= limits::push_backlog_max
-           && (to_vendors_.size >= limits::push_backlog_max
+           && (queue_.count_to_vendors() >= limits::push_backlog_max
                || !std::ranges::all_of(deps_.state->devices_of(user),
                                        uses_vendor));
   }
@@ -740,11 +678,7 @@ private:
       return;
     const auto& [key, job, device, notice, test, is_to_vendor, queued_at]
       = row.mapped();
-    auto& queue = is_to_vendor ? to_vendors_ : to_others_;
-    --queue.size;
-    --queue.in_flight;
-    --queue.by_user.at(key.user).in_flight;
-    queue.forget_if_idle(key.user);
+    queue_.finish(key.user, is_to_vendor);
     const auto outcome = classify_response(done.answer);
     report_outcome(row.mapped(), outcome, done.answer);
     auto why = done.answer.status == 0 ? done.answer.text
@@ -893,8 +827,7 @@ private:
   /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
     return requests_.size() < limits::push_jobs_max
-           && to_vendors_.count(user) + to_others_.count(user)
-                < limits::push_user_requests_max;
+           && queue_.count(user) < limits::push_user_requests_max;
   }
 
   [[nodiscard]] user_jobs jobs_of(shard_id shard, const user_id& user) const {
@@ -927,9 +860,7 @@ private:
   std::size_t counted_jobs_ = 0; // included in `push_stats::waiting`
   std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;
-  /// Separate queues, because users can make their own endpoints hang.
-  request_queue to_vendors_;
-  request_queue to_others_;
+  push_request_queue queue_;
 };
 
 } // namespace
