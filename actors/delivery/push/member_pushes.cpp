@@ -8,7 +8,6 @@
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 
-#include <numeric>
 #include <set>
 
 namespace caucus {
@@ -32,12 +31,12 @@ task<std::size_t> member_pushes::notify(conv_id conv) {
     co_return std::size_t{0};
   // Pages of members run concurrently, because each page waits for push
   // services and for a commit.
-  std::vector<task<std::size_t>> pages;
+  std::vector<task<page_result>> pages;
   for (user_id after;;) {
     if (!leads_(shard_of(conv)))
       co_return error_with(errc::unavailable);
     const auto users = deps_.state->reachable(conv, after, limits::push_page);
-    pages.push_back(notify_page(conv, news->after, users));
+    pages.push_back(notify_page(conv, *news, users));
     if (news->deleted != message_seq{})
       pages.push_back(recheck_page(conv, news->deleted, users));
     if (users.size() < limits::push_page)
@@ -45,10 +44,15 @@ task<std::size_t> member_pushes::notify(conv_id conv) {
     after = users.back();
     AWAIT(delay(self_, limits::push_page_pause));
   }
-  const auto counts = AWAIT(when_all(std::move(pages)));
-  const command finished = finish_unpushed{conv, news->seq, news->round};
-  AWAIT(commit(shard_of(conv), finished));
-  co_return std::accumulate(counts.begin(), counts.end(), std::size_t{0});
+  const auto results = AWAIT(when_all(std::move(pages)));
+  if (std::ranges::all_of(results, &page_result::is_complete)) {
+    const command finished = finish_unpushed{conv, news->seq, news->round};
+    AWAIT(commit(shard_of(conv), finished));
+  }
+  std::size_t notified = 0;
+  for (const auto& result : results)
+    notified += result.notified;
+  co_return notified;
 }
 
 member_pushes::page
@@ -91,16 +95,19 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
   return found;
 }
 
-/// Retries the users whose shards are unavailable. Fails only if this node has
-/// lost the leadership of the conversation's shard.
-task<std::size_t> member_pushes::notify_page(conv_id conv, message_seq after,
-                                             std::vector<user_id> users) {
+/// Retries the users whose shards are unavailable, until the conversation has
+/// newer work for the other members. The next scan then includes these users
+/// again. Fails only if this node has lost the leadership of the conversation's
+/// shard.
+task<member_pushes::page_result>
+member_pushes::notify_page(conv_id conv, storage::unpushed_row news,
+                           std::vector<user_id> users) {
   for (std::size_t notified = 0;;) {
-    auto due = read_page(conv, after, users);
+    auto due = read_page(conv, news.after, users);
     if (!leads_(shard_of(conv))) // the replica may have been deleted
       co_return error_with(errc::unavailable);
     if (due.offers.empty())
-      co_return notified;
+      co_return page_result{notified};
     const auto results = AWAIT(offer(std::move(due.offers)));
     note_pushed change{conv};
     for (const auto& result : results.users) {
@@ -116,15 +123,19 @@ task<std::size_t> member_pushes::notify_page(conv_id conv, message_seq after,
     }
     AWAIT(record(std::move(change)));
     if (due.records.empty())
-      co_return notified;
+      co_return page_result{notified};
     AWAIT(wait_to_retry(conv));
+    const auto latest = deps_.state->unpushed_of(conv);
+    if (latest && (latest->seq != news.seq || latest->round != news.round))
+      co_return page_result{notified, false};
   }
 }
 
 /// Queues a check in the shard of each user whose notification may show a
 /// deleted message. Returns the number of checks.
-task<std::size_t> member_pushes::recheck_page(conv_id conv, message_seq deleted,
-                                              std::vector<user_id> users) {
+task<member_pushes::page_result>
+member_pushes::recheck_page(conv_id conv, message_seq deleted,
+                            std::vector<user_id> users) {
   note_pushed change{conv};
   for (const auto& user : users) {
     const auto member = deps_.state->member(conv, user);
@@ -132,7 +143,7 @@ task<std::size_t> member_pushes::recheck_page(conv_id conv, message_seq deleted,
       change.members.push_back({.user = user, .needs_check = true});
   }
   AWAIT(record(change));
-  co_return change.members.size();
+  co_return page_result{change.members.size()};
 }
 
 task<std::vector<push_offer>>

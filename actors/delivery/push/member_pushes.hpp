@@ -37,11 +37,16 @@ private:
     std::map<user_id, pushed_member> records; // to store for each offer
   };
 
+  struct page_result {
+    std::size_t notified = 0;
+    bool is_complete = true; // false if a member's shard was unavailable
+  };
+
   [[nodiscard]] page read_page(const conv_id& conv, message_seq after,
                                const std::vector<user_id>& users) const;
-  task<std::size_t> notify_page(conv_id conv, message_seq after,
+  task<page_result> notify_page(conv_id conv, storage::unpushed_row news,
                                 std::vector<user_id> users);
-  task<std::size_t> recheck_page(conv_id conv, message_seq deleted,
+  task<page_result> recheck_page(conv_id conv, message_seq deleted,
                                  std::vector<user_id> users);
   /// Returns the user's display name. Empty if the name equals the user id, or
   /// if the lookup fails.

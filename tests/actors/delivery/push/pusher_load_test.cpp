@@ -171,4 +171,36 @@ TEST_CASE_FIXTURE(
   CHECK(stats->failed.load() == 1);
 }
 
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "a shard without a leader delays only its own users' pushes") {
+  user_id other = bob;
+  for (int i = 0; replicas->contains(shard_of(other)); ++i)
+    other = user_id{"u" + std::to_string(i)};
+  const auto shard = shard_of(other);
+  add(shard);
+  kill(pusher);
+  start();
+  run_at(shard, create_user{other, "", "", 1});
+  run_at(shard, caucus::register_device{
+                  other, {"phone", push_kind::webhook, "https://x", "s", ""}});
+  const auto hub = make_hub_of({bob, other});
+  const auto count_sent = [this] {
+    for (int i = 0; i < 10; ++i) {
+      advance(limits::push_delay);
+      answer(200);
+    }
+    return stats->sent.load();
+  };
+  auto& actors = services->actors;
+  actors.leaders.forget(shard, actors.node);
+  say(hub);
+  CHECK(count_sent() == 1);
+  say(hub);
+  CHECK(count_sent() == 2);
+  actors.leaders.learn({shard, log_term{2}, actors.node, true});
+  CHECK(count_sent() == 3);
+  CHECK(waiting() == 0);
+}
+
 } // namespace pusher_load_test
