@@ -75,6 +75,10 @@ inline constexpr std::size_t push_jobs_max = 4096;
 /// Maximum pushes awaiting retry, so that a failing push service cannot block
 /// the others. Above this limit, failed pushes are not retried.
 inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
+/// This part of `push_jobs_max` is reserved for users whose devices all use
+/// well-known push services. Their retries may exceed `push_waiting_max` by
+/// half as much.
+inline constexpr std::size_t push_vendor_jobs_min = 512;
 /// Maximum in-flight push requests, each using one or two sockets. More are
 /// queued.
 inline constexpr std::size_t push_requests_max = 64;

@@ -303,7 +303,8 @@ private:
                                  const push_offer& offer) const {
     auto& store = *deps_.state;
     return !jobs_.contains(key) && has_room(key.user)
-           && !is_backlogged(key.user) && jobs_.size() < limits::push_jobs_max
+           && !is_backlogged(key.user)
+           && is_below_jobs_max(jobs_.size(), key.user)
            && jobs_of(key.shard, key.user).all < limits::push_user_jobs_max
            && paused_until(user, deps_.now()) == 0
            && !store.blocks(key.user, offer.author)
@@ -378,10 +379,12 @@ private:
     }
     if (at == jobs_.end() && jobs_.size() >= limits::push_jobs_max)
       return false;
-    if (is_backlogged(key.user)) {
+    if (is_backlogged(key.user)
+        || (at == jobs_.end() && !is_below_jobs_max(jobs_.size(), key.user))) {
       schedule_check(key.shard, now + in_ms(limits::push_delay));
       // Scan past this user only if custom endpoints have stalled the backlog.
       return queue_.count_to_vendors() < limits::push_backlog_max
+             && !requests_.empty()
              && now - requests_.begin()->second.queued_at
                   >= in_ms(limits::push_first_attempt_wait);
     }
@@ -635,8 +638,18 @@ private:
   [[nodiscard]] bool is_backlogged(const user_id& user) const {
     return requests_.size() >= limits::push_backlog_max
            && (queue_.count_to_vendors() >= limits::push_backlog_max
-               || !std::ranges::all_of(deps_.state->devices_of(user),
-                                       uses_vendor));
+               || !uses_only_vendors(user));
+  }
+
+  [[nodiscard]] bool uses_only_vendors(const user_id& user) const {
+    return std::ranges::all_of(deps_.state->devices_of(user), uses_vendor);
+  }
+
+  /// Whether the user may add to `count` jobs or requests.
+  [[nodiscard]] bool is_below_jobs_max(std::size_t count,
+                                       const user_id& user) const {
+    return count < limits::push_jobs_max - limits::push_vendor_jobs_min
+           || (count < limits::push_jobs_max && uses_only_vendors(user));
   }
 
   /// Returns nothing if the request cannot be built, for example because the
@@ -750,7 +763,7 @@ private:
   }
 
   void settle(const job_key& key, const job_ptr& job) {
-    const auto step = job->next([this] { return is_crowded(); });
+    const auto step = job->next([&] { return is_crowded(key.user); });
     for (const auto& [device, why] : job->take_given_up())
       give_up(key, *job, device, why);
     if (const auto first_attempt = job->first_attempt;
@@ -777,7 +790,7 @@ private:
   void postpone(const job_key& key, const job_ptr& job, mono_ms until) {
     schedule_check(key.shard, until);
     job->postpone(until);
-    if (is_crowded())
+    if (is_crowded(key.user))
       erase_job(key);
   }
 
@@ -815,18 +828,20 @@ private:
     return at != jobs_.end() && at->second == job;
   }
 
-  [[nodiscard]] bool is_crowded() const {
+  [[nodiscard]] bool is_crowded(const user_id& user) const {
     const auto max = limits::push_waiting_max;
     if (jobs_.size() <= max) // fast path
       return false;
     const auto waiting = std::ranges::count_if(
       jobs_, [](const auto& entry) { return !entry.second->busy(); });
-    return static_cast<std::size_t>(waiting) > max;
+    const auto reserve
+      = uses_only_vendors(user) ? limits::push_vendor_jobs_min / 2 : 0;
+    return static_cast<std::size_t>(waiting) > max + reserve;
   }
 
   /// Whether the user may queue more HTTP requests. A job makes one per device.
   [[nodiscard]] bool has_room(const user_id& user) const {
-    return requests_.size() < limits::push_jobs_max
+    return is_below_jobs_max(requests_.size(), user)
            && queue_.count(user) < limits::push_user_requests_max;
   }
 

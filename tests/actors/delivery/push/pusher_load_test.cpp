@@ -162,7 +162,17 @@ TEST_CASE_FIXTURE(
   set_device("phone", false);
   run_at(shard_of(bob), caucus::register_device{
                           bob, {"phone", push_kind::fcm, "token", "", ""}});
-  say(make_hub(limits::push_backlog_max / 16, 16));
+  SUBCASE("a backlog of requests") {
+    say(make_hub(limits::push_backlog_max / 16, 16));
+  }
+  SUBCASE("a full queue") {
+    // One scan starts all stored notifications before a backlog can form.
+    const auto users = make_people(limits::push_jobs_max / 20 + 1, 20);
+    const auto hub = make_hub_of(users);
+    say(hub);
+    for (const auto& user : users)
+      run_at(shard_of(user), queue_push{user, hub, message_seq{1}, wall_ms});
+  }
   settle();
   REQUIRE(sender->requests.size() == limits::push_requests_max);
   say();
