@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Measures durable sends through a local three-node cluster (see the results in docs/internals/scaling.md). Waits for
-# rebalancing to finish, runs `caucus load` against one node, and kills another node under load. Takes about a minute.
+# rebalancing to finish, runs `caucus load` against one node, and kills another node under load. Then measures a single
+# node as the baseline.
 #
 # Usage: cluster.sh [BUILD_DIR [short | full]]       (default: build/release)
-#   short  measure only the sends, without the failover
-#   full   also measure 1, 2 and 5 nodes, and the connection capacity of 3 (4 minutes more)
+#   short  measure only the sends on three nodes
+#   full   also measure 2 and 5 nodes, and the connection capacity of 3 (4 minutes more)
 # CAUCUS_BENCH_DIR sets the parent of the data directories, and thus the disk to measure.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
@@ -151,6 +152,8 @@ if [ "${2:-}" != short ]; then
   load cluster-3-one --connections 1 --window 1 --seconds 5
   generate "$caucus" probe disk --dir "$work" --seconds 3 >"$results/disk-cluster.json"
   kill_one
+  stop_nodes
+  measure 1
 fi
 stop_nodes
 if [ "${2:-}" = full ]; then
@@ -158,7 +161,7 @@ if [ "${2:-}" = full ]; then
   await_settled 3
   crowd
   stop_nodes
-  for count in $(sized "1 2 5" 1); do
+  for count in $(sized "2 5" ""); do
     measure "$count"
     stop_nodes
   done

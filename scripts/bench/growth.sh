@@ -2,12 +2,15 @@
 # Measures history reads, startup time and throughput of a node with a large database, for docs/internals/scaling.md.
 # The data is written directly through the storage layer. Takes several minutes and 6 GB of disk.
 #
-# Usage: growth.sh [BUILD_DIR [MESSAGES]...]     (default: 100 k, 1 M, 10 M)
+# Usage: growth.sh [BUILD_DIR [short] [MESSAGES]...]     (default: 100 k, 1 M, 10 M)
+#   short  skip the throughput, which has to wait for the search index
 # There is one conversation per ten messages, and the longest holds a tenth of all messages.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"
 . "$root/scripts/bench/common.sh"
+is_short=false
+[ "${2:-}" != short ] || { is_short=true && shift; }
 sizes=("${@:2}")
 [ "${#sizes[@]}" != 0 ] || sizes=(100000 1000000 10000000)
 
@@ -32,13 +35,13 @@ load() {
 
 milliseconds() { date +%s%3N; }
 
-# caucus_fill writes faster than RocksDB compacts. Waits for compaction to finish, which shows as
-# CPU usage below a tenth of a core.
-await_compaction() {
-  local before now=-10 end=$((SECONDS + 600))
+# caucus_fill writes faster than RocksDB compacts, and builds no search index. Waits for the node to finish
+# both, which shows as CPU usage below a tenth of a core.
+await_idle() {
+  local before now=-10 end=$((SECONDS + 3600))
   while before="$now" && now="$(awk '{ print $14 + $15 }' "/proc/$server/stat")" \
     && ((now - before >= 10)); do
-    [ "$SECONDS" -lt "$end" ] || fail "the node was still busy after 600 s"
+    [ "$SECONDS" -lt "$end" ] || fail "the node was still busy after an hour"
     sleep 1
   done
 }
@@ -52,7 +55,7 @@ measure() {
   fill "$1" --json "$results/fill-$1.json"
   say "reading 50-message history pages from a conversation of $(($1 / 10)) messages"
   fill "$1" --pages "$(sized 20000 10)" --json "$results/pages-$1.json"
-  say "measuring startup time and throughput"
+  say "measuring startup time"
   for _ in 1 2 3; do
     stop_node
     bytes="$(du -sb "$work/data" | cut -f1)"
@@ -60,10 +63,13 @@ measure() {
     start_node
     times+=($(($(milliseconds) - began)))
   done
-  await_compaction
-  load "full-history-$1" --scenario history --conv g:1 --depth "$(($1 / 10))" --users 2 \
-    --connections 2 --window 1 --seconds 3
-  load "full-send-$1" --scenario send --connections 32 --window 256 --seconds 4
+  if ! "$is_short"; then
+    say "waiting for compactions and the search index, then measuring throughput"
+    await_idle
+    load "full-history-$1" --scenario history --conv g:1 --depth "$(($1 / 10))" --users 2 \
+      --connections 2 --window 1 --seconds 3
+    load "full-send-$1" --scenario send --connections 32 --window 256 --seconds 4
+  fi
   stop_node
   printf '{"ready_ms": [%s], "bytes": %s}\n' "$(IFS=,; echo "${times[*]}")" \
     "$bytes" >"$results/start-$1.json"
