@@ -8,8 +8,7 @@ Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one t
        python3 bench/report table FOLDER     prints the tables
        python3 bench/report write FOLDER PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
-       python3 bench/report document NUMBERS.json   updates scaling.md, and the capacity table in README.md
-       python3 bench/report document FOLDER  the same, but replaces only the results that FOLDER contains
+       python3 bench/report document FOLDER  publishes the results in build/day or build/goals
        python3 bench/report readme FOLDER    updates docs/speed
 """
 
@@ -19,7 +18,7 @@ import sys
 
 from actors import actor_rows, measure_medians
 from compare import figure_changes, part_changes
-from document import document_files
+from document import document_files, results_file
 from figures import bad_parts
 from page import page
 from readme import readme_files
@@ -59,18 +58,15 @@ def main(arguments):
             runs = Run.of_file(before), Run.of_file(after)
             print(as_text(figure_changes(*runs)) + "\n")
             print(as_text(part_changes(*runs)))
-        case ["document", source]:
-            published = ROOT / "docs/internals/measured.json"
-            if pathlib.Path(source).is_dir():
-                run = Run.of_file(published)
-                run.measured |= Run.of_folder(source).measured
-            else:
-                run = Run.of_file(source)
+        case ["document", folder]:
+            run = Run.of_folder(folder)
+            if not run.measured:
+                sys.exit(f"{folder} has no results")
             if bad := list(bad_parts(run)):
-                sys.exit("scaling.md was not changed, because this run has problems: " + "; ".join(bad))
+                sys.exit("no document was changed, because this run has problems: " + "; ".join(bad))
             for path, text in document_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
-            run.save(published)
+            run.save(ROOT / results_file(run))
         case ["readme", folder]:
             run = Run.of_folder(folder)
             for path, text in readme_files(ROOT, run).items():

@@ -1,32 +1,13 @@
-"""Replaces the tables in docs/internals/scaling.md by those of a run."""
+"""Generates the published tables of `./dev bench --day` and `./dev bench --goals`."""
 
 import sys
 
-from curves import all_curves
-from figures import number
-from plots import exponent
-from tables import figure_rows, peer_rows
+from figures import GOALS, number
+from tables import rows_of_figures, with_unit
 
-
-def curve_rows(run):
-    yield "metric", "sizes", "measured", "grows as"
-    for _, x_name, y_name, series in all_curves(run):
-        for name, points in series.items():
-            points = [(x, y) for x, y in points if y > 0]
-            if len(points) > 1:
-                yield (
-                    f"{name}, {y_name}".removesuffix(", "),
-                    ", ".join(number(x) for x, _ in points) + " " + x_name,
-                    ", ".join(number(y) for _, y in points),
-                    f"x^{exponent(points):.2f}",
-                )
-
-
-def peers_in_short(run):
-    """Returns the table that compares chat servers, without the guarantees that bench/peers/README.md lists."""
-    rows = [row[:6] + row[8:9] for row in peer_rows(run)]
-    rows[0] = rows[0][:-1] + ("CPU per delivery, 1000 users, 20 messages per second",)
-    return rows
+DAY_PARTS = {"one node": "day-1", "three nodes": "day-3"}
+# The results that the README shows. The sizing guide shows all others.
+README_ROWS = ("concurrent users", "delivery p99", "peak memory")
 
 
 def measured(run, *path):
@@ -37,21 +18,32 @@ def measured(run, *path):
 
 
 def day_rows(run):
-    yield "", "concurrent users per core", "delivery p99", "CPU utilisation", "memory"
-    for name, part in (("one node", "day-1"), ("three nodes", "day-3")):
-        yield (
-            name,
-            f"**{number(measured(run, part, 'users'))}**",
-            f"{measured(run, part, 'delivery', 'p99_us') / 1000:.0f} ms",
-            f"{100 * measured(run, part, 'server', 'cpu_share'):.0f} %",
-            f"{number(measured(run, part, 'server', 'rss_bytes') / 1e6)} MB",
-        )
+    yield "", "concurrent users per core", "delivery p99", "CPU utilisation", "peak memory"
+    for name, part in DAY_PARTS.items():
+        values = {row["name"]: row["value"] for row in measured(run, part, "rows")}
+        users, p99, memory = (values[row] for row in README_ROWS)
+        cpu = 100 * measured(run, part, "server", "cpu_share")
+        yield name, f"**{number(users)}**", f"{p99:.0f} ms", f"{cpu:.0f} %", f"{number(memory)} MB"
 
 
 def sizing_rows(run):
-    yield "", "one node", "three nodes"
-    for pair in zip(*(run.get(part, "rows") or [] for part in ("day-1", "day-3"))):
-        yield pair[0]["name"], *(f"{number(row['value'])} {row.get('unit', '')}" for row in pair)
+    yield "", *DAY_PARTS
+    for pair in zip(*(measured(run, part, "rows") for part in DAY_PARTS.values())):
+        if pair[0]["name"] not in README_ROWS:
+            yield pair[0]["name"], *(with_unit(row["value"], row.get("unit", "")) for row in pair)
+
+
+def count_rows(run):
+    yield "figure", "measured", "goal", "met"
+    for row in measured(run, "day-counts", "rows"):
+        # The sizing guide has the serial share, whose goal applies to a node at its capacity.
+        if "max" in row and not row["name"].startswith("serial share"):
+            yield row["name"], number(row["value"]), f"<= {row['max']}", "yes" if row["value"] <= row["max"] else "no"
+
+
+def goal_rows(run):
+    """Returns a row for every goal, even if the run lacks its result."""
+    return rows_of_figures(figure for part in GOALS for figure in part(run) if figure.goal)
 
 
 def with_table(text, heading, rows):
@@ -65,21 +57,26 @@ def with_table(text, heading, rows):
     return f"{head}\n## {heading}\n" + "\n".join(lines[:first] + rows + lines[last:])
 
 
-def document(text, run):
-    for heading, rows in (
-        ("Concurrent users per core", sizing_rows(run)),
-        ("Benchmark results", figure_rows(run)),
-        ("Other servers", peers_in_short(run)),
-        ("How cost grows", curve_rows(run)),
-    ):
-        text = with_table(text, heading, rows)
-    return text
+# Maps each file of raw results to its tables, as (page, heading, rows).
+DAY_FILE, GOALS_FILE = "docs/internals/measured_day.json", "docs/internals/measured.json"
+TABLES = {
+    DAY_FILE: (
+        ("README.md", "How fast", day_rows),
+        ("docs/guides/sizing.md", "Measured", sizing_rows),
+        ("docs/internals/scaling.md", "Work per user", count_rows),
+    ),
+    GOALS_FILE: (("docs/internals/scaling.md", "Performance goals", goal_rows),),
+}
+
+
+def results_file(run):
+    """Returns the file in which RUN is published."""
+    return DAY_FILE if any(name.startswith("day-") for name in run.measured) else GOALS_FILE
 
 
 def document_files(root, run):
     """Returns {path: new text} for the checkout ROOT."""
-    scaling, readme = root / "docs/internals/scaling.md", root / "README.md"
     return {
-        scaling: document(scaling.read_text("utf-8"), run),
-        readme: with_table(readme.read_text("utf-8"), "How fast", day_rows(run)),
+        root / page: with_table((root / page).read_text("utf-8"), heading, rows(run))
+        for page, heading, rows in TABLES[results_file(run)]
     }

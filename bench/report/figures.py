@@ -4,8 +4,8 @@ import dataclasses
 
 from run import is_bad
 
-# The sizes of the clusters that scripts/bench/spread.sh measures.
-SPREAD_NODES = (3, 5, 9, 15)
+# The smallest and the largest cluster that scripts/bench/spread.sh measures.
+SPREAD_NODES = (3, 15)
 
 
 @dataclasses.dataclass
@@ -314,24 +314,13 @@ def real_clients(run):
             yield at_most(*result, row["max"], **baseline) if "max" in row else Figure(*result, **baseline)
 
 
+# The results that `./dev bench --goals` measures.
+GOALS = (fan_out, sends, idle, cluster, killed, growth, actors, replication, spread, quiet_pairs, overload)
+
+
 def all_figures(run):
     """Yields the report's results. If only some benchmarks ran, omits the results that were not measured."""
-    for part in (
-        real_clients,
-        fan_out,
-        sends,
-        peers_durable,
-        idle,
-        cluster,
-        killed,
-        growth,
-        actors,
-        replication,
-        spread,
-        quiet_pairs,
-        large_groups,
-        overload,
-    ):
+    for part in (real_clients, *GOALS, peers_durable, large_groups):
         for figure in part(run):
             if run.whole or figure.value is not None:
                 yield figure

@@ -12,7 +12,7 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent))
 
 from actors import ROWS, actor_rows, measure_ns  # noqa: E402
 from compare import figure_changes, part_changes  # noqa: E402
-from document import document_files, with_table  # noqa: E402
+from document import DAY_FILE, TABLES, document_files, goal_rows, with_table  # noqa: E402
 from figures import all_figures, bad_parts  # noqa: E402
 from page import page, plots_of  # noqa: E402
 from plots import decades, exponent, plot  # noqa: E402
@@ -56,7 +56,7 @@ class Report(unittest.TestCase):
         run = Run({**FACTS, "whole": True}, {"idle": part})
         rows = {row[0]: row for row in figure_rows(run)}
         self.assertEqual(rows["F4 memory per idle connection"][-1], "not measured")
-        self.assertEqual(sum(name.startswith("F") for name in rows), 30)
+        self.assertEqual(sum(name.startswith("F") for name in rows), 28)
 
     def test_messages_lost_with_a_killed_node_are_reported(self):
         part = {"good": False, "ack": {"max_us": 1e6}, "read_back": {"acknowledged": 9, "lost": 2, "doubled": 1}}
@@ -168,19 +168,30 @@ class Report(unittest.TestCase):
             "# A\n\n## B\n\nSaid.\n\n| x | y |\n|---|---|\n| 1 | 2 |\n\n| kept |\n",
         )
 
-    def test_scaling_md_matches_measured_json(self):
-        run = Run.of_file(ROOT / "docs/internals/measured.json")
-        for path, text in document_files(ROOT, run).items():
-            self.assertEqual(path.read_text("utf-8"), text)
+    def test_the_published_tables_match_their_raw_results(self):
+        for file in TABLES:
+            for path, text in document_files(ROOT, Run.of_file(ROOT / file)).items():
+                self.assertEqual(path.read_text("utf-8"), text)
 
-    def test_the_rows_of_the_day_benchmark_reach_scaling_md(self):
-        run = Run.of_file(ROOT / "docs/internals/measured.json")
-        run.measured["day-compare-1"] = {"rows": [{"name": "CPU", "value": 5, "unit": "ms", "baseline": 10, "max": 6}]}
+    def test_the_rows_of_the_day_benchmark_reach_their_pages(self):
+        run = Run.of_file(ROOT / DAY_FILE)
+        run.measured["day-counts"]["rows"] += [{"name": "syncs", "value": 7, "max": 6}, {"name": "hits", "value": 1}]
         for nodes in (1, 3):
-            run.measured[f"day-{nodes}"]["rows"] = [{"name": "memory", "value": nodes, "unit": "MB"}]
-        text = document_files(ROOT, run)[ROOT / "docs/internals/scaling.md"]
-        self.assertIn("| CPU | 5 ms | the previous release: 10 ms | 0.50x | <= 6 ms | yes |", text)
-        self.assertIn("| memory | 1 MB | 3 MB |", text)
+            run.measured[f"day-{nodes}"]["rows"].append({"name": "disk", "value": nodes, "unit": "MB"})
+        pages = document_files(ROOT, run)
+        self.assertIn("| syncs | 7 | <= 6 | no |", pages[ROOT / "docs/internals/scaling.md"])
+        self.assertIn("| disk | 1 MB | 3 MB |", pages[ROOT / "docs/guides/sizing.md"])
+        del run.measured["day-3"]
+        with self.assertRaisesRegex(SystemExit, "day-3"):
+            document_files(ROOT, run)
+
+    def test_a_comparison_with_the_previous_release_has_a_ratio(self):
+        run = run_of(day_compare_1={"rows": [{"name": "CPU", "value": 5, "unit": "ms", "baseline": 10, "max": 6}]})
+        self.assertIn(("CPU", "5 ms", "the previous release: 10 ms", "0.50x", "<= 6 ms", "yes"), figure_rows(run))
+
+    def test_a_goal_without_a_result_stays_in_the_published_table(self):
+        _, *rows = goal_rows(run_of())
+        self.assertEqual({row[-1] for row in rows}, {"not measured"})
 
     def test_the_readme_and_its_chart_match_their_run(self):
         run = Run.of_file(ROOT / "docs/speed/run.json")

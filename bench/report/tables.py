@@ -29,8 +29,12 @@ def with_unit(value, unit):
 
 
 def figure_rows(run):
-    yield "figure", "measured", "baseline from the same run", "ratio", "goal", ""
-    for each in all_figures(run):
+    return rows_of_figures(all_figures(run))
+
+
+def rows_of_figures(figures):
+    yield "figure", "measured", "baseline from the same run", "ratio", "goal", "met"
+    for each in figures:
         beside = each.beside and f"{each.beside}: " + with_unit(each.limit, each.unit)
         yield (
             each.name,

@@ -6,7 +6,7 @@ bench="$root/build/release/caucus_bench"
 case "${1:-}" in
   "" | --benchmark_*) targets=(caucus_bench) ;;
   --sockets | --day | --maintenance | --operations) targets=(caucusd caucus) ;;
-  --full | --choose | --readme)
+  --full | --goals | --choose | --readme)
     targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
     ;;
   --compare)
@@ -14,7 +14,7 @@ case "${1:-}" in
     exec python3 "$root/bench/report" compare "$2" "$3"
     ;;
   -h | --help)
-    echo "Usage: ./dev bench [--sockets | --full | --day | --maintenance | --operations | --choose | --readme | --compare A.json B.json]"
+    echo "Usage: ./dev bench [--sockets | --goals | --full | --day | --maintenance | --operations | --choose | --readme | --compare A.json B.json]"
     echo "With Google Benchmark's options, such as --benchmark_filter=REGEX, it prints that library's output."
     exit 0
     ;;
@@ -35,15 +35,38 @@ case "$1" in
 esac
 [ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 
+parts_failed=()
+
 # Runs one benchmark. If it fails, the others still run, and the report has partial results.
 part() {
   say "$1, $((SECONDS / 60)) min elapsed"
   "${@:2}" || parts_failed+=("$1")
 }
 
+if [ "$1" = --goals ]; then
+  build="$root/build/release"
+  export CAUCUS_BENCH_RESULTS="$root/build/goals"
+  rm -rf "$CAUCUS_BENCH_RESULTS"
+  mkdir "$CAUCUS_BENCH_RESULTS"
+  SECONDS=0
+  part "actors" timeout 300 "$bench" --benchmark_out_format=json --benchmark_out="$CAUCUS_BENCH_RESULTS/actors.json" \
+    --benchmark_filter='^(bare_(request|enqueue)|fan_out_to_connections/1000/|lease_ids_by_actor/64|link_.*/4096)'
+  part "one node" "$root/scripts/bench/load.sh"
+  part "clusters" "$root/scripts/bench/cluster.sh"
+  part "inter-node traffic" "$root/scripts/bench/spread.sh" "$build" 3 15
+  part "many low-traffic conversations" "$root/scripts/bench/pairs.sh"
+  for shape in pairs room commands failover; do
+    part "overload ($shape)" "$root/scripts/bench/overload.sh" "$build" "$shape"
+  done
+  part "other chat servers" "$root/scripts/bench/peers.sh" "$build" caucus redis_chat centrifugo nats
+  part "large database" "$root/scripts/bench/growth.sh" "$build" short 10000000
+  part "the report" python3 "$root/bench/report" table "$CAUCUS_BENCH_RESULTS"
+  [ "${#parts_failed[@]}" = 0 ] || fail "these benchmarks failed, see above: ${parts_failed[*]}"
+  exit 0
+fi
+
 if [ "${1:-}" = --full ]; then
   [ $# = 1 ] || fail "usage: ./dev bench --full"
-  parts_failed=()
   CAUCUS_BENCH_RESULTS="$(mktemp -d)"
   export CAUCUS_BENCH_RESULTS
   trap 'rm -rf "$CAUCUS_BENCH_RESULTS"' EXIT
