@@ -86,7 +86,7 @@ test("a purge starts only one early backup, also after --backup-to has changed",
   const moved = join(place, "moved");
   for (let i = 0; i < 3; ++i) await succeeds(adminAt(node, "backup")); // the old backups have higher numbers
   await node.stop();
-  node.args = node.args.with(node.args.indexOf("--backup-to") + 1, moved);
+  node.args = node.args.map((arg, i, args) => (args[i - 1] === "--backup-to" ? moved : arg));
   await node.up();
   await succeeds(adminAt(node, "backup"));
   const backups = () => readdirSync(moved, { recursive: true }).filter(path => path.includes("backups/"));
