@@ -15,28 +15,15 @@ const attempts = 3;
 const patience = 20000;
 const listenersCount = 20; // receive-only clients, in addition to the senders
 const goingAway = 4000; // close code
-// A draining node redirects its clients in batches, 250 ms apart. `goaway` events within this time
-// count as one batch.
-const togetherMs = 120;
+// With so few clients, each I/O thread of a draining node redirects one client per `limits::control_tick`.
+const tickMs = 250;
 
 let cluster;
 
 before(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await Cluster.start(3, { args: ["--io-threads", "1"] });
 });
 after(() => cluster?.remove());
-
-/// Returns how many clients received `goaway` in each batch.
-function batches(times) {
-  const sizes = [];
-  let last = -Infinity;
-  for (const at of times.toSorted((a, b) => a - b)) {
-    if (at - last > togetherMs) sizes.push(0);
-    ++sizes[sizes.length - 1];
-    last = at;
-  }
-  return sizes;
-}
 
 /// Opens a client that only listens, and reconnects to the node that a `goaway` event names.
 async function listen(node, account) {
@@ -80,6 +67,8 @@ test("a drain rejects no command and loses no client", async () => {
     );
     const took = Math.round(performance.now() - begin);
     await traffic.everyoneWrites();
+    await until("a goaway for each client", () => going.every(each => each.goaways.length + each.refusals.length > 0));
+    for (const each of going) assert.deepEqual(each.refusals, []);
 
     const told = [...(await Promise.all(listeners.map(({ left }) => left))), ...going.flatMap(each => each.goaways)];
     assert.equal(told.length, listenersCount + going.length);
@@ -87,17 +76,16 @@ test("a drain rejects no command and loses no client", async () => {
       assert(urls.includes(url), `sent to ${url}`);
       assert(delay_ms > 0);
     }
-    const sizes = batches(told.map(one => one.at));
-    assert(sizes.length >= 4 && Math.max(...sizes) <= told.length / 2, `clients left in batches of ${sizes}`);
+    // Check only that no event is early. If this process stalls, it receives many events at once.
+    const times = told.map(one => Math.ceil(one.at - begin)).sort((a, b) => a - b);
+    for (const [i, ms] of times.entries()) assert(ms >= (i - 1) * tickMs, `clients left after ${times} ms`);
     for (const each of traffic.roamers) {
       assert.deepEqual(each.refusals, []);
       assert.notEqual(each.visited.at(-1), leaving);
       assert.equal(each.visited.length, going.includes(each) ? 2 : 1);
     }
     console.log(
-      `drain: ${told.length} clients sent away in batches of ${
-        sizes
-      }, the last one gone after ${took} ms; the slowest command took ${Math.round(traffic.history.slowest(begin))} ms`,
+      `drain: ${told.length} clients sent away, the last one gone after ${took} ms; the slowest command took ${Math.round(traffic.history.slowest(begin))} ms`,
     );
 
     // The drained node redirects new clients, so only the others are checked.
