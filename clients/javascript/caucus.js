@@ -224,7 +224,7 @@ export class CaucusClient extends BatchCommands {
 
   on(name, handler) {
     // Register the handler anyway, because a newer server may send this event.
-    if (!CLIENT_EVENTS.includes(name) && name !== "_author")
+    if (!CLIENT_EVENTS.includes(name) && name !== "_author" && name !== "_added")
       warnOnce(this, `unknown event "${String(name)}"; known: ${CLIENT_EVENTS.join(", ")}`);
     return this.#events.on(name, handler);
   }
@@ -664,6 +664,7 @@ export class CaucusClient extends BatchCommands {
         this.#inbox.takeGroupLevel(event.group_level);
         return this.emit(event.ev, event);
       case "conv.added":
+        this.emit("_added", event);
         return this.#inbox.takeAdded(event);
       case "conv.expired":
         return this.#inbox.takeExpired(event);

@@ -46,10 +46,9 @@ export class Presence {
       this.#timer.unref?.(); // do not keep a Node.js process alive
     });
     client.on("state", ({ state }) => state === "connecting" && !client.knows("presence.get") && this.#rows.clear());
-    // The server starts pushing the other user's presence with the first direct message, so refresh it then.
-    client.on("entries", ({ conversation: { peer }, entries }) => {
-      if (peer && entries[0]?.seq === 1) this.invalidate([peer]);
-    });
+    // The server starts pushing the other user's presence shortly after the first direct message, and then repeats
+    // `conv.added`. A refresh at the message itself would miss a change in between.
+    client.on("_added", ({ kind, members = [] }) => kind === "direct" && this.invalidate(members));
     const needsOnlyStatus = user => this.#freshness.get(user) === STATUS && this.#rows.has(user);
     const options = { client, timers, batch: BATCH_MAX };
     this.#loader = new Loader({

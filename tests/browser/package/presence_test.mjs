@@ -5,6 +5,7 @@ import { describe, it } from "node:test";
 import { Emitter } from "../../../clients/javascript/client/emitter.js";
 import { Typists } from "../../../clients/javascript/client/typists.js";
 import { Presence } from "../../../clients/javascript/store/presence.js";
+import { connected, oneConversation } from "../support/client.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 describe("the presence of visible users", () => {
@@ -59,6 +60,18 @@ describe("the presence of visible users", () => {
       ["32 online", "20 offline"],
     );
     assert.deepEqual([presence.get("away0").status, presence.get("away1").status], ["online", "away"]);
+  });
+
+  it("is refreshed whenever a direct conversation is announced", async () => {
+    const node = oneConversation(1);
+    const { client, timers } = await connected(node);
+    const presence = new Presence(client, { timers, onChange() {} });
+    for (const kind of ["direct", "direct", "group"]) {
+      node.tell({ ev: "conv.added", conv: "c", kind, members: [client.me, "ben"] });
+      presence.want("ben");
+      await settled();
+    }
+    assert.equal(node.count("presence.get"), 2);
   });
 
   it("is requested again after the retry delay of a rejection", async () => {

@@ -106,10 +106,10 @@ describe("a snapshot", () => {
   });
 
   it("has a watched peer's presence, even if the first direct message arrives before the response", async () => {
-    const { client, store } = await withStore();
+    const { node, store } = await withStore();
     store.watchPresence("ben");
     await null; // the request is now in flight
-    client.emit("entries", { conversation: { conv: "c", peer: "ben" }, entries: [{ seq: 1 }], changed: [] });
+    node.tell({ ev: "conv.added", conv: "c", kind: "direct", members: ["ben"] });
     await settled();
     assert.equal(store.presence("ben").status, "online");
   });
