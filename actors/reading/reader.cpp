@@ -76,7 +76,7 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
       continue;
     if (query.with_second_factor)
       if (const auto credentials = store.credentials(user))
-        row->has_second_factor = credentials->second_factor.has_value();
+        credentials->fill_login_fields(*row);
     // The limit on conversations per user does not apply to the recipient of a
     // direct conversation, because each sender can start only one with them.
     const bool is_limited

@@ -192,6 +192,10 @@ void describe(auto& d, const user_row& row) {
   d.optional("second_factor", row.has_second_factor,
              "True if the user has enabled two-factor authentication (2FA). "
              "Omitted until an upgrade from 1.0 is finished.");
+  d.optional("jwt_only", row.is_jwt_only,
+             "True if external JWTs open the account by its username, because "
+             "it is not linked to a `sub`. Omitted until an upgrade from 1.0 "
+             "is finished.");
   d.optional("bot", row.is_bot, "True for a bot with a member key.");
   d.optional("restricted", row.restricted, api::restricted);
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));

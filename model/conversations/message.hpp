@@ -367,12 +367,17 @@ struct user_row {
   /// True for the account of a member key (an API key with the role `member`).
   /// Never changes.
   bool is_bot = false;
+  /// True if external JWTs open the account by its username. Not stored, but
+  /// filled in together with `has_second_factor`.
+  bool is_jwt_only = false;
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
     added_field{&user_row::is_active, 3},
     added_field{&user_row::has_second_factor, 4},
-    added_field{&user_row::groups, 4}, added_field{&user_row::is_bot, 4}};
+    added_field{&user_row::groups, 4},
+    added_field{&user_row::is_bot, 4},
+    added_field{&user_row::is_jwt_only, 4}};
 
   [[nodiscard]] notify_level group_level() const noexcept {
     return groups ? groups->level : notify_level::all;

@@ -74,6 +74,13 @@ struct credentials_row {
     added_field{&credentials_row::second_factor, 3},
     added_field{&credentials_row::jwt_issuer, 4},
     added_field{&credentials_row::awaits_default_groups, 4}};
+
+  /// Fills in the fields of `row` that derive from the credentials.
+  void fill_login_fields(user_row& row) const {
+    row.has_second_factor = second_factor.has_value();
+    row.is_jwt_only
+      = !row.removal && tokens.issuer != 0 && tokens.issuer != key_issuer();
+  }
 };
 
 struct logins_row {

@@ -191,9 +191,11 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
   // has no `sub`, and the account was created by a JWT of the same issuer.
   if (who.subject.empty() && is_hash_of_any(named.jwt_issuer, names))
     co_return AWAIT(enter_with_jwt(who, named));
-  // A revoked JWT must not link an account.
-  if (who.subject.empty()
-      || (is_jwt_only && !(is_sso && named.tokens.allows(who.token))))
+  // An unlinked account stores no `sub`, so only a username that is the `sub`
+  // proves ownership. A revoked JWT must not link an account either.
+  const bool may_adopt = is_sso && who.user.value() == who.subject
+                         && named.tokens.allows(who.token);
+  if (who.subject.empty() || (is_jwt_only && !may_adopt))
     co_return who;
   auto link = AWAIT(find_link(at, who.issuer, who.subject));
   // Saves a Raft command that the user's shard would reject.
@@ -205,8 +207,6 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
       link = *made;
     else if (!is_jwt_only || code_of(made) != errc::overloaded) // a full disk
       co_return made.error();
-    // Audit the link, because the account had no `sub` to verify the JWT
-    // against.
     if (is_jwt_only && link.account && link.mapped == who.user)
       at.services->audit.add(
         {.role = "jwt", .action = "op=sso.link user=" + who.user.value()},

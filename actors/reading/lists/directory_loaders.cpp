@@ -82,10 +82,10 @@ std::vector<std::string> match_by_rows(list_source source,
   return matches;
 }
 
-void load_second_factor(list_source source, user_row& user) {
+void load_login_fields(list_source source, user_row& user) {
   ++source.work.rows;
-  const auto credentials = source.store.credentials(user.user);
-  user.has_second_factor = credentials && credentials->second_factor;
+  if (const auto credentials = source.store.credentials(user.user))
+    credentials->fill_login_fields(user);
 }
 
 } // namespace
@@ -101,7 +101,7 @@ std::optional<user_row> load_row(list_source source,
                                  const std::string& position) {
   auto user = source.store.user(user_id{position});
   if (user && query.with_second_factor)
-    load_second_factor(source, *user);
+    load_login_fields(source, *user);
   return user;
 }
 
@@ -116,7 +116,7 @@ std::optional<user_row> load_row(list_source source,
   if (!user || !is_shown_at(position, storage::listing_of(*user), query.text))
     return std::nullopt;
   if (query.with_second_factor)
-    load_second_factor(source, *user);
+    load_login_fields(source, *user);
   return user;
 }
 

@@ -61,7 +61,10 @@ describe("account linking", () => {
   test("SSO and a JWT with the same issuer and sub open one account, in either order", async () => {
     await useNewIssuer();
     await viaJwt("id-early", "id-early");
+    await viaJwt("id-app", "id-app");
     await enableSso();
+    await viaJwt("id-app", "id-app");
+    await until("the audit line", () => node.said.includes("msg=audit role=jwt op=sso.link user=id-app "));
     await viaSso("id-early", "id-early", "early");
     await viaJwt("id-early", "id-early");
     await viaJwt("id-bob", "id-bob");
@@ -97,21 +100,33 @@ describe("account linking", () => {
     await admin(1, /user/, "sso", "link", "dan", "--sub", "id-dan");
   });
 
-  test("with user=, only the SSO provider's sub links accounts", async () => {
+  test("with user=, a JWT links a new account to its sub, but never an existing one", async () => {
+    const unlinked = async () =>
+      (await shop.ask("user.list")).users.filter(row => row.jwt_only && !row.disabled).map(row => row.user);
     await useNewIssuer(",user=login");
     await viaJwt("eli", "1", { login: "eli" });
     await viaJwt("fay", "1", { login: "fay" });
     await enableSso();
-    await viaJwt("eli", "1", { login: "eli" });
-    await until("the audit line", () => node.said.includes("msg=audit role=jwt op=sso.link user=eli "));
+    // A temporary holder of the username keeps no access, and does not lock the owner out.
+    await viaJwt("eli", "2", { login: "eli" });
     await viaSso("eli2", "2", "eli");
+    await viaJwt("eli2", "2", { login: "other" });
+    await viaJwt("eli", "1", { login: "eli" });
+    assert.deepEqual((await unlinked()).sort(), ["eli", "fay"]);
+
+    await admin(0, /eli is linked/, "sso", "link", "eli", "--sub", "1");
     await viaSso("eli", "1");
     await rejectsToken(jwt("3", { login: "eli" }));
     await viaJwt("eli2", "2", { login: "eli" });
     await viaJwt("eli", "1", { login: "renamed" });
-    await viaJwt("eli", undefined, { login: "eli" });
     await rejectsToken(jwt(undefined, { login: "eli2" }));
     await viaJwt("fay", "1", { login: "fay" });
+
+    await viaJwt("kim", "4", { login: "kim" });
+    await viaSso("kim", "4");
+    await rejectsToken(jwt("3", { login: "kim" }));
+    await viaJwt("kim", undefined, { login: "kim" });
+    assert.deepEqual(await unlinked(), ["fay"]);
   });
 
   test("issuer-moves restores the accounts of the old URL, and keeps those of new users", async () => {
