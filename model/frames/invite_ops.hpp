@@ -200,6 +200,12 @@ struct invite_info {
         "InviteState",
         "The link's state. A link also counts as `revoked` if its group was "
         "deleted, or if its creator may no longer invite users."));
+    d.optional(
+      "suspended",
+      api::when(state == invite_state::revoked && !invite.revoked, true),
+      "True if the state is `revoked` without a call of "
+      "`invite.revoke`. The link may work again if its creator "
+      "regains the permission to invite users.");
   }
 };
 

@@ -76,7 +76,9 @@ async function revoke(invite, client, list) {
   )
     return;
   await client.revokeInvite(invite.id);
-  list.update(invites => invites.map(other => (other.id === invite.id ? { ...other, state: "revoked" } : other)));
+  list.update(invites =>
+    invites.map(other => (other.id === invite.id ? { ...other, state: "revoked", suspended: false } : other)),
+  );
 }
 
 async function findInvite(client, wanted, after) {
@@ -91,7 +93,7 @@ async function show(invite, store, list) {
 
 function rowOf(invite, store, list) {
   const { client, profiles, me } = store;
-  const { creator, state } = invite;
+  const { creator, state, suspended } = invite;
   return h(
     "li",
     { "data-id": invite.id },
@@ -104,11 +106,10 @@ function rowOf(invite, store, list) {
       "span",
       { class: "record-actions" },
       state === "active"
-        ? [
-            creator === me && textButton(t("Show"), () => list.attempt(() => show(invite, store, list))),
-            textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)), "quiet danger"),
-          ]
-        : h("span", { class: "role" }, endedTexts()[state]),
+        ? creator === me && textButton(t("Show"), () => list.attempt(() => show(invite, store, list)))
+        : h("span", { class: "role" }, suspended ? t("Disabled") : endedTexts()[state]),
+      (state === "active" || suspended) &&
+        textButton(t("Revoke"), () => list.attempt(() => revoke(invite, client, list)), "quiet danger"),
     ),
   );
 }

@@ -59,6 +59,8 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
   it("makes and revokes links, and deletes groups, in /admin", async () => {
     const conv = await club.group("ben", "Spam");
     const { id } = await club.ask("ben", "invite.create", { conv });
+    // A link that is only suspended must be revocable too.
+    await club.ask("olga", "conv.put", { conv, rights: { invite: false } });
     const olga = await club.visit("olga", "admin");
     const { page } = olga;
     await openTab(olga, "Invite links");
