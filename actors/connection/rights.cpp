@@ -148,6 +148,11 @@ void write_details(const audit_fields& put, const frame::conv_put& command) {
     put("public", std::optional{true});
 }
 
+void write_details(const audit_fields& put,
+                   const frame::invite_accept& command) {
+  put("invite", loggable_invite_id(command.code));
+}
+
 /// Logs the host that will receive the user's push notifications. The rest of
 /// the URL may contain a secret.
 void write_details(const audit_fields& put,
@@ -239,6 +244,17 @@ bool needs_recent_login(const frame::op& op) {
          || holds_alternative<frame::hook_create>(op);
 }
 
+bool grants_access(const frame::op& op) {
+  if (const auto* update = get_if<frame::conv_update>(&op))
+    return update->open.value_or(false) || update->policy.has_value();
+  return holds_alternative<frame::conv_add>(op)
+         || holds_alternative<frame::conv_roles>(op)
+         || holds_alternative<frame::conv_unban>(op)
+         || holds_alternative<frame::invite_create>(op)
+         || holds_alternative<frame::invite_accept>(op)
+         || holds_alternative<frame::hook_create>(op);
+}
+
 audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (declared.audit == audited::never)
@@ -246,6 +262,8 @@ audit_step audit_of(user_role role, const frame::command& command) {
   // Audit the deletion of one's own account: it needs no privilege, but cannot
   // be undone.
   if (holds_alternative<frame::account_remove>(command.op))
+    return audit_step::log;
+  if (grants_access(command.op))
     return audit_step::log;
   if (role != user_role::service)
     return declared.sender == user_role::member ? audit_step::none

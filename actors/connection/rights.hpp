@@ -56,6 +56,10 @@ struct acting_user {
 /// `invite.create` has its own check, which depends on settings.
 [[nodiscard]] bool needs_recent_login(const frame::op& op);
 
+/// Whether the command can grant access that outlasts the caller's session.
+/// Such commands are audited for every role, to trace a stolen token's use.
+[[nodiscard]] bool grants_access(const frame::op& op);
+
 enum class audit_step : std::uint8_t { none, count, log };
 
 /// Returns whether a command is written to the audit log, only counted, or

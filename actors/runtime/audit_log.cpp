@@ -51,6 +51,11 @@ bool audit_log::add_limited(const audit_event& event, errc outcome,
   return true;
 }
 
+bool audit_log::admit_grant(std::uint64_t source, rate_bucket::time now) const {
+  constexpr auto limit = rate::per_minute(limits::audit_grants_per_minute);
+  return grant_buckets_[source % grant_buckets_.size()].take(limit, now) == 0;
+}
+
 audited_request::audited_request(const audit_log& log, const audit_event& event)
   : log_(log), fields_(format_audit_event(event)
                        + " request=" + std::to_string(++log.last_request_)) {

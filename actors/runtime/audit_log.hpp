@@ -46,11 +46,17 @@ public:
   bool add_limited(const audit_event& event, errc outcome, std::uint64_t source,
                    rate_bucket::time now) const;
 
+  /// Whether the rate limit allows logging a member's access grant. `source`
+  /// identifies the member.
+  [[nodiscard]] bool admit_grant(std::uint64_t source,
+                                 rate_bucket::time now) const;
+
 private:
   friend class audited_request;
 
   mutable std::atomic<std::uint64_t> last_request_{0};
   mutable std::array<rate_bucket, limits::audit_buckets> buckets_{};
+  mutable std::array<rate_bucket, limits::audit_buckets> grant_buckets_{};
 };
 
 /// Writes one audit log line before a request runs, so that a crash cannot hide

@@ -23,6 +23,11 @@ inline constexpr std::size_t invite_id_size = 8;
 
 [[nodiscard]] bool valid_invite_code(std::string_view code) noexcept;
 
+/// The invite id for the audit log. Empty if a client's `code` is malformed.
+[[nodiscard]] inline std::string loggable_invite_id(std::string_view code) {
+  return valid_invite_code(code) ? invite_id(code) : std::string{};
+}
+
 /// The shard that stores the invite: the chat group's shard, or the creator's
 /// shard if the invite is for no group. Accepts a full code or only the invite
 /// id.

@@ -99,12 +99,10 @@ reply_task run_in_connection(command_context context,
                             ? "registration is closed on this server"
                             : "only admins may invite users to this server");
   if (context.by.role == user_role::admin
-      && is_invite_for_admins(policy, has_group)) {
-    context.audit(request);
-    if (policy.mode != registration::open
-        && context.client.is_admin_with_old_login())
-      return refuse_command(errc::login_too_old, {});
-  }
+      && is_invite_for_admins(policy, has_group)
+      && policy.mode != registration::open
+      && context.client.is_admin_with_old_login())
+    return refuse_command(errc::login_too_old, {});
   return store_invite(context, std::move(request));
 }
 

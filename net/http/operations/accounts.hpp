@@ -186,6 +186,10 @@ struct account_register : net::credentials {
     d.error(errc::forbidden, "Registration is closed or requires an activation "
                              "link, or the link is invalid.");
   }
+
+  void audit(audit_line& line) const {
+    line.add("invite", loggable_invite_id(invite));
+  }
 };
 
 /// Login and `token_refresh` update the user's session list, but are declared
@@ -373,6 +377,10 @@ struct sign_on_finish : sign_on_step {
     d.error(errc::forbidden,
             "The identity provider did not confirm the login, or the user is "
             "not allowed on this server. See `detail` for the cause.");
+  }
+
+  void audit(audit_line& line) const {
+    line.add("invite", loggable_invite_id(invite));
   }
 };
 

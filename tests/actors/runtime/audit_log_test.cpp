@@ -46,4 +46,13 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(fail(1, std::chrono::minutes{1}));
 }
 
+TEST_CASE_FIXTURE(fixture, "audited grants have their own limit per member") {
+  const auto now = rate_bucket::time{} + std::chrono::hours{1};
+  for (std::uint32_t i = 0; i < limits::audit_grants_per_minute; ++i)
+    REQUIRE(log.admit_grant(1, now));
+  CHECK_FALSE(log.admit_grant(1, now));
+  CHECK(log.admit_grant(2, now));
+  CHECK(log.add_limited(event, errc::forbidden, 1, now));
+}
+
 } // namespace audit_log_test

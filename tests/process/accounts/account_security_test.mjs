@@ -137,6 +137,57 @@ test("with an old login, an admin manages members as in 1.0.0, but reads no invi
   }
 });
 
+test("the grants of a group owner's stolen token can be traced and revoked", async () => {
+  await operate("PUT", "admin/settings/registration", { value: "open" });
+  const [owner, guest] = await node.accounts("olga", "gus");
+  const root = await node.login("root");
+  async function run({ token }, op, fields) {
+    const { ok, err } = await post("commands", { op, ...fields }, token);
+    assert.equal(err, undefined, op);
+    return ok;
+  }
+  const { conv } = await run(owner, "conv.create", { kind: "group", title: "Plans", members: [] });
+  await run(owner, "conv.add", { conv, members: ["bob"] });
+  await run(owner, "conv.update", { conv, members: ["bob"], role: "admin" });
+  await run(owner, "conv.update", { conv, open: true });
+  const hook = await run(owner, "hook.create", { conv, name: "Backdoor" });
+  const { id, code } = await run(owner, "invite.create", { conv });
+  await run(guest, "invite.accept", { code });
+  await post("register", { user: "mole", password, invite: code });
+
+  async function assertBlocked() {
+    assert.equal((await run(root, "invite.list", { conv })).invites[0].state, "revoked");
+    assert.equal((await post("register", { user: "late", password, invite: code })).code, "forbidden");
+    const { status } = await fetch(node.http + hook.path, { method: "POST", body: '{"text":"x"}' });
+    assert([403, 404].includes(status), `${status}`);
+  }
+  await run(root, "user.put", { user: "olga", disabled: true });
+  await run(root, "user.logout", { user: "olga" });
+  await assertBlocked();
+  const [suspended] = (await run(root, "invite.list", { conv })).invites;
+  await run(root, "invite.revoke", { id });
+  await run(root, "hook.revoke", { conv, id: (await run(root, "hook.list", { conv })).hooks[0].id });
+  await run(root, "conv.update", { conv, open: false });
+  await run(root, "conv.remove", { conv, members: ["bob", "gus", "mole"] });
+  await run(root, "user.put", { user: "olga", disabled: false });
+  await assertBlocked();
+  assert.equal((await call(node, owner.token, "GET", "logins")).status, 401);
+  assert.equal((await run(root, "invite.list", { conv })).invites[0].suspended, undefined);
+  assert.equal(suspended.suspended, true);
+
+  for (const action of [
+    `conv.add conv=${conv} members=bob`,
+    `conv.update conv=${conv} members=bob new_role=admin`,
+    `conv.update conv=${conv} open=true`,
+    `hook.create conv=${conv}`,
+    `invite.create conv=${conv}`,
+  ])
+    await logged(new RegExp(`by=olga role=member op=${action} credential=.* outcome=ok`));
+  await logged(new RegExp(`by=gus role=member op=invite.accept invite=${id} .* outcome=ok`));
+  await logged(new RegExp(`op=account.register invite=${id} user=mole .*outcome=ok`));
+  for (const secret of [code, hook.path]) assert(!node.said.includes(secret));
+});
+
 test("session-lifetime applies to password logins and old signing keys, but not to backends", async () => {
   const first = await post("login", { user: "root", password });
   assert.equal(daysUntil(first.expires_ms), 30);

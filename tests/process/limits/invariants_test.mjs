@@ -127,10 +127,13 @@ function refusal(command, { as, who }, open) {
   return may ? undefined : "forbidden";
 }
 
+const grants = ["conv.add", "conv.update by owner", "conv.unban", "invite.create", "invite.accept", "hook.create"];
+
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
   if (as ? command.site === "connection" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // reads no user's data
+  if (grants.includes(command.name)) return 1;
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.op === "conv.join" && open));
   if (by !== "shop") return who === "root" && (needsRole || command.sender !== "all users") ? 1 : 0;
