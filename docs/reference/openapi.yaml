@@ -11,7 +11,8 @@ info:
     objects of at most 128 KiB, or 8 KiB for logins and unauthenticated requests.
 
     Clients MUST ignore unknown fields. The server rejects unknown
-    fields in requests that modify data.
+    fields in requests that modify data. It also rejects `null` in access control fields such as `for`,
+    even if the schema allows it for the sake of code generators. Omit such a field instead.
 
     Any request can return these errors:
 
@@ -4994,6 +4995,7 @@ components:
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
+          x-omitempty: true
         title:
           $ref: "#/components/schemas/Title"
         topic:
@@ -5307,6 +5309,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: Returns only members with these user ids.
+          x-omitempty: true
     ConvMoveCommand:
       type: object
       description: Moves a conversation between the caller's main list, favourites and archive.
@@ -5461,6 +5464,7 @@ components:
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
+          x-omitempty: true
         data:
           $ref: "#/components/schemas/NewData"
         public:
@@ -5584,6 +5588,7 @@ components:
           maxItems: 100
           items:
             $ref: "#/components/schemas/UserId"
+          x-omitempty: true
         role:
           $ref: "#/components/schemas/MemberRole"
     ConvUpdatedEvent:
@@ -6363,6 +6368,7 @@ components:
             type: string
             minLength: 1
           description: Returns only events of these types.
+          x-omitempty: true
         wait_s:
           type: integer
           minimum: 0
@@ -6818,6 +6824,7 @@ components:
           maxItems: 50
           items:
             $ref: "#/components/schemas/UserId"
+          x-omitempty: true
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
         ts:
@@ -6837,6 +6844,7 @@ components:
           maxItems: 20
           items:
             $ref: "#/components/schemas/ImportedReaction"
+          x-omitempty: true
         pinned:
           type: boolean
           default: false
@@ -6852,6 +6860,7 @@ components:
           maxItems: 10
           items:
             $ref: "#/components/schemas/FileRef"
+          x-omitempty: true
         hook:
           $ref: "#/components/schemas/Name"
           description: The name of the incoming webhook that posted the message.
@@ -6868,6 +6877,7 @@ components:
           items:
             $ref: "#/components/schemas/Action"
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
+          x-omitempty: true
         once:
           type: boolean
           default: false
@@ -6881,6 +6891,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The users who may click a button. Defaults to all members.
+          x-omitempty: true
         counts:
           type:
             - array
@@ -6892,6 +6903,7 @@ components:
             minimum: 0
             format: int64
           description: The vote count for each button in `actions`. Omitted until the first vote.
+          x-omitempty: true
         decided:
           $ref: "#/components/schemas/Decision"
     ImportedReaction:
@@ -8176,6 +8188,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The mentioned users. If omitted, the server updates the mentions according to the changes in `body.text`.
+          x-omitempty: true
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
     MsgGetCommand:
@@ -8420,6 +8433,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The mentioned users. If omitted, the server extracts mentions from `body.text`.
+          x-omitempty: true
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
         from:
@@ -8446,6 +8460,7 @@ components:
           items:
             $ref: "#/components/schemas/FileRef"
           description: The files to attach. Each must be a completed upload to this conversation.
+          x-omitempty: true
         link_preview:
           type: string
           minLength: 1
@@ -8465,6 +8480,7 @@ components:
           items:
             $ref: "#/components/schemas/Action"
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
+          x-omitempty: true
         once:
           type: boolean
           default: false
@@ -8478,6 +8494,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The users who may click a button. Defaults to all members.
+          x-omitempty: true
     MsgVotesCommand:
       type: object
       description: Lists the votes in a poll, ordered by user id.
@@ -9175,6 +9192,7 @@ components:
           maxItems: 5000
           items:
             $ref: "#/components/schemas/UserId"
+          x-omitempty: true
         data:
           $ref: "#/components/schemas/NewData"
         public:
@@ -9219,6 +9237,7 @@ components:
           items:
             $ref: "#/components/schemas/SettingFile"
           description: The files that `value` refers to, in order of appearance. To keep a stored file, omit it here and give `STORED` as its path, as in `secret=STORED`. The `issuer` and `url` must be unchanged.
+          x-omitempty: true
         confirm:
           type: boolean
           default: false
@@ -9269,6 +9288,7 @@ components:
             type: string
             minLength: 1
           description: The event types to deliver. Only stored events are supported. Defaults to all types.
+          x-omitempty: true
         conversations:
           type:
             - array
@@ -9277,6 +9297,7 @@ components:
           items:
             $ref: "#/components/schemas/ConvId"
           description: The conversations whose events are delivered. Defaults to all conversations.
+          x-omitempty: true
         check:
           $ref: "#/components/schemas/CheckOptions"
     QuietHours:
@@ -9735,6 +9756,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The mentioned users. If omitted, the server extracts mentions from `body.text`.
+          x-omitempty: true
         mentions_all:
           $ref: "#/components/schemas/MentionScope"
         from:
@@ -9761,6 +9783,7 @@ components:
           items:
             $ref: "#/components/schemas/FileRef"
           description: The files to attach. Each must be a completed upload to this conversation.
+          x-omitempty: true
         link_preview:
           type: string
           minLength: 1
@@ -9780,6 +9803,7 @@ components:
           items:
             $ref: "#/components/schemas/Action"
           description: Buttons that users can click with `msg.act`. Without `once`, the buttons form a poll.
+          x-omitempty: true
         once:
           type: boolean
           default: false
@@ -9793,6 +9817,7 @@ components:
           items:
             $ref: "#/components/schemas/UserId"
           description: The users who may click a button. Defaults to all members.
+          x-omitempty: true
     SentTime:
       type: integer
       minimum: 1

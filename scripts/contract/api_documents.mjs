@@ -154,14 +154,15 @@ function describeRoute(contract, operation, route, schemas) {
   };
 }
 
-/// Declares that the optional lists of a request may be null, which the server treats as absent. Otherwise a generated
-/// Java client sends `[]` for an omitted list, which has a different meaning.
+/// Makes generated clients omit the optional lists that the caller has not set. A Java client sends `[]` unless the list
+/// is nullable, and a Go client sends null for a nullable list unless it has `x-omitempty`. The server treats null as
+/// absent, except in access control fields such as `for`, where it rejects null.
 function withNullableLists(request, schemas) {
   const properties = { ...request.properties };
   for (const [name, schema] of Object.entries(properties)) {
     const list = { ...schemas[schema.$ref && nameOf(schema)], ...schema, $ref: undefined };
     if (list.type === "array" && !request.required?.includes(name))
-      properties[name] = { ...list, type: ["array", "null"] };
+      properties[name] = { ...list, type: ["array", "null"], "x-omitempty": true };
   }
   return { ...request, properties };
 }

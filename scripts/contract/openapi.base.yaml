@@ -10,7 +10,8 @@ info:
     objects of at most 128 KiB, or 8 KiB for logins and unauthenticated requests.
 
     Clients MUST ignore unknown fields. The server rejects unknown
-    fields in requests that modify data.
+    fields in requests that modify data. It also rejects `null` in access control fields such as `for`,
+    even if the schema allows it for the sake of code generators. Omit such a field instead.
 
     Any request can return these errors:
 

@@ -61,6 +61,7 @@ function makeCompiler(doc) {
     "paths",
     "components",
     "discriminator",
+    "x-omitempty",
   ]);
   ajv.addSchema(strict(structuredClone(doc)), "doc");
   return pointer => {
