@@ -11,7 +11,7 @@ import { Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { rest, until } from "../lib/wait.mjs";
 import { WebSites, article } from "../lib/web_sites.mjs";
-import { checkFields, exportKinds, readExport, writeExports } from "./exports.mjs";
+import { checkFields, checkUserFields, exportKinds, readExport, writeExports } from "./exports.mjs";
 import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
 import { startProvider } from "./sign_on.mjs";
 import { Story, storyArgs as args } from "./story.mjs";
@@ -97,6 +97,18 @@ async function writeArchive(name, node, folders, session) {
   ]);
 }
 
+/// Writes a full backup, and enough incremental ones to exceed `limits::backup_inline_segments_max`. Returns requests
+/// and expected responses that depend on each backup.
+async function writeBackups(node, story) {
+  const exchanges = [];
+  for (let i = 0; i < 66; ++i) {
+    exchanges.push(await story.addNote(`backup-${i}`));
+    const { code, text } = await adminAt(node, "backup", "--dir", join(node.data, "../backup"));
+    assert.equal(code, 0, text);
+  }
+  return exchanges;
+}
+
 async function freezeRows(node) {
   await switchFeedOn(node);
   const story = new Story(node);
@@ -107,8 +119,7 @@ async function freezeRows(node) {
     () => `story.mjs to write these rows: ${lacking}`,
     missing => (lacking = missing.filter(kind => !isTransient(kind))).length === 0,
   );
-  const backup = await adminAt(node, "backup", "--dir", join(node.data, "../backup"));
-  assert.equal(backup.code, 0, backup.text);
+  exchanges.push(...(await writeBackups(node, story)));
   await story.prepareWork();
   const crashes = await catchWork(node, story);
   await writeArchive("data.tar.xz", node, ["backup", ...Object.keys(crashes)], { exchanges, crashes });
@@ -121,6 +132,7 @@ async function freezeLogs(node) {
   const folder = dirname(node.data);
   await writeExports(node, story.key, folder);
   checkFields(readExport(join(folder, "export")));
+  checkUserFields(readExport(join(folder, "export_of_ann")));
   await writeArchive("logs.tar.xz", node, ["data", ...Object.keys(exportKinds)], { exchanges, key: story.key });
 }
 

@@ -10,7 +10,7 @@ import { until } from "../lib/wait.mjs";
 
 // Stored identities depend on the issuer, so the issuer URL must never change.
 const port = 10093;
-const issuer = `http://127.0.0.1:${port}`;
+export const issuer = `http://127.0.0.1:${port}`;
 export const signOnArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
 export const deviceUrl = `${issuer}/push`;
 export const checkUrl = `${issuer}/check`;

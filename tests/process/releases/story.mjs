@@ -13,7 +13,7 @@ import { parallel, until } from "../lib/wait.mjs";
 import { pixel } from "../lib/web_sites.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { command, replay, send } from "./exchanges.mjs";
-import { checkUrl, deviceUrl, signOn, signOnArgs } from "./sign_on.mjs";
+import { checkUrl, deviceUrl, issuer, signOn, signOnArgs } from "./sign_on.mjs";
 
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
@@ -74,6 +74,10 @@ export class Story {
     return backEnd(this.#node, adminToken(this.#node))(method, `admin/${path}`, body);
   }
 
+  #set(name, value) {
+    return this.#operate(`settings/${name}`, "PUT", { value });
+  }
+
   #uploadPicture(metadata) {
     return upload(this.#node, this.#tokens.ann, pixel, { filetype: "image/png", ...metadata });
   }
@@ -107,13 +111,16 @@ export class Story {
     if (purges) await this.#operate("purge");
     await this.#meet();
     await this.#talk();
+    await this.#followThreads();
     await this.#askQuestions();
     await this.#shareFiles();
     await this.#moderate();
     await this.#setRules();
     await this.#openDoors();
     await this.#gatherCrowd();
+    await this.#linkIdentities();
     await this.#setPreferences();
+    await this.#setDefaultLevels();
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
@@ -129,6 +136,7 @@ export class Story {
     for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay", "kim", "lou"))
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
+    this.#tokens.bot = await addKey(node, "bot", "member");
     await Client.open(node, await signOn(node, Date.now())); // stays online
     await this.#ask("shop", "user.put", {
       user: "buyer",
@@ -138,7 +146,7 @@ export class Story {
       rights: { profile: true },
     });
     await this.#ask("ann", "profile.set", { name: "Ann Åberg", about: "Tea", avatar: await this.#uploadPicture() });
-    for (const user of ["ann", "buyer", "eve"]) this.#read("shop", "user.info", { user });
+    for (const user of ["ann", "bot", "buyer", "eve", "kim"]) this.#read("shop", "user.info", { user });
     this.#read("bob", "user.search", { text: "aberg" });
     this.#writes.push({
       method: "POST",
@@ -159,7 +167,7 @@ export class Story {
       { ...logIn, body: kim, status: 401, answer: { code: "otp_required" } },
       { ...logIn, body: { ...kim, otp }, status: 200, answer: { user: "kim" } },
     );
-    await this.#operate("settings/server-name", "PUT", { value: "Story" });
+    await this.#set("server-name", "Story");
     this.#writes.push({ method: "GET", path: "/api/v1/register", status: 200, answer: { server_name: "Story" } });
   }
 
@@ -223,23 +231,24 @@ export class Story {
       answer: {},
     });
     const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
-    const { seq } = await this.#ask("ann", "msg.send", first);
+    const { seq, id } = await this.#ask("ann", "msg.send", first);
     this.#read("ann", "msg.send", first); // a retry gets the original response
-    await this.#ask("ann", "msg.edit", { conv, seq, cid: "edit", body: { text: "Lunch at noon?" } });
-    await this.#ask("cat", "msg.react", { conv, seq, reaction: "👍" });
-    await this.#ask("ann", "msg.pin", { conv, seq });
-    await say("cat", "reply", "Yes", { reply_to: seq });
+    await this.#ask("ann", "msg.edit", { conv, seq, id, cid: "edit", body: { text: "Lunch at noon?" } });
+    await this.#ask("cat", "msg.react", { conv, seq, id, reaction: "👍" });
+    await this.#ask("ann", "msg.pin", { conv, seq, id });
+    await say("cat", "reply", "Yes", { reply_to: seq, reply_to_id: id });
     const aside = await say("bob", "aside", "Soup?", { reply_to: seq, thread_only: true });
     await this.#ask("cat", "mark.thread", { conv, seq: aside.seq, thread: seq });
     await say("ann", "all", "Now!", { mentions_all: "everyone" });
     const url = "http://news.test/";
     const { code } = await this.#ask("ann", "link.preview", { conv, url });
     await say("ann", "link", url, { link_preview: code });
-    await this.#ask("cat", "msg.delete", { conv, seq: (await say("cat", "oops", "Oops")).seq });
+    const oops = await say("cat", "oops", "Oops");
+    await this.#ask("cat", "msg.delete", { conv, seq: oops.seq, id: oops.id });
     await this.#ask("dan", "mark.read", { conv, seq });
     const text = "word ".repeat(300);
     const closed = await say("ann", "closed", text, { stream: true });
-    await this.#ask("ann", "msg.close", { conv, seq: closed.seq });
+    await this.#ask("ann", "msg.close", { conv, seq: closed.seq, id: closed.id });
     const open = await say("ann", "open", text, { stream: true });
     this.#read("ann", "msg.history", { conv, entries: true });
     this.#read("ann", "msg.history", { conv, thread: seq });
@@ -249,13 +258,33 @@ export class Story {
     this.#writes.push(this.#exchange("ann", "msg.append", { conv, seq: open.seq, offset: text.length, text: "more" }));
   }
 
+  async #followThreads() {
+    const forum = { conv: "a:forum" };
+    await this.#ask("shop", "conv.put", { ...forum, members: ["ann", "bob", "cat", "bot"] });
+    const { seq } = await this.#ask("ann", "msg.send", { ...forum, cid: "root", body: { text: "Plans?" } });
+    const thread = { ...forum, thread: seq };
+    const reply = { ...forum, body: { text: "Ship it" }, reply_to: seq, thread_only: true, in_thread: true };
+    await this.#ask("cat", "thread.follow", thread);
+    await this.#ask("bob", "msg.send", { ...reply, cid: "1" });
+    await this.#ask("bob", "thread.unfollow", thread);
+    await this.#ask("bot", "msg.send", { ...reply, cid: "2", mentions: ["cat"] });
+    this.#read("bot", "msg.history", thread);
+    for (const user of ["ann", "bob", "cat"]) {
+      this.#read(user, "thread.info", thread);
+      this.#read(user, "thread.list");
+    }
+  }
+
   async #askQuestions() {
-    const ask = async (cid, more) =>
-      (await this.#ask("ann", "msg.send", { conv, cid, body: { text: "Tea?" }, actions, ...more })).seq;
-    const seqs = [await ask("poll"), await ask("approval", { once: true, for: ["bob"] })];
-    for (const seq of seqs) await this.#ask("bob", "msg.act", { conv, seq, action: "y", cid: `${seq}` });
+    const ask = (cid, more) => this.#ask("ann", "msg.send", { conv, cid, body: { text: "Tea?" }, actions, ...more });
+    const questions = [await ask("poll"), await ask("approval", { once: true, for: ["bob"] })];
+    const seqs = questions.map(({ seq }) => seq);
+    for (const { seq, id } of questions)
+      await this.#ask("bob", "msg.act", { conv, seq, id, action: "y", cid: `${seq}` });
+    await this.#ask("shop", "msg.act", { as: "ann", conv, seq: seqs[0], action: "n", cid: "vote" });
     await this.#ask("ann", "msg.edit", { conv, seq: seqs[1], body: { text: "Tea!" } });
     this.#read("bob", "msg.get", { conv, seqs });
+    this.#read("bob", "msg.votes", { conv, seq: seqs[0] });
   }
 
   async #shareFiles() {
@@ -277,11 +306,13 @@ export class Story {
   }
 
   async #moderate() {
-    const { seq } = await this.#ask("dan", "msg.send", { conv, cid: "ad", body: { text: "Buy!" } });
-    await this.#ask("cat", "msg.report", { conv, seq, reason: "spam" });
+    const { seq, id } = await this.#ask("dan", "msg.send", { conv, cid: "ad", body: { text: "Buy!" } });
+    await this.#ask("cat", "msg.report", { conv, seq, id, reason: "spam" });
     await this.#ask("ann", "conv.mute", { conv, user: "dan", until: 4e12 });
     await this.#ask("dan", "conv.leave", { conv });
     await this.#ask("ann", "conv.remove", { conv, members: ["dan"] });
+    await this.#ask("shop", "conv.remove", { conv, members: ["dan", "lou"] }); // lou never joined
+    await this.#ask("ann", "conv.unban", { conv, user: "lou" });
     this.#read("ann", "conv.bans", { conv });
     this.#read("shop", "report.list");
     this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }), {
@@ -331,19 +362,45 @@ export class Story {
     );
   }
 
+  async #linkIdentities() {
+    await this.#set("jwt-issuer", `issuer=${issuer},audience=app,jwks_url=${issuer}/keys`);
+    await this.#set("issuer-moves", "from=https://old.test,to=https://new.test");
+    await this.#set("session-lifetime", "90d");
+    for (const { user, token } of await this.#node.accounts("pat", "ray")) {
+      await this.#operate(`users/${user}/sso/link`, "POST", { sub: `id-${user}` });
+      this.#writes.push(
+        { ...command(token, "conv.list"), status: 401, answer: {} },
+        { method: "POST", path: "/api/v1/login", body: { user, password }, status: 401, answer: {} },
+      );
+    }
+    await this.#operate("users/ray/sso/unlink", "POST", {});
+  }
+
   async #setPreferences() {
-    await this.#ask("cat", "conv.notify", { conv, level: "mentions" });
-    await this.#ask("cat", "conv.move", { conv, folder: "favourites" });
-    await this.#ask("cat", "conv.draft", { conv, draft: { text: "I think" } });
-    await this.#ask("cat", "notifications.set", {
+    await this.#ask("ann", "conv.notify", { conv, level: "mentions" });
+    await this.#ask("ann", "conv.move", { conv, folder: "favourites" });
+    await this.#ask("ann", "conv.draft", { conv, draft: { text: "I think" } });
+    await this.#ask("ann", "notifications.set", {
       quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Oslo" },
       hide_text: true,
     });
-    this.#read("cat", "notifications.get");
+    this.#read("ann", "notifications.get");
+    await this.#set("mobile-push-text", "on");
     // The read receipt copies the notification to the user's shard (the table `pushed`).
     await this.#ask("lou", "mark.read", { conv: "a:pushed", seq: await this.#pushTo("lou", "a:pushed") });
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
     for (const user of ["ann", "bob", "cat", "dan"]) this.#read(user, "conv.list");
+  }
+
+  async #setDefaultLevels() {
+    await this.#ask("cat", "notifications.set", { group_level: "mentions" });
+    await this.#ask("cat", "conv.notify", { conv, level: "all" });
+    for (const level of ["mentions", "default"]) await this.#ask("cat", "conv.notify", { conv: "a:forum", level });
+    await this.#set("group-notifications", "mentions");
+    await this.#node.accounts("tom");
+    await this.#ask("shop", "user.put", { user: "uma" });
+    await this.#set("group-notifications", "all"); // the users of prepareWork need push notifications
+    for (const user of ["cat", "tom", "uma"]) this.#read("shop", "notifications.get", { as: user });
   }
 
   /// Creates a conversation that is too large to delete in one batch, and extra users who are not part
@@ -371,6 +428,15 @@ export class Story {
       await this.#ask("gus", "msg.send", { ...large, cid: `${i}`, body: {}, files: [{ id }] });
     }
     await this.#addCrowd(large.conv, "extra", 1000); // more members than a background job handles in one batch
+  }
+
+  /// Sends a message to a conversation of its own. Returns a request and response that depend on the message.
+  async addNote(cid) {
+    const notes = { conv: "a:notes" };
+    const body = { text: cid };
+    await this.#ask("shop", "conv.put", notes);
+    const { seq } = await this.#ask("shop", "msg.send", { ...notes, cid, body });
+    return this.#exchange("shop", "msg.get", { ...notes, seqs: [seq] }, { messages: [{ body }] });
   }
 
   sendMessage() {
