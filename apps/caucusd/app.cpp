@@ -164,6 +164,7 @@ int run_node(node& self, const config& settings) {
 
 int run(int argc, const char* const* argv) {
   take_signals();
+  guard_stderr();
   ::umask(077); // data files contain messages and password hashes
   auto settings = parse(argc, argv);
   if (!settings)

@@ -9,13 +9,14 @@
 #include <spdlog/spdlog.h>
 
 #include <cstdlib>
+#include <iostream>
 #include <unistd.h>
 
 namespace caucus::node {
 
 namespace {
 
-/// Null before `start_logging`. Its thread keeps it alive.
+/// Null before `guard_stderr`. Its thread keeps it alive.
 log_output* stderr_output = nullptr;
 
 class log_output_sink final : public spdlog::sinks::base_sink<std::mutex> {
@@ -26,6 +27,21 @@ class log_output_sink final : public spdlog::sinks::base_sink<std::mutex> {
   }
 
   void flush_() override {}
+};
+
+/// Has no buffer, so any thread may use it.
+class log_output_streambuf final : public std::streambuf {
+  std::streamsize xsputn(const char* text, std::streamsize size) override {
+    stderr_output->write({text, static_cast<std::size_t>(size)});
+    return size;
+  }
+
+  int_type overflow(int_type character) override {
+    if (character != traits_type::eof())
+      stderr_output->write(
+        std::string(1, traits_type::to_char_type(character)));
+    return traits_type::not_eof(character);
+  }
 };
 
 void flush_log() {
@@ -39,6 +55,20 @@ bool is_log_stalled() {
   return stderr_output != nullptr && stderr_output->is_stalled();
 }
 
+void guard_stderr() {
+  const auto report_drops = [](std::uint64_t lines) {
+    if (const auto audit = spdlog::get("audit"))
+      audit->error("msg=log_lines_dropped lines={}", lines);
+  };
+  // Create spdlog's registry first, so that it outlives `flush_log` at exit.
+  (void)spdlog::default_logger();
+  stderr_output = log_output::start(STDERR_FILENO, report_drops).get();
+  std::atexit(flush_log);
+  // Never deleted, because std::cerr is flushed after static destructors run.
+  static auto* const buffer = new log_output_streambuf;
+  std::cerr.rdbuf(buffer);
+}
+
 void start_logging(const std::string& level) {
   auto logger = spdlog::create<log_output_sink>("caucusd");
   logger->set_pattern("%Y-%m-%dT%H:%M:%S.%eZ %l %v",
@@ -48,11 +78,6 @@ void start_logging(const std::string& level) {
   audit->set_level(spdlog::level::info);
   spdlog::register_logger(audit);
   spdlog::set_default_logger(std::move(logger));
-  const auto report_drops = [audit](std::uint64_t lines) {
-    audit->error("msg=log_lines_dropped lines={}", lines);
-  };
-  stderr_output = log_output::start(STDERR_FILENO, report_drops).get();
-  std::atexit(flush_log);
   set_invariant_logger([](std::string_view line) {
     spdlog::error("{}", line);
     flush_log(); // the process may abort next

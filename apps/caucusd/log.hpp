@@ -9,6 +9,11 @@
 
 namespace caucus::node {
 
+/// Starts the thread that writes to stderr, and routes std::cerr through it, so
+/// that a full pipe cannot block the process. Call once, before
+/// `start_logging`.
+void guard_stderr();
+
 /// Sets up the logger. Call once on the main thread, before logging anything.
 void start_logging(const std::string& level);
 

@@ -5,7 +5,7 @@ import { closeSync, constants, openSync, readSync, rmSync, writeSync } from "nod
 import { join } from "node:path";
 import { test } from "node:test";
 import { call } from "../lib/back_end.mjs";
-import { Node, tempDir } from "../lib/node.mjs";
+import { binary, Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -27,6 +27,11 @@ test("a node serves logins, and warns, while nobody reads its log", async t => {
     },
     { code: "EAGAIN" },
   );
+  // A second node refuses to start, and exits although it cannot print the reason.
+  const refusals = [["--no-such-option"], ["--data", node.data]].map(args =>
+    run(["-c", 'exec "$@" 2>"$0"', fifo, binary, ...args], { program: "sh" }),
+  );
+  for (const { code } of await Promise.all(refusals)) assert.equal(code, 2);
   await node.accounts("ann");
   assert.equal((await node.post("/api/v1/login", { user: "ann", password: "wrong" })).status, 401);
   const status = async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body;
