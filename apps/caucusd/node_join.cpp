@@ -32,6 +32,22 @@ bool knows_others(const cluster_map& map, node_id self) {
   });
 }
 
+/// Omits options with unreadable key files if the node may join a cluster,
+/// whose settings would override them.
+given_settings find_required_options(const config& options) {
+  auto required = options.settings;
+  if (options.cluster.listen && options.cluster.has_discovery())
+    for (const auto& [name, text] : options.settings)
+      try {
+        (void)load_setting_files(text);
+      } catch (const bad_setting& why) {
+        spdlog::warn("msg=key_file_unreadable name={} reason={}", name,
+                     quote_setting(why.what()));
+        required.erase(name);
+      }
+  return required;
+}
+
 } // namespace
 
 // The startup functions below throw on failure (see `stop_with`).
@@ -43,7 +59,8 @@ void node::find_identity(const wait_hooks& hooks) {
   // Validate the options before the node joins a cluster. `dry_run` repeats
   // these checks for --check-config, and `load_settings` for an existing node.
   if (!identity_.node)
-    (void)load_options(options_.settings, net::is_loopback(options_.host));
+    (void)load_options(find_required_options(options_),
+                       net::is_loopback(options_.host));
   if (options_.cluster.listen) {
     start_discovery();
     open_cluster_port();
@@ -196,6 +213,8 @@ void node::join(const wait_hooks& hooks) {
 }
 
 void node::complete_proposal(cluster::initial_cluster& draft) const {
+  // A new cluster takes its settings from these options, so all must be valid.
+  (void)load_options(options_.settings, net::is_loopback(options_.host));
   const auto secret
     = auth::load_or_create_secret(token_key_file(options_.data)).value();
   draft.token_secret = secret;

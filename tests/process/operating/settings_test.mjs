@@ -82,8 +82,9 @@ describe("a cluster whose third node has other options", () => {
   let first, third, account, ann, convs;
   before(async () => {
     first = await cluster.launch({ begins: true, args: ["--deny", "edit"] });
-    await cluster.launch();
-    third = await cluster.launch({ args: ["--keep-messages", "10s"] });
+    const second = await cluster.launch();
+    await second.prints(/msg=setting name=deny /); // the cluster has stored its settings
+    third = await cluster.launch({ args: ["--keep-messages", "10s", "--push-fcm", "key=/no/such/file.json"] });
     await cluster.ready();
     await cluster.leadersPlaced();
     [account] = await first.accounts("ann");
@@ -95,6 +96,7 @@ describe("a cluster whose third node has other options", () => {
   test("uses the first node's settings, and logs which option it ignores", async () => {
     await keepsMessages(ann, convs);
     assert.match(third.said, /msg=option_ignored name=keep-messages option="10s" setting="forever"/);
+    assert.match(third.said, /msg=option_ignored name=push-fcm /);
     await hasProblem(first, RegExp(`^WARNING[^]*node ${third.number} ignores its --keep-messages`));
   });
 
