@@ -204,12 +204,14 @@ public:
           !file.is_released() && !store_.find(key))
         store_.put(key, file_usage_row{file.size});
     });
-    std::map<user_id, std::uint64_t> totals;
+    user_id owner; // each user's rows are adjacent
+    std::uint64_t total = 0;
     store_.scan<data_table::file_usage>(
       [&](const names& key, const file_usage_row& charge) {
         const user_id user{key.first};
         const file_id id{key.second};
-        auto& total = totals[user];
+        if (user != owner)
+          put_file_total(std::exchange(owner, user), std::exchange(total, 0));
         if (key.second.empty()) // the stored total
           return;
         if (const auto file = state_.file(id); file && !file->is_released())
@@ -217,13 +219,7 @@ public:
         else
           store_.erase(keys_of(user).file_usage(user, id));
       });
-    for (const auto& [user, bytes] : totals) {
-      const auto key = keys_of(user).file_usage(user, file_id{});
-      if (bytes == 0)
-        store_.erase(key);
-      else if (store_.find(key).value_or(file_usage_row{}).bytes != bytes)
-        store_.put(key, file_usage_row{bytes});
-    }
+    put_file_total(owner, total);
   }
 
   void repair_sign_on_links() {
@@ -257,6 +253,16 @@ private:
 
   const data_keys& keys_of(const auto& owner) const {
     return store_.keys(shard_of(owner));
+  }
+
+  void put_file_total(const user_id& user, std::uint64_t bytes) {
+    if (user.value().empty())
+      return;
+    const auto key = keys_of(user).file_usage(user, file_id{});
+    if (bytes == 0)
+      store_.erase(key);
+    else if (store_.find(key).value_or(file_usage_row{}).bytes != bytes)
+      store_.put(key, file_usage_row{bytes});
   }
 
   void reserve_if_lost(const user_id& user) {
