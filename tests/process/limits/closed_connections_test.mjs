@@ -4,20 +4,26 @@ import { once } from "node:events";
 import { text as readAll } from "node:stream/consumers";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node } from "../lib/node.mjs";
 import { hasOpenSocket, requestText, sendRaw, socketsOf } from "../lib/sockets.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { addressOf, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
+const disks = new SlowDisks();
 let node, account, ann, conv;
 
 before(async () => {
-  node = await Node.start();
+  node = await Node.start({ wrap: disks.wrap("data") });
   [account] = await node.accounts("ann");
   ann = await Client.open(node, account);
   ({ conv } = await ann.ask("conv.create", { kind: "group", title: "alone", members: [] }));
 });
-after(() => node?.remove());
+after(async () => {
+  disks.remove();
+  await node?.remove();
+});
 
 /// Closes the socket, and expects the node to release it within half of the node's own timeout.
 async function expectRelease(socket, what) {
@@ -67,4 +73,14 @@ test("a socket stays open while the kernel holds unread responses", async () => 
   assert(inode !== 0 || bytes < 4096, `a closed socket holds ${bytes} bytes`);
   assert.equal((await readAll(socket)).match(/200 OK/g).length, 1000);
   await until("the release", () => !hasOpenSocket(node, inode));
+});
+
+test("a half-close ends an admin request that waits for the disk, without a response", async () => {
+  const request = requestText("POST /api/v1/admin/keys", adminToken(node), { name: "late" });
+  disks.freeze("data");
+  const socket = (await sendRaw(node, request)).end();
+  socket.resume();
+  await until("the node to close the socket", () => socket.destroyed);
+  disks.thaw("data");
+  assert.equal(socket.bytesRead, 0);
 });
