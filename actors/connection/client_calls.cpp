@@ -50,6 +50,9 @@ call_needs needs_of(const caf::message& message) {
     needs.response_bytes = limits::page_bytes_max;
   else if (message.match_elements<user_call>())
     needs.response_bytes = response_bytes_of(message.get_as<user_call>(0).op);
+  else if (message.match_elements<list_events>()
+           && message.get_as<list_events>(0).request.wait_s == 0)
+    needs.response_bytes = limits::feed_page_bytes_max;
   return needs;
 }
 
@@ -71,6 +74,7 @@ call_resources resources_of(client_context& client) {
 }
 
 static_assert(limits::page_bytes_max % limits::buffer_unit_bytes == 0
+                && limits::feed_page_bytes_max % limits::buffer_unit_bytes == 0
                 && limits::sync_bytes_max % limits::buffer_unit_bytes == 0,
               "reservations must be multiples of the buffer unit");
 

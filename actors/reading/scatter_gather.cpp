@@ -3,6 +3,7 @@
 
 #include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/partial_answers.hpp"
+#include "actors/services/partial_results.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
 
@@ -77,7 +78,9 @@ task<Whole> scatter_gather::scatter(const std::vector<Item>& items, Make make,
         });
     requests.push_back(ask_for_part(self_, target, std::move(query)));
   }
-  return gather<Whole, Part>(std::move(requests), std::move(finish));
+  return gather<Whole, Part>(
+    limit_partial_results(actors_.links.result_memory, std::move(requests)),
+    std::move(finish));
 }
 
 task<std::vector<user_id>> scatter_gather::ask(const find_users& query) {

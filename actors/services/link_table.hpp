@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/interfaces/link.hpp"
+#include "support/memory_pool.hpp"
 
 #include <map>
 #include <mutex>
@@ -13,6 +14,10 @@ namespace caucus {
 /// themselves, and any actor may look them up.
 class link_table {
 public:
+  /// See limits::link_memory_divisor and limits::partial_result_memory_divisor.
+  const memory_pool_ptr send_memory = std::make_shared<memory_pool>();
+  const memory_pool_ptr result_memory = std::make_shared<memory_pool>();
+
   /// The link to `peer`. Null if the peer cannot be reached now.
   [[nodiscard]] link_actor find(node_id peer) const {
     std::shared_lock lock{mutex_};

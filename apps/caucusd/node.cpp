@@ -202,6 +202,15 @@ private:
   std::map<node_id, link_report> last_;
 };
 
+void set_memory_limits(node_services& services, const config& options) {
+  const auto memory = options.allowed.memory_bytes;
+  const auto& links = services.actors.links;
+  services.cache_percent = options.sizes.cache_percent;
+  links.send_memory->size = std::max<std::size_t>(
+    memory / limits::link_memory_divisor, limits::link_bytes_hard);
+  links.result_memory->size = memory / limits::partial_result_memory_divisor;
+}
+
 } // namespace
 
 remoting_options remoting_of(const cluster_config& cluster) {
@@ -300,7 +309,7 @@ void node::load(found_on_disk& out) const {
 
 void node::start_all(found_on_disk found) {
   services_->actors.node = identity_.node.value();
-  services_->cache_percent = options_.sizes.cache_percent;
+  set_memory_limits(*services_, options_);
   services_->now = now_ms;
   services_->settings.folder_version
     = storage::load_cluster_version(db_->node());

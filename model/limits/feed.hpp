@@ -26,6 +26,9 @@ inline constexpr std::chrono::seconds feed_search_time{3};
 /// API key may use a fifth. Webhooks are not counted. Exceeding the limit
 /// returns `unavailable`.
 inline constexpr fair_share feed_readers{500, 4};
+/// All long polls can return a full page at once. With little memory,
+/// `feed_readers` therefore shrinks like the caches, down to this percentage.
+inline constexpr std::size_t feed_readers_percent_min = 25;
 /// Maximum feed pages that a node assembles at once for API clients, which
 /// bounds the memory for partial results. Further reads wait in order.
 inline constexpr std::size_t feed_reads_max = 16;

@@ -32,6 +32,9 @@ inline constexpr std::size_t link_credit_bytes = 16 * 1024 * 1024;
 /// On a node with little memory, the window shrinks like the caches, down to
 /// this percentage. `link_bytes_hard` shrinks by the same number of bytes.
 inline constexpr std::size_t link_credit_percent_min = 25;
+/// The window while other links use the shared memory (`link_memory_divisor`).
+/// It exceeds a full batch, because a peer may not acknowledge less.
+inline constexpr std::size_t link_credit_bytes_min = 2 * link_batch_bytes_max;
 /// At this many unacknowledged bytes, the connection between two nodes is
 /// closed and both sides reset, because responses and state changes must not be
 /// dropped individually.

@@ -1,8 +1,10 @@
 // How a node divides the memory of its machine or container.
 #pragma once
 
+#include "model/limits/back_ends.hpp"
 #include "model/limits/fair_share.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -23,6 +25,14 @@ inline constexpr std::size_t write_buffer_bytes = 32 * 1024 * 1024;
 /// logins are queued.
 inline constexpr std::uint64_t hash_memory_percent = 25;
 
+/// Password hashing uses half of the cores, if the memory allows that.
+[[nodiscard]] constexpr std::size_t hash_threads(std::size_t cores,
+                                                 std::uint64_t memory_bytes) {
+  const auto kib = memory_bytes / 1024 * hash_memory_percent / 100;
+  return std::max<std::size_t>(
+    1, std::min<std::size_t>(cores / 2, kib / hash_memory_kib_max));
+}
+
 /// A node accepts one connection per this many bytes of memory. Further
 /// connections receive HTTP 503.
 inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
@@ -30,6 +40,18 @@ inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
 /// The size of the hash table that finds the I/O threads with receivers for an
 /// event. After a collision, a thread receives an event and discards it.
 inline constexpr std::size_t relay_filter_slots = 64 * 1024;
+
+// -- the memory for traffic between nodes -------------------------------------
+
+/// The send queues of all cluster links share this fraction of the memory, but
+/// at least `link_bytes_hard`. Once half of it is used, each link's window is
+/// `link_credit_bytes_min`. Once all is used, links that hold more than an
+/// equal share are reset.
+inline constexpr std::uint64_t link_memory_divisor = 8;
+/// Query results that wait for a slower node's result share this fraction of
+/// the memory, by encoded size. Further results of `buffer_unit_bytes` or more
+/// are replaced with `unavailable`.
+inline constexpr std::uint64_t partial_result_memory_divisor = 16;
 
 // -- the row cache ------------------------------------------------------------
 

@@ -501,7 +501,8 @@ private:
     constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
     tag_ = tag_ % tags + 1;
     up_at_ = mono_now(self_);
-    session_.emplace(epoch, up_at_, deps_.services->cache_percent);
+    session_.emplace(epoch, up_at_, deps_.services->cache_percent,
+                     deps_.services->actors.links.send_memory);
     rollback_.begin_epoch();
     remote_ = remote;
     via_ = via;

@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "model/time.hpp"
+#include "support/memory_pool.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -24,12 +25,14 @@ namespace caucus {
 class link_session {
 public:
   link_session(std::uint64_t epoch, mono_ms now,
-               std::size_t cache_percent = 100) noexcept
+               std::size_t cache_percent = 100,
+               memory_pool_ptr memory = std::make_shared<memory_pool>())
     : epoch_(epoch), heard_(now),
       window_(limits::link_credit_bytes
               * std::clamp<std::size_t>(cache_percent,
                                         limits::link_credit_percent_min, 100)
-              / 100) {}
+              / 100),
+      in_flight_(std::move(memory)) {}
 
   [[nodiscard]] std::uint64_t epoch() const noexcept { return epoch_; }
 
@@ -43,15 +46,21 @@ public:
 
   /// Unacknowledged bytes, including those not sent yet.
   [[nodiscard]] std::size_t waiting_bytes() const noexcept {
-    return bytes_in_flight_ + gathered_;
+    return in_flight_.bytes() + gathered_;
   }
 
   [[nodiscard]] bool has_credit() const noexcept {
-    return waiting_bytes() < window_;
+    const auto& pool = in_flight_.pool();
+    return waiting_bytes() < (pool.used < pool.size / 2
+                                ? window_
+                                : limits::link_credit_bytes_min);
   }
 
   /// Whether the backlog is so large that the link must be reset.
   [[nodiscard]] bool overrun() const noexcept {
+    if (const auto& pool = in_flight_.pool();
+        pool.used > pool.size && waiting_bytes() > pool.size / pool.charges)
+      return true;
     return waiting_bytes()
            > window_ + limits::link_bytes_hard - limits::link_credit_bytes;
   }
@@ -73,7 +82,7 @@ public:
   /// Closes the current batch, and returns its sequence number.
   [[nodiscard]] std::uint64_t next_batch() {
     sent_.push_back(gathered_);
-    bytes_in_flight_ += gathered_;
+    in_flight_.set(waiting_bytes());
     gathered_ = 0;
     items_ = 0;
     return ++last_sent_;
@@ -85,7 +94,7 @@ public:
     if (seq > last_sent_)
       return false;
     for (; last_taken_ < seq; ++last_taken_) {
-      bytes_in_flight_ -= sent_.front();
+      in_flight_.set(in_flight_.bytes() - sent_.front());
       sent_.pop_front();
     }
     return true;
@@ -128,7 +137,7 @@ private:
   std::size_t window_; // in bytes
   std::size_t gathered_ = 0;
   std::size_t items_ = 0;
-  std::size_t bytes_in_flight_ = 0;
+  pool_charge in_flight_;
   std::deque<std::size_t> sent_; // size of each unacknowledged batch
   std::uint64_t last_sent_ = 0;
   std::uint64_t last_taken_ = 0;

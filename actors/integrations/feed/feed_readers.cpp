@@ -4,6 +4,7 @@
 #include "actors/integrations/feed/feed_pager.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/cursor_stamp.hpp"
+#include "actors/services/partial_results.hpp"
 #include "actors/services/requests.hpp"
 #include "cluster/pubsub/channel.hpp"
 #include "model/limits/feed.hpp"
@@ -132,9 +133,13 @@ bool feed_readers::has_room_for(const user_id& user) {
     return static_cast<std::size_t>(std::ranges::count_if(
       waiting_, [&](const auto& job) { return job->query.user == caller; }));
   };
+  auto slots = limits::feed_readers;
+  slots.size = slots.size
+               * std::clamp<std::size_t>(services_.cache_percent,
+                                         limits::feed_readers_percent_min, 100)
+               / 100;
   return user.value().empty()
-         || limits::feed_readers.allows(readers_of(user),
-                                        waiting_.size() - readers_of({}));
+         || slots.allows(readers_of(user), waiting_.size() - readers_of({}));
 }
 
 void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
@@ -223,6 +228,8 @@ task<> feed_readers::read_feeds(feed_job_ptr job) {
           read_feed{job->query.user, std::move(from), job->pager.limit(),
                     job->query.request.types, job->query.by}));
   }
+  requests = limit_partial_results(services_.actors.links.result_memory,
+                                   std::move(requests));
   for (auto& request : requests) {
     auto part = AWAIT_RESULT(std::move(request));
     if (part) // the pager handles missing shards

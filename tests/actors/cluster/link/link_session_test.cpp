@@ -230,4 +230,27 @@ TEST_CASE("a node with little memory has a smaller flow control window") {
   CHECK_FALSE(link.overrun());
 }
 
+TEST_CASE("all links of a node share one memory limit") {
+  const auto pool = std::make_shared<memory_pool>();
+  pool->size = limits::link_bytes_hard;
+  const auto send = [](link_session& link, std::size_t bytes) {
+    link.add(bytes);
+    (void)link.next_batch();
+  };
+  link_session healthy{1, start_ms, 100, pool};
+  {
+    link_session stalled{1, start_ms, 100, pool};
+    send(stalled, pool->size);
+    CHECK_FALSE(stalled.overrun());
+    CHECK(healthy.has_credit());
+    send(healthy, limits::link_credit_bytes_min);
+    CHECK_FALSE(healthy.has_credit());
+    CHECK_FALSE(healthy.overrun());
+    CHECK(stalled.overrun());
+  }
+  CHECK(healthy.has_credit());
+  CHECK(healthy.taken(1));
+  CHECK(pool->used.load() == 0);
+}
+
 } // namespace caucus::link_session_test

@@ -2,6 +2,7 @@
 // collects them from all shards.
 #include "actors/reading/feed_queries.hpp"
 #include "actors/reading/reader.hpp"
+#include "actors/services/partial_results.hpp"
 #include "actors/shard/routing/router.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
@@ -358,6 +359,64 @@ TEST_CASE_FIXTURE(with_readers,
     CHECK_FALSE(wait({}, {}, other)->has_value());
   client.leave();
   CHECK_FALSE(wait({})->has_value());
+}
+
+TEST_CASE_FIXTURE(with_readers, "little memory allows fewer long polls") {
+  services->cache_percent = 25;
+  for (std::size_t i = 0; i < limits::feed_readers.size / 4 / 5; ++i)
+    CHECK_FALSE(wait({})->has_value());
+  const auto refused = wait({});
+  REQUIRE(refused->has_value());
+  CHECK(to_errc((*refused)->error()) == errc::overloaded);
+}
+
+TEST_CASE_FIXTURE(with_readers, "feed reads beyond the limit are queued") {
+  // This reader holds its requests, and fails them on `flush`.
+  const auto held = std::make_shared<std::vector<caf::response_promise>>();
+  const auto reader = keep(system().spawn([held](caf::event_based_actor* self) {
+    return caf::behavior{[held, self](const read_feed&) {
+                           held->push_back(self->make_response_promise());
+                           return caf::delegated<feed_part>{};
+                         },
+                         [held](caf::flush_atom) {
+                           for (auto& request : std::exchange(*held, {}))
+                             request.deliver(
+                               caf::make_error(errc::unavailable));
+                         }};
+  }));
+  services->actors.readers = {caf::actor_cast<reader_actor>(reader)};
+  answer last;
+  for (std::size_t i = 0; i <= limits::feed_reads_max; ++i)
+    last = wait({});
+  for (const auto reads : {limits::feed_reads_max, std::size_t{1}}) {
+    CHECK(held->size() == reads);
+    CHECK_FALSE(last->has_value());
+    tell(reader, caf::flush_atom_v);
+    run();
+  }
+  CHECK(last->has_value());
+}
+
+TEST_CASE("results that wait for a slower node share a memory limit") {
+  const std::string page(limits::page_bytes_max, 'x');
+  const auto pool = std::make_shared<memory_pool>();
+  pool->size = to_bytes(page).size();
+  const std::vector<task_source<std::string>> nodes(4);
+  std::vector<task<std::string>> requests;
+  for (const auto& node : nodes)
+    requests.push_back(node.get_task());
+  std::string outcomes;
+  for (auto& request : limit_partial_results(pool, std::move(requests)))
+    std::move(request).then([&](const caf::expected<std::string>& part) {
+      outcomes += part ? "kept " : "dropped ";
+    });
+  nodes[3].succeed(page);
+  nodes[2].succeed(page);
+  CHECK(pool->used.load() == pool->size);
+  nodes[1].succeed("small");
+  nodes[0].succeed(page);
+  CHECK(outcomes == "kept dropped kept kept ");
+  CHECK(pool->used.load() == 0);
 }
 
 TEST_CASE_FIXTURE(with_readers,
