@@ -15,8 +15,9 @@ namespace caucus::redis {
 /// Thread safe.
 class accounts : public net::http_service {
 public:
-  accounts(caf::actor_system& sys, const hub_services& shared)
-    : sys_(sys), services_(shared) {}
+  accounts(caf::actor_system& sys, const hub_services& shared,
+           std::size_t hash_threads)
+    : sys_(sys), services_(shared), workers_(hash_threads) {}
 
   void run(std::shared_ptr<const http_ops::call> call,
            on_response done) override {
@@ -151,9 +152,7 @@ private:
 
   caf::actor_system& sys_;
   const hub_services& services_;
-  /// Password hashing uses half of the cores. The rest serve clients and Redis.
-  password_workers workers_{
-    std::max(std::thread::hardware_concurrency() / 2, 1U)};
+  password_workers workers_;
 };
 
 } // namespace caucus::redis

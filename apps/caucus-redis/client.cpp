@@ -4,6 +4,7 @@
 #include "apps/caucus-redis/schema.hpp"
 #include "auth/group_id.hpp"
 #include "net/protocol/frame_codec.hpp"
+#include "net/session/buffer_budget.hpp"
 
 #include <algorithm>
 #include <map>
@@ -79,6 +80,8 @@ private:
         push(net::encode_failure(bad->rid, {bad->code, bad->text}));
       else
         run(std::get<frame::command>(item));
+    if (!held_.empty())
+      held_memory_.set(held_bytes_ += text.size());
   }
 
   void run(const frame::command& command) {
@@ -100,6 +103,8 @@ private:
   void hold(const frame::command& command) {
     if (held_.size() >= limits::commands_behind_hello_max)
       return fail(command.rid, errc::too_many_in_flight);
+    if (!held_memory_.has_room())
+      return fail_for_memory(command.rid);
     held_.push_back(command);
   }
 
@@ -122,6 +127,30 @@ private:
     push(net::encode_failure(rid, {why, {}, retry_after_ms}));
   }
 
+  void fail_for_memory(rid_type rid) {
+    fail(rid, errc::rate_limited,
+         static_cast<std::uint32_t>(in_ms(limits::page_memory_wait_max)));
+  }
+
+  /// Counts a query and its response against the user's buffer quota. Returns
+  /// null if the quota is exhausted. `hello` is never rejected.
+  std::shared_ptr<const void> reserve_memory(const command& words,
+                                             load kind) const {
+    const bool is_page = kind == load::page;
+    auto charge
+      = std::make_shared<net::buffer_charge>(net::buffer_kind::command);
+    charge->move_to(held_memory_.account());
+    if (authenticated_
+        && !charge->has_room(is_page ? limits::page_buffer_share
+                                     : limits::buffer_share))
+      return nullptr;
+    auto bytes = is_page ? limits::page_bytes_max : limits::buffer_unit_bytes;
+    for (const auto& word : words)
+      bytes += sizeof word + word.size();
+    charge->set(bytes);
+    return charge;
+  }
+
   /// Runs a script. Calls `then` with the result, or sends the client an error.
   template <class F>
   void ask(rid_type rid, load kind, const std::string& script,
@@ -129,16 +158,21 @@ private:
     const std::size_t pages = kind == load::page ? 1 : 0;
     if (pages_in_flight_ + pages > limits::pages_in_flight_max)
       return fail(rid, errc::too_many_in_flight);
+    auto words = eval(script, user_->user, std::move(arguments));
+    const auto charge = reserve_memory(words, kind);
+    if (!charge)
+      return fail_for_memory(rid);
     ++in_flight_;
     pages_in_flight_ += pages;
     self_
       ->request(services_.data, caf::infinite,
-                query{.words = eval(script, user_->user, std::move(arguments)),
+                query{.words = std::move(words),
                       .user = user_->user,
                       .may_refuse = true,
                       .is_light = kind == load::light,
-                      .client = kind == load::page ? client_ : cancel_token{}})
-      .then([=, this](const answer& got) {
+                      .client = kind == load::page ? client_ : cancel_token{},
+                      .charge = charge})
+      .then([=, this, reserved = charge](const answer& got) {
         --in_flight_;
         pages_in_flight_ -= pages;
         if (got.error == errc::none)
@@ -173,6 +207,7 @@ private:
            static_cast<std::uint32_t>(in_ms(limits::crowded_wait)));
       return socket_->close(net::close_code::crowded);
     }
+    held_memory_.move_to(socket_->charge_user(who.user));
     const std::chrono::milliseconds left{who.expires_ms - now_ms()};
     ask(rid, load::heavy, script_hello, {},
         [=, this](const found& found) { greet(rid, hello, found, left); });
@@ -198,6 +233,7 @@ private:
     // Step 7 in README.md: publish the user's presence to their rooms.
     if (!hello.quiet)
       services_.here.show(topic_member_add, *user_, ok.status);
+    held_memory_.set(0);
     for (const auto& command : std::exchange(held_, {}))
       run(command);
   }
@@ -376,6 +412,8 @@ private:
   person* user_ = nullptr; // null before `hello`
   bool authenticated_ = false;
   std::vector<frame::command> held_; // commands queued until `authenticated_`
+  std::size_t held_bytes_ = 0;
+  net::buffer_charge held_memory_{net::buffer_kind::command};
   std::size_t in_flight_ = 0;
   std::size_t pages_in_flight_ = 0;
   cancel_token client_ = cancel_token::of_client();

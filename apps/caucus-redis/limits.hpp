@@ -30,6 +30,10 @@ inline constexpr std::size_t redis_heavy_weight = 32;
 /// Queued commands per user. If exceeded: `too_many_in_flight`.
 inline constexpr std::size_t redis_user_queries_max = 1024;
 
+/// After this many bytes of pub/sub messages, a subscriber waits until the hub
+/// has processed them. Redis buffers further messages.
+inline constexpr std::size_t redis_published_bytes_max = 1024 * 1024;
+
 /// How often a process checks that Redis still accepts writes.
 inline constexpr std::chrono::seconds redis_probe_interval{1};
 

@@ -3,9 +3,11 @@
 #include "apps/caucus-redis/accounts.hpp"
 #include "apps/caucus-redis/schema.hpp"
 #include "auth/password.hpp"
+#include "model/limits/memory.hpp"
 #include "net/socket/server.hpp"
 #include "support/command_line.hpp"
 #include "support/host_port.hpp"
+#include "support/resources.hpp"
 #include "web/web_assets.hpp"
 
 #include <CLI/CLI.hpp>
@@ -45,10 +47,16 @@ std::optional<net::static_file> find_page(std::string_view path) {
                           found->gzipped, found->is_immutable};
 }
 
-net::server_options options_of(const host_port& listen) {
+net::server_options options_of(const host_port& listen,
+                               const resources& machine) {
   net::server_options out;
   out.host = listen.host;
   out.port = listen.port;
+  out.connections_max = std::min<std::size_t>(
+    limits::connections_max,
+    machine.memory_bytes / limits::memory_bytes_per_connection);
+  out.buffered_bytes_max
+    = machine.memory_bytes * limits::buffer_memory_percent / 100;
   for (const auto* own : {"127.0.0.0/8", "::1"}) // exempt from IP limits
     out.addresses.free.push_back(*net::parse_network(own));
   return out;
@@ -89,7 +97,8 @@ void add_limits(CLI::App& app, client_limits& into) {
 
 /// Serves clients until a stop signal arrives.
 [[noreturn]] void run(const host_port& listen, const redis::address& where,
-                      const client_limits& allowed, const sigset_t& signals) {
+                      const client_limits& allowed, const resources& machine,
+                      const sigset_t& signals) {
   using namespace redis;
   const auto secret = shared_secret(where);
   if (secret.empty()) // the reason is logged
@@ -102,8 +111,9 @@ void add_limits(CLI::App& app, client_limits& into) {
   hub_services shared{spawn_redis_connection(sys, where, secret,
                                              allowed.user_commands_per_second),
                       secret, allowed};
-  accounts people{sys, shared};
-  net::server server{options_of(listen), people, find_page};
+  accounts people{sys, shared,
+                  limits::hash_threads(machine.cores, machine.memory_bytes)};
+  net::server server{options_of(listen, machine), people, find_page};
   const auto bound = server.bind();
   if (!bound)
     end(cannot_start, bound.error());
@@ -184,5 +194,6 @@ int main(int argc, char** argv) {
     end(cannot_start, "the system has no source of random numbers");
   caf::core::init_global_meta_objects();
   caf::init_global_meta_objects<caf::id_block::caucus_redis>();
-  run(*own, {store->host, store->port, password}, allowed, signals);
+  run(*own, {store->host, store->port, password}, allowed,
+      read_resources(files.rlim_cur), signals);
 }

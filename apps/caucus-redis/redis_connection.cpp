@@ -270,7 +270,8 @@ void spawn_subscriber(caf::actor_system& sys, const address& where,
                       const hub_actor& hub) {
   command subscribe{"SUBSCRIBE"};
   subscribe.insert(subscribe.end(), topics.begin(), topics.end());
-  sys.spawn([=](caf::blocking_actor*) { // lives as long as the process
+  sys.spawn([=](caf::blocking_actor* self) { // lives as long as the process
+    std::size_t queued_bytes = 0;
     for (wire connection{where};;
          std::this_thread::sleep_for(connection.pause())) {
       const auto known = reconnects.load();
@@ -279,9 +280,18 @@ void spawn_subscriber(caf::actor_system& sys, const address& where,
         caf::anon_send(hub, publication{});
       while (connection && known == reconnects) {
         const auto got = connection.read_or_ping();
-        if (got.items.size() == 3 && got.items[0].text == "message")
-          caf::anon_send(hub,
-                         publication{got.items[1].text, got.items[2].text});
+        if (got.items.size() != 3 || got.items[0].text != "message")
+          continue;
+        publication event{got.items[1].text, got.items[2].text};
+        queued_bytes += sizeof event + event.text.size();
+        if (queued_bytes < limits::redis_published_bytes_max) {
+          caf::anon_send(hub, std::move(event));
+          continue;
+        }
+        queued_bytes = 0;
+        // Errors are ignored: the hub lives as long as the process.
+        self->request(hub, caf::infinite, std::move(event))
+          .receive([] {}, [](const caf::error&) {});
       }
     }
   });

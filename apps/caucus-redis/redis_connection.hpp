@@ -10,6 +10,7 @@
 #include <caf/all.hpp>
 
 #include <atomic>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,8 @@ struct query {
   bool is_light = false;
   /// The query is skipped if this client has disconnected.
   cancel_token client{};
+  /// Keeps the query in the buffer budget, even if its client disconnects.
+  std::shared_ptr<const void> charge{};
 };
 
 /// A Redis reply. Numbers become strings, and nil becomes an empty string.

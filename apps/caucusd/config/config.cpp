@@ -2,6 +2,7 @@
 #include "apps/caucusd/config/config.hpp"
 
 #include "apps/caucusd/config/config_checks.hpp"
+#include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/release.hpp"
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "model/limits/backups.hpp"
@@ -592,7 +593,7 @@ expected<config, int> parse(int argc, const char* const* argv) {
     std::cerr << "caucusd: " << sources->explain(why) << " (see --help)\n";
     return unexpected{usage_error};
   }
-  out.allowed = read_resources();
+  out.allowed = read_resources(raise_file_limit());
   out.sizes = choose_sizing(out.sizes, out.allowed);
   return out;
 }

@@ -2,7 +2,6 @@
 // environment overrides the file.
 #pragma once
 
-#include "apps/caucusd/resources/resources.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
 #include "apps/caucusd/settings/setting_input.hpp"
 #include "model/ids.hpp"
@@ -13,6 +12,7 @@
 #include "support/expected.hpp"
 #include "support/host_port.hpp"
 #include "support/outbound_proxy.hpp"
+#include "support/resources.hpp"
 
 #include <cstddef>
 #include <cstdint>

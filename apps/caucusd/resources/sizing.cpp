@@ -53,10 +53,8 @@ sizing choose_sizing(sizing given, const resources& allowed) {
   set_default(given.worker_threads, allowed.cores - half);
   set_default(given.reader_threads, std::max<std::size_t>(2, half));
   set_default(given.applier_threads, std::min(half / 2, limits::appliers_max));
-  const auto hash_kib = memory / 1024 * limits::hash_memory_percent / 100;
-  set_default(
-    given.account_threads,
-    std::min<std::size_t>(half, hash_kib / limits::hash_memory_kib_max));
+  set_default(given.account_threads,
+              limits::hash_threads(allowed.cores, memory));
   const auto scale = std::clamp<std::size_t>(
     std::min<std::size_t>(half, memory / limits::memory_bytes_per_scale), 1,
     limits::machine_scale_max);

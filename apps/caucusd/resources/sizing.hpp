@@ -2,7 +2,7 @@
 // machine (decision 0080).
 #pragma once
 
-#include "apps/caucusd/resources/resources.hpp"
+#include "support/resources.hpp"
 
 #include <cstddef>
 #include <string>

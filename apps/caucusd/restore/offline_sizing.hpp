@@ -1,6 +1,7 @@
 // Sizes the databases of `backup verify`, `restore` and `recover`.
 #pragma once
 
+#include "apps/caucusd/file_limit.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
 #include "storage/rocks/database.hpp"
 
@@ -12,7 +13,7 @@ namespace caucus::node {
 /// because these commands open several databases, often beside a running node.
 [[nodiscard]] inline storage::database_options
 fit_to_memory(storage::database_options options,
-              resources allowed = read_resources()) {
+              resources allowed = read_resources(raise_file_limit())) {
   allowed.memory_bytes /= 4;
   const auto sizes = choose_sizing({}, allowed);
   options.block_cache_bytes

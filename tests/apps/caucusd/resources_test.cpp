@@ -1,8 +1,8 @@
 // Tests apps/caucusd/resources/.
-#include "apps/caucusd/resources/resources.hpp"
 #include "apps/caucusd/resources/sizing.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "model/limits/push.hpp"
+#include "support/resources.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>

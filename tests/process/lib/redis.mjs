@@ -51,9 +51,9 @@ export class Redis {
 
 /// Starts caucus-redis and returns it as a `Node`. The shell wrapper drops `caucusd --data DIR`
 /// from the command line.
-export const startSimple = (redis, { args = [], ...options } = {}) =>
+export const startSimple = (redis, { args = [], wrap = [], ...options } = {}) =>
   Node.start({
-    wrap: ["sh", "-c", 'shift 3; exec "$0" "$@"', join(dirname(binary), "caucus-redis")],
+    wrap: [...wrap, "sh", "-c", 'shift 3; exec "$0" "$@"', join(dirname(binary), "caucus-redis")],
     args: ["--redis", `127.0.0.1:${redis.port}`, ...args],
     ...options,
   });

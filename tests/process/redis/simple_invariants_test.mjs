@@ -8,6 +8,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
+import { preload } from "../lib/faults/preload.mjs";
 import { password } from "../lib/node.mjs";
 import { RawSocket, wsFrame } from "../lib/raw_socket.mjs";
 import { Redis, startSimple } from "../lib/redis.mjs";
@@ -163,6 +164,18 @@ test("a connection has at most four paginated reads in flight", async () => {
     [...Array(4).fill(undefined), ...Array(4).fill("too_many_in_flight")],
   );
 });
+
+test("with little memory, a user's buffer quota fits only one page", () =>
+  withProcess({ wrap: ["env", "TEST_MEMORY_MIB=8", `LD_PRELOAD=${preload("small_memory")}`] }, async node => {
+    const answers = await sendFrame(
+      node,
+      ["hello", "conv.members", "conv.members"].map(op => [op, worst[op]()]),
+    );
+    assert.deepEqual(
+      answers.map(({ err }) => err?.code),
+      [undefined, undefined, "rate_limited"],
+    );
+  }));
 
 test("a user has limits of bytes and of connections", () =>
   withProcess({ args: ["--user-bytes-per-day", "40K", "--connections-per-user", "1"] }, async node => {

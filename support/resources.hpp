@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <filesystem>
 
-namespace caucus::node {
+namespace caucus {
 
 struct resources {
   /// At least 1. Fractional CPU quotas are rounded up.
@@ -23,7 +23,7 @@ struct resources {
                                             const std::filesystem::path& root);
 
 /// Detects the available cores and memory, respecting CPU affinity and cgroups.
-/// Tries to raise the soft open file limit to the hard limit.
-[[nodiscard]] resources read_resources();
+/// `files` is the open file limit.
+[[nodiscard]] resources read_resources(std::size_t files);
 
-} // namespace caucus::node
+} // namespace caucus

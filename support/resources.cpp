@@ -1,7 +1,6 @@
 // Reads the CPU affinity and the limits of cgroups. See cgroups(7) and proc(5).
-#include "apps/caucusd/resources/resources.hpp"
+#include "support/resources.hpp"
 
-#include "apps/caucusd/file_limit.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -13,7 +12,7 @@
 #include <unistd.h>
 #include <vector>
 
-namespace caucus::node {
+namespace caucus {
 
 namespace {
 
@@ -116,12 +115,11 @@ resources apply_cgroup_limits(resources machine, const path& root) {
   return machine;
 }
 
-resources read_resources() {
+resources read_resources(std::size_t files) {
   const auto memory_bytes
     = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES))
       * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
-  return apply_cgroup_limits(
-    {count_allowed_cores(), memory_bytes, raise_file_limit()}, "/");
+  return apply_cgroup_limits({count_allowed_cores(), memory_bytes, files}, "/");
 }
 
-} // namespace caucus::node
+} // namespace caucus
