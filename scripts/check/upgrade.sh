@@ -14,7 +14,7 @@ build_previous_release quick bin
 use_node
 install_npm_packages "$root/tests/process"
 export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release"
-for scenario in rollback rolling_upgrade; do
+for scenario in rollback stalled_disk rolling_upgrade; do
   # The timeout is needed because the SDK retries indefinitely after a failure.
   timeout --foreground $((1200 + messages / 200)) \
     node --test-reporter=spec "$root/tests/process/releases/upgrade/$scenario.mjs" "$messages"

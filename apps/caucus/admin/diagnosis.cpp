@@ -28,7 +28,7 @@ constexpr std::chrono::seconds status_answer_time{2};
 
 constexpr const char* undetected_stall
   = "this node runs 1.0.0, which cannot detect a stalled disk: query an "
-    "upgraded node, or check the disks yourself";
+    "upgraded node, or test the disks with `caucus admin purge`";
 
 /// Prints the error to stdout, whose first line monitoring systems display.
 int print_missing_status(const admin_options& options, bool is_critical,
