@@ -36,7 +36,8 @@ networkPolicy:
   clients: []
 
 # If false, an update stops no pod. Each pod is updated when you delete it.
-rollingUpdate: true
+# If true, Kubernetes restarts the pods, even while one is down, which can lose the quorum.
+rollingUpdate: false
 
 # Enforce an even spread across zones. Pods stay Pending if no Kubernetes node
 # with a suitable zone label is available.

@@ -1,6 +1,6 @@
 // ./dev check helm: installs and updates the chart, while a backend sends messages.
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -62,6 +62,7 @@ async function replacePods(count, action) {
     },
     { ms: 180000 },
   );
+  await until("three ready pods", async () => (await api.ask("GET", statefulSet)).status.readyReplicas === 3);
 }
 
 /// Sends a message and checks its `seq`, which would reveal a lost or duplicated message.
@@ -80,7 +81,7 @@ async function takeDown(name) {
 
 const steps = {
   async "the pods found one cluster in three zones"() {
-    await api.helm("install", "chat", chart, "--wait");
+    await replacePods(3, () => api.helm("install", "chat", chart));
     const status = await admin("status");
     for (const zone of zones) assert.match(status, new RegExp(zone));
     assert.match(await admin("setup-link"), /http:\/\/127.0.0.1:8080\/#setup=/);
@@ -112,13 +113,39 @@ const steps = {
     await assert.rejects(readPolicy(), /not found/);
   },
 
+  async "by default, a rollout stops no pod, and the guide's loop updates all pods"() {
+    await replacePods(1, async () => {
+      await takeDown("chat-0");
+      assert.match((await upgrade("--set", "resources.requests.cpu=600m")).stdout, /until you restart them/);
+      const { metadata } = await api.ask("PATCH", statefulSet, {
+        spec: { template: { metadata: { annotations: { restart: "0" } } } },
+      });
+      await until(
+        "the controller to process the change",
+        async () => (await api.ask("GET", statefulSet)).status.observedGeneration === metadata.generation,
+      );
+      for (const name of ["chat-1", "chat-2"])
+        assert.equal((await api.ask("GET", `pods/${name}`)).metadata.deletionTimestamp, undefined);
+      kubelet.pending.clear();
+    });
+    await replacePods(3, async () => {
+      for (const [name, container] of [...kubelet.containers].sort()) {
+        assert.match(await container.exec("caucus", "admin", "upgrade", "check", "--wait=100"), /^yes/);
+        await api.ask("DELETE", `pods/${name}`);
+        await until(`${name} to stop`, () => kubelet.containers.get(name) !== container);
+        await sendNext();
+      }
+    });
+    assert.equal((await api.ask("GET", statefulSet)).status.updatedReplicas, 3);
+  },
+
   async "a rolling update stops a pod only when the others have caught up"() {
     const statuses = [];
     kubelet.beforeStop = async container => statuses.push(await container.exec("caucus", "admin", "status"));
     const update = upgrade(
       "--wait",
       "--set",
-      "requireZones=true",
+      "requireZones=true,rollingUpdate=true",
       "--set-json",
       'options={"min-free":10000000,"trusted-proxy":["192.0.2.1","192.0.2.2"]}',
     );
@@ -139,7 +166,6 @@ const steps = {
       await sendNext();
       kubelet.pending.clear();
     });
-    await until("three ready pods", async () => (await api.ask("GET", statefulSet)).status.readyReplicas === 3);
     await replacePods(2, () => upgrade("--set", "rollingUpdate=true"));
   },
 
@@ -180,6 +206,17 @@ const steps = {
     kubelet.runsHooks = false; // a hook could keep a pod running
     await replacePods(3, () => api.ask("DELETE", "pods"));
     await sendNext();
+  },
+
+  async "a release that set no update strategy, like 1.0.0, switches to OnDelete"() {
+    const oldChart = join(dir, "old-chart");
+    cpSync(chart, oldChart, { recursive: true });
+    const template = join(oldChart, "templates/stateful_set.yaml");
+    writeFileSync(template, readFileSync(template, "utf8").replace(/updateStrategy:.*/g, ""));
+    await api.helm("install", "old", oldChart); // no volume is left, so its pods never start
+    await api.helm("upgrade", "old", chart, "--server-side=false");
+    const { spec } = await api.ask("GET", statefulSet.replace("chat", "old"));
+    assert.deepEqual(spec.updateStrategy, { type: "OnDelete" });
   },
 };
 

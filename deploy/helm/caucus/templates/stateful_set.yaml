@@ -9,14 +9,15 @@ metadata:
 spec:
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}-nodes
-  # The first pod cannot become ready without its peers. Updates are still rolling.
+  # The first pod cannot become ready without its peers.
   podManagementPolicy: Parallel
-  {{- if dig "rollingUpdate" true .Values.AsMap }}
+  {{- if .Values.rollingUpdate }}
   {{- include "caucus.checkRollingUpdate" . }}
   # State the default, because Helm can remove only fields that it has set.
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   {{- else }}
-  updateStrategy: {type: OnDelete}
+  # The null removes the default that Kubernetes added to the StatefulSet of 1.0.0.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   {{- end }}
   selector:
     matchLabels: {{ include "caucus.labels" . }}
@@ -82,7 +83,7 @@ spec:
           ports:
             - {name: http, containerPort: 8080}
             - {name: cluster, containerPort: 7600}
-          # Rolling updates ignore the disruption budget, so keep running while a quorum needs this pod.
+          # Deletions ignore the disruption budget, so keep running while a quorum needs this pod.
           lifecycle:
             preStop:
               exec: {command: [caucus, admin, upgrade, check, --wait=600]}
