@@ -223,9 +223,16 @@ void entry_pipeline::propose(const std::shared_ptr<draft>& made,
 /// identifies the original entry.
 frame::reply entry_pipeline::reply_of(const draft& made,
                                       const auto& entry) const {
+  bool superseded = false;
+  if constexpr (requires { entry.superseded; })
+    superseded = entry.superseded;
   if (holds_alternative<append_message>(made.command))
-    return frame::msg_sent{context_.conv, entry.seq, entry.id, entry.ts,
-                           made.check_reason.has_value()};
+    return frame::msg_sent{context_.conv,
+                           entry.seq,
+                           entry.id,
+                           entry.ts,
+                           made.check_reason.has_value(),
+                           superseded};
   if (const auto* mute = get_if<mute_member>(&made.command);
       mute != nullptr && mute->lifts_ban)
     return frame::done{};
@@ -233,7 +240,11 @@ frame::reply entry_pipeline::reply_of(const draft& made,
     if (const auto* edit = get_if<edit_entry>(&entry.content);
         edit != nullptr && edit->stream)
       return frame::stream_reply{*edit->stream};
-  return frame::entry_made{context_.conv, entry.seq, entry.id, entry.ts};
+  return frame::entry_made{.conv = context_.conv,
+                           .seq = entry.seq,
+                           .id = entry.id,
+                           .ts = entry.ts,
+                           .superseded = superseded};
 }
 
 /// Handles the commit result: responds to the caller and notifies the members.

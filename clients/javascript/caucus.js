@@ -61,7 +61,7 @@ import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
 import { hasVersion11 } from "./client/versions.js";
-import { checkCalls, checkOptionTypes, checkType, warnOnce } from "./client/warnings.js";
+import { checkCalls, checkOptionTypes, checkSuperseded, checkType, warnOnce } from "./client/warnings.js";
 
 export * from "./client/account.js";
 export * from "./client/second_factor.js";
@@ -181,6 +181,7 @@ export class CaucusClient extends BatchCommands {
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => {
         this.#inbox.takeAck(entry, ack);
+        checkSuperseded(this, entry, ack);
         this.#checkApprovers(entry.conv, entry.buttons?.for);
       },
     });
@@ -378,6 +379,7 @@ export class CaucusClient extends BatchCommands {
       op,
       preconditions.add(op, fields),
     );
+    checkSuperseded(this, fields, answer);
     if (op === "msg.send") this.#checkApprovers(fields.conv, fields.for);
     return answer;
   }

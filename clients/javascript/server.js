@@ -23,7 +23,7 @@ import { writeStream } from "./client/streams/stream_writer.js";
 import { realTimers } from "./client/timers.js";
 import { Upload } from "./client/upload.js";
 import { httpUrlOf } from "./client/urls.js";
-import { checkCalls, checkOptionTypes, warnOnce } from "./client/warnings.js";
+import { checkCalls, checkOptionTypes, checkSuperseded, warnOnce } from "./client/warnings.js";
 
 export { CaucusError };
 export { click, waitForDecision } from "./client/buttons.js";
@@ -200,7 +200,9 @@ export class CaucusServer extends BatchCommands {
     const command = { op, ...fields, ...options };
     for (const name of ID_FIELDS.filter(name => name in command)) checkedId(command[name], name);
     for (const name of ID_LISTS) command[name]?.forEach(id => checkedId(id, name));
-    return (await this.#ask("POST", "commands", command)).ok ?? {};
+    const { ok } = await this.#ask("POST", "commands", command);
+    checkSuperseded(this, command, ok);
+    return ok ?? {};
   }
 
   async #ask(method, path, fields, patienceMs = this.#options.patienceMs) {

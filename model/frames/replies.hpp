@@ -162,6 +162,10 @@ struct msg_sent {
   message_id id;
   unix_ms ts = 0;       // if 0, the timestamp in `id` applies
   bool checked = false; // a moderation webhook may have replaced the body
+  bool superseded = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_sent::superseded, 4}};
 
   void describe(auto& d) const {
     d.object("Ack", "The response to `msg.send`.");
@@ -172,6 +176,11 @@ struct msg_sent {
     d.optional(
       "checked", checked,
       "If true, a moderation webhook may have replaced the message body.");
+    d.optional(
+      "superseded", superseded,
+      "If true, this request stored nothing. The response describes an earlier "
+      "request with the same `cid`, whose text was edited, deleted or expired "
+      "and could not be compared.");
   }
 };
 
@@ -185,6 +194,10 @@ struct entry_made {
   message_id id;
   unix_ms ts = 0;         // if 0, the timestamp in `id` applies
   bool has_joins = false; // users joined a large group (no system message)
+  bool superseded = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&entry_made::superseded, 4}};
 
   void describe(auto& d) const {
     d.object("Entered", "The response to a command that stores an event, such "
@@ -200,6 +213,8 @@ struct entry_made {
     d.optional("id", api::when(has_entry, id));
     d.optional("ts", api::when(has_entry, snowflake::display_time(id, ts)),
                api::time);
+    d.optional("superseded", superseded,
+               "If true, this request stored nothing. See `Ack`.");
   }
 };
 

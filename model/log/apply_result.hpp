@@ -53,6 +53,11 @@ struct duplicate_result {
   message_seq seq{};
   message_id id{};
   unix_ms ts = 0; // if 0, the timestamp in `id` applies
+  /// The original text is gone, so the command may not be a true retry.
+  bool superseded = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&duplicate_result::superseded, 4}};
 
   bool operator==(const duplicate_result&) const = default;
 };

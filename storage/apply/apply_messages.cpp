@@ -528,7 +528,11 @@ struct message_commands : state_machine {
     // short text could be brute-forced. Do so even for a no-op edit, because
     // its idempotency record also stores a hash of the text.
     if (version_ >= version_1_0) {
-      forget_hash(command.conv, target.from, message->cid, target.id);
+      // Approved text stays on disk anyway. Its hash stops another request
+      // with the same `cid` from inheriting the approval.
+      if (version_ < version_1_1 || !message->buttons
+          || !message->buttons->decision)
+        forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
       if (!command.cid.empty())
         view_.put(keys_.last_edit(command.conv, target.seq),

@@ -906,7 +906,7 @@ void client::send_drafts() {
 void client::sent(const draft& draft, const packet& answer) {
   if (!answer.refused) {
     send_queue_.settle(draft.conv, draft.cid);
-    if (answer.checked) { // moderation may have changed the text
+    if (answer.checked || answer.superseded) { // the stored text may differ
       take_heads({.heads = {{draft.conv, answer.content.seq}}});
       return send_drafts();
     }

@@ -139,7 +139,7 @@ void read_payload(const json& in, packet& into) {
   CAUCUS_COPY_FIELDS(offset, text, cursor, partial, cluster_version)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,
-                     checked)
+                     checked, superseded)
   name_if_removed(copy, into.name);
 }
 

@@ -172,7 +172,8 @@ struct packet {
   // -- the `msg.appended` event
   std::uint64_t offset = 0; // bytes
   std::string text{};
-  bool checked = false; // `msg.send`: moderation may have replaced the body
+  bool checked = false;    // `msg.send`: moderation may have replaced the body
+  bool superseded = false; // `msg.send`: since edited, deleted or expired
 };
 
 /// Returns the events and responses in one WebSocket frame, in order. Empty if

@@ -322,7 +322,8 @@ export class Inbox {
     const one = this.ensure(conv, ack.seq - 1);
     const message = { ...ack, conv, from: this.me, cid, body };
     const mayMention = mentions?.length || mentions_all || bodyTextOf(message).includes("@");
-    if (reply_to === undefined && !files && !buttons && !link_preview && !mayMention && !ack.checked)
+    const mayDiffer = ack.checked || ack.superseded;
+    if (reply_to === undefined && !files && !buttons && !link_preview && !mayMention && !mayDiffer)
       this.deliver(one, [message]);
     // The server may have added thread data, mentions or file hashes, or replaced the body, so use its version.
     else this.noteSeq(message);

@@ -13,6 +13,12 @@ export function warnOnce(owner, text) {
   console.warn(`caucus-chat: ${text}`);
 }
 
+/** Warns if the server could not tell a retry from a reused `cid`. Resuming a stream reuses its `cid` deliberately. */
+export function checkSuperseded(owner, { cid, stream }, response) {
+  if (response?.superseded && !stream)
+    warnOnce(owner, `nothing was stored: cid ${cid} belongs to an edited, deleted or expired message`);
+}
+
 function typeOf(value) {
   if (value === null || Number.isNaN(value)) return String(value);
   if (typeof value?.then === "function") return "promise";

@@ -134,6 +134,11 @@ class Server(unittest.IsolatedAsyncioTestCase):
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
 
+    async def test_a_superseded_cid_logs_a_warning(self) -> None:
+        self.answers = [{"ok": {"superseded": True}}]
+        with self.assertLogs("caucus_chat"):
+            self.assertEqual(await self.caucus.send("a:1", {"text": "no"}, cid="c"), {"superseded": True})
+
     async def test_an_unknown_option_is_an_error(self) -> None:
         for method in methods_of(self.caucus) + methods_of(CaucusClient("ws://node", "t")):
             with self.assertRaisesRegex(TypeError, "ttl", msg=method):

@@ -70,6 +70,17 @@ test("a cid has the same scope in the JavaScript SDK as in the server", async t 
   await until("an empty outbox", () => client.outbox.conversations().size === 0);
 });
 
+test("reusing the cid of a deleted message reports that nothing was stored", async t => {
+  const conv = await newGroup();
+  const client = await connect(t, conv);
+  const first = await bob.send(conv, { text: "yes" }, { cid: "reused" });
+  await bob.deleteMessage(conv, first.seq);
+  const warn = t.mock.method(console, "warn", () => {});
+  for (const sender of [client, bob])
+    assert.deepEqual(await sender.send(conv, { text: "no" }, { cid: "reused" }), { ...first, superseded: true });
+  assert.equal(warn.mock.calls.filter(call => /nothing was stored/.test(call.arguments[0])).length, 2);
+});
+
 test("after a rollback, the JavaScript SDK reloads, and its queued commands fail", async t => {
   const conv = await newGroup();
   const rollBack = await snapshot(node);

@@ -229,7 +229,7 @@ test("a late retry of an edit or a reaction does not undo newer ones", async () 
   const first = await edit("two", cid);
   await assert.rejects(edit("four", cid), { code: "conflict" });
   await edit("three", randomUUID());
-  assert.deepEqual(await edit("two", cid), first);
+  assert.deepEqual(await edit("two", cid), { ...first, superseded: true });
   const react = (on, id) => c.ask("msg.react", { conv, seq, reaction: "+1", on, cid: id });
   const put = await react(true, "r1");
   await react(false, "r2");

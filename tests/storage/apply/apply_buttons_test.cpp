@@ -120,6 +120,17 @@ TEST_CASE_FIXTURE(buttons, "a decision keeps its text from version 4 on") {
   }
 }
 
+TEST_CASE_FIXTURE(buttons, "approved text keeps its hash until its deletion") {
+  auto sent = message_with(approval);
+  send(sent);
+  click(bob, "yes");
+  run(edit_message{group, ann, target, R"({"text":"paid"})", next()});
+  sent.body = R"({"pay":99})";
+  CHECK(run(sent).error == errc::conflict);
+  run(delete_message{group, ann, target, next()});
+  CHECK(run(sent).as<duplicate_result>() != nullptr);
+}
+
 TEST_CASE_FIXTURE(buttons, "each user has one vote, which may change") {
   send(message_with(poll));
   const auto early = click_of(bob, "yes");

@@ -221,10 +221,12 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(done.fresh);
   CHECK(edit_as("e2", "{\"a\":3}").fresh);
   const auto again = edit_as("e1", "{\"a\":2}");
-  CHECK(again == apply_result{.content = test::position_in(done)});
+  auto original = test::position_in(done);
+  original.superseded = true;
+  CHECK(again == apply_result{.content = original});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
+  CHECK(edit_as("e1", "{\"a\":4}") == again);
 }
 
 TEST_CASE_FIXTURE(

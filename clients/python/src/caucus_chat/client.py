@@ -18,7 +18,7 @@ from .batches import BatchCommands
 from .buttons import ButtonCommands
 from .checks import Token, checked_fields, checked_token, checked_type
 from .connection import Connection
-from .errors import CaucusError, backoff, is_removed_already, report_retry, retry_wait
+from .errors import CaucusError, backoff, is_removed_already, report_retry, report_superseded, retry_wait
 from .files import FileCommands
 from .inbox import Inbox
 from .marks import Marks
@@ -276,12 +276,12 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             ack = await self._ask(op, checked_fields(fields), True, _RETRY_TIMEOUT_S if fields.get("stream") else None)
             if fields.get("for"):
                 await self._check_approvers(fields["conv"], fields["for"])
-            return ack
+            return report_superseded(fields, ack)
         if op in ("mark.read", "mark.delivered"):
             return await self._marks.send(op, **fields)
         if op == "mark.unread":  # a pending read receipt would otherwise clear the unread marker
             await self._marks.wait_for_read(fields["conv"])
-        return await self.command(op, repeat=True, **fields)
+        return report_superseded(fields, await self.command(op, repeat=True, **fields))
 
     async def _check_approvers(self, conv: str, users: list[str]) -> None:
         """The server accepts any user ids in `for`, because those users may join later."""

@@ -98,6 +98,15 @@ def _warn_once(reason: str, _interval: float) -> None:
     logging.getLogger("caucus_chat").warning("Caucus is retrying after an error: %s", reason)
 
 
+def report_superseded(fields: dict[str, Any], response: dict[str, Any]) -> dict[str, Any]:
+    """Warns if the server could not tell a retry from a reused `cid`. Returns `response`."""
+    if response.get("superseded") and not fields.get("stream"):  # resuming a stream reuses its `cid` deliberately
+        logging.getLogger("caucus_chat").warning(
+            "nothing was stored: cid %s belongs to an edited, deleted or expired message", fields.get("cid")
+        )
+    return response
+
+
 def backoff(tries: int) -> float:
     """Returns the exponential backoff in seconds after `tries` failures.
 

@@ -21,7 +21,7 @@ from .batches import BatchCommands
 from .buttons import ButtonCommands
 from .checks import Token, checked_fields, checked_id, checked_list, checked_type, given
 from .encoding import batches_of
-from .errors import REMOVALS, CaucusError, is_removed_already, report_retry, retry_wait
+from .errors import REMOVALS, CaucusError, is_removed_already, report_retry, report_superseded, retry_wait
 from .files import FileCommands
 from .node_list import WAIT_S, NodeList
 from .streams import StreamCommands
@@ -189,7 +189,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     async def _persist(self, op: str, /, **fields: Any) -> Any:
         command = {"op": op, **checked_fields(fields)}
-        return (await self._ask("POST", "commands", command))["ok"]
+        return report_superseded(fields, (await self._ask("POST", "commands", command))["ok"])
 
     async def _ask(
         self, method: str, path: str, fields: dict[str, Any] | None = None, patience: float | None = None
