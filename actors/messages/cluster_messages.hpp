@@ -215,6 +215,12 @@ struct join_answer {
   cluster_id cluster;
   std::string token_secret;
   cluster_map map;
+  /// The new node's message ids start at this time, even if its clock is
+  /// behind. Clients rely on new ids exceeding all ids in a restored backup.
+  unix_ms horizon_ms = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&join_answer::horizon_ms, 4}};
 };
 
 /// Asks the link manager for one link_report per peer.

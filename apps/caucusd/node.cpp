@@ -335,7 +335,7 @@ void node::start_all(found_on_disk found) {
   services_->actors.jwks_fetcher = keep(spawn_jwks_fetcher(
     *system_, {services_, issuers_, start_provider_sender(options_)}));
   start_sockets();
-  start_cluster();
+  start_cluster(found.horizon_ms);
   start_store_monitor();
   start_disk_guard();
   start_accounts();
@@ -629,7 +629,7 @@ void node::start_disk_guard() {
   keep(spawn_disk_guard(*system_, std::move(deps)));
 }
 
-void node::start_cluster() {
+void node::start_cluster(unix_ms horizon_ms) {
   services_->actors.rebalancer
     = keep(spawn_rebalancer(*system_, services_, identity_.map, random_seed()));
   controller_deps deps;
@@ -660,6 +660,7 @@ void node::start_cluster() {
     = std::bind_front(auth::store_secret, token_key_file(options_.data));
   deps.address = [this] { return address(); };
   deps.attempt = join_attempt(db_->node());
+  deps.horizon_ms = horizon_ms;
   deps.kept = identity_.map;
   deps.keep = std::bind_front(save_map, std::ref(db_->node()));
   connect_metrics(deps);

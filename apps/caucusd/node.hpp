@@ -138,7 +138,7 @@ private:
   void start_shards(std::vector<shard_log> logs);
   void start_jobs();
   void start_sockets();
-  void start_cluster();
+  void start_cluster(unix_ms horizon_ms);
   void connect_metrics(controller_deps& deps);
   void start_store_monitor();
   void start_disk_guard();

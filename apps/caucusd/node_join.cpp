@@ -2,6 +2,7 @@
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/bootstrap/cluster_search.hpp"
 #include "apps/caucusd/bootstrap/startup_server.hpp"
 #include "apps/caucusd/clock.hpp"
@@ -199,6 +200,11 @@ void node::join(const wait_hooks& hooks) {
                              joined ? joined->token_secret
                                     : own.vote.proposal.token_secret));
   if (joined) {
+    if (joined->horizon_ms > load_high_water_mark(db_->node()).value_or(0))
+      stop_if(db_->node()
+                .put(fact_sequencer_high_water_mark,
+                     std::to_string(joined->horizon_ms))
+                .error);
     identity_ = {joined->node, joined->cluster, joined->map};
     stop_if(save_identity(db_->node(), identity_));
   } else {

@@ -19,6 +19,8 @@ struct controller_deps {
   /// The random id with which this node joined (`join_request::attempt`). It is
   /// stored in the data directory, and proves the node's identity.
   std::uint64_t attempt = 0;
+  /// The high-water mark for message ids at startup. New nodes inherit it.
+  unix_ms horizon_ms = 0;
   /// The cluster map persisted by the previous run. Version 0 if there is none.
   cluster_map kept;
   /// Persists a cluster map. Blocks. Returns an error message, or "" on

@@ -13,6 +13,7 @@ from caucus_chat.errors import CaucusError
 from caucus_chat.inbox import Inbox
 
 VECTORS = pathlib.Path(__file__).parents[3] / "tests" / "vectors"
+SECOND = 1000 << 22  # in message ids
 
 
 def vectors(name: str) -> Any:
@@ -178,16 +179,16 @@ class Order(unittest.IsolatedAsyncioTestCase):
 
     async def test_a_refused_cursor_brings_entries_that_reuse_a_seq(self) -> None:
         old, new = ({"conv": "g", "seq": seq, "id": id} for seq, id in ((2, "50"), (3, "70")))
+        row = {"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}
         ask = mock.AsyncMock(
-            side_effect=2
-            * [
-                CaucusError("cursor_expired"),
-                {"messages": [old, new]},
-                {"conversations": [{"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}]},
+            side_effect=[
+                response
+                for _ in range(2)
+                for response in (CaucusError("cursor_expired"), {"messages": [old, new]}, {"conversations": [row]})
             ]
         )
-        running = Inbox(ask, {})
-        running.start_at([{"conv": "g", "head": 3, "last": {"seq": 3, "id": "60"}}], "before")
+        running = Inbox(ask, {"g": 3})
+        running.start_at([{"conv": "g", "head": 3, "last": last} for last in (old, {"seq": 3, "id": "60"})], "before")
         for inbox in (running, Inbox(ask, running.position)):
             self.addCleanup(asyncio.create_task(inbox.run()).cancel)
             inbox.catch_up()
@@ -197,24 +198,44 @@ class Order(unittest.IsolatedAsyncioTestCase):
             [{"cursor": "before"}, {"since": {"g": 2}}, {"cursor": "before", "after": "~"}, {"since": {"g": 2}}],
         )
 
+    def received(self, count: int) -> Inbox:
+        """Returns an inbox that has received one event per second, from a server that is then restored."""
+        inbox = Inbox(self.ask_restored, {"g": count})
+        lasts = ({"seq": seq, "id": str(seq * SECOND)} for seq in range(1, count + 1))
+        inbox.start_at([{"conv": "g", "head": count, "last": last} for last in lasts], "before")
+        return inbox
+
+    async def ask_restored(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
+        if "cursor" in fields:
+            raise CaucusError("cursor_expired")
+        if op == "sync":
+            return {"conversations": [{"conv": "g", "head": len(self.log), "first_seq": 1, "messages": self.log}]}
+        page = self.log[: fields["before"] - 1][-fields["limit"] :]
+        return {"messages": page, "from_seq": page[0]["seq"], "more": page[0]["seq"] > 1}
+
+    async def resume(self, inbox: Inbox, kept: int, new_id: int) -> int:
+        """Restores the first `kept` events, and adds a new one. Returns the first seq that `inbox` then delivers."""
+        ids = [*range(SECOND, (kept + 1) * SECOND, SECOND), new_id]
+        self.log = [{"conv": "g", "seq": seq, "id": str(id_)} for seq, id_ in enumerate(ids, 1)]
+        self.addCleanup(asyncio.create_task(inbox.run()).cancel)
+        inbox.catch_up()
+        return (await inbox.next())["seq"]
+
     async def test_new_entries_arrive_even_if_the_restored_clock_is_behind(self) -> None:
-        old, *lost = ({"ev": "message", "conv": "g", "seq": seq, "id": f"{seq}0"} for seq in (4, 5, 6))
-        new = [{"conv": "g", "seq": seq, "id": f"4{seq}"} for seq in (5, 6, 7)]
-        row = {"conv": "g", "head": 7, "first_seq": 4, "messages": [old, *new]}
-        history = {"messages": [old, *new[:2]], "more": False}
-        ask = mock.AsyncMock(side_effect=2 * [CaucusError("cursor_expired"), history, {"conversations": [row]}])
-        running = Inbox(ask, {"g": 6})
-        sizes = set()
-        for entry in (old, *lost):
-            running.start_at([{"conv": "g", "head": entry["seq"], "last": entry}], "before")
-            sizes.add(len(running.position))
-        self.assertEqual(len(sizes), 1)
-        # After a restart, only the newest id is known, so the doubtful event is delivered again.
-        for inbox, expected in ((running, new), (Inbox(ask, running.position), [old, *new])):
-            self.addCleanup(asyncio.create_task(inbox.run()).cancel)
-            inbox.catch_up()
-            with self.assertLogs("caucus_chat"):
-                self.assertEqual([await inbox.next() for _ in expected], expected)
+        running = self.received(1500)
+        position = running.position
+        self.assertLess(len(position), 1000)
+        with self.assertLogs("caucus_chat"):
+            self.assertEqual(await self.resume(running, 1400, 1400 * SECOND + 1), 1401)
+            for kept in (1, 200, 1400):  # a restarted client knows fewer ids, so it repeats some events
+                first = await self.resume(Inbox(self.ask_restored, position), kept, kept * SECOND + 1)
+                self.assertIn(first, range(kept - 150, kept + 2))
+
+    async def test_too_many_uncertain_entries_raise_an_error(self) -> None:
+        inbox = Inbox(self.ask_restored, json.dumps({"since": {"g": 1500}, "cursor": "c", "id": str(1500 * SECOND)}))
+        with self.assertLogs("caucus_chat"), self.assertRaisesRegex(CaucusError, "only timestamps"):
+            await self.resume(inbox, 1200, 2000 * SECOND)
+        self.assertEqual(await self.resume(Inbox(self.ask_restored, inbox.position), 1200, 2000 * SECOND), 1201)
 
     async def test_a_damaged_cursor_falls_back_to_since_once(self) -> None:
         ask = mock.AsyncMock(side_effect=CaucusError("bad_request"))

@@ -137,6 +137,7 @@ class Bot:
             raise ValueError("concurrency must be a positive integer")
         self.client = CaucusClient(url, key)
         """The client for all other commands. Do not iterate over it, and do not send read receipts."""
+        self.client._inbox.replay_max = float("inf")  # repeated events only schedule a conversation
         self._message_handlers: list[_Handler[Any]] = []
         self._click_handlers: list[_Handler[Any]] = []
         self._on_error: _ErrorHandler = _log_error

@@ -6,10 +6,11 @@ import json
 import logging
 import math
 import random
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from typing import Any
 
 from .errors import CaucusError
+from .restore import KnownIds
 
 _READY_MAX = 1000
 """Maximum number of ordered events waiting for the application. When it is reached, ordering pauses."""
@@ -29,12 +30,10 @@ _NEWEST_MAX = 10
 """Maximum number of conversations to try when checking whether the server's data was rolled back. The check gives up if
 the user has left all of them.
 """
-_RECENT_MAX = 1000
-"""Maximum number of event ids kept in memory, to find out which events a restore from backup has replaced.
-`position` omits them, because applications save it after every event.
+_REPLAY_MAX = 1000
+"""Maximum number of events that are delivered again because a restore may have replaced them. If there are more, the
+event stream ends with `cursor_expired`.
 """
-_REPLAY_MAX = 100
-"""Maximum number of a conversation's events that are delivered again because a restore may have replaced them."""
 _CHECK_S = 5.0
 """Timeout for checking whether the server's data was rolled back. The check is then postponed, so that one unavailable
 shard does not block the others.
@@ -77,10 +76,14 @@ class Inbox:
         # server was restored from a backup.
         self._saved_cursor: str | None = saved.get("cursor")
         self._touched: set[str] = set()  # conversations with new events since the sync cursor was issued
-        self._newest_id = int(saved.get("id", 0))  # the highest conversation event id seen so far
         # The (id, seq) of the newest event in each recently active conversation, to detect a server data rollback.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
-        self._recent_ids = {(conv, seq): id_ for conv, (id_, seq) in self._newest.items()}
+        self._known = KnownIds(
+            int(saved.get("id", 0)),
+            [int(id_) for id_ in saved.get("samples", ())],
+            {(conv, seq): id_ for conv, (id_, seq) in self._newest.items()},
+        )
+        self.replay_max: float = _REPLAY_MAX
         self._is_verified = True  # False until a rollback of the server's data is ruled out
         self._timer: asyncio.TimerHandle | None = None  # for the next `sync`
         # (conv, seq) -> the number of bytes delivered so far, for each streaming message.
@@ -97,7 +100,8 @@ class Inbox:
             {
                 "since": self.since,
                 "cursor": self._cursor or self._saved_cursor,
-                "id": str(self._newest_id),
+                "id": str(self._known.newest),
+                "samples": [str(id_) for id_ in self._known.samples],
                 "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
             }
         )
@@ -239,13 +243,10 @@ class Inbox:
 
     def _note_newest(self, conv: str, entry: dict[str, Any]) -> None:
         if self._is_verified and "id" in entry:
-            self._newest_id = max(self._newest_id, int(entry["id"]))
+            self._known.add(conv, entry["seq"], int(entry["id"]))
             self._newest[conv] = int(entry["id"]), entry["seq"]
             if len(self._newest) > _NEWEST_MAX:
                 del self._newest[min(self._newest, key=self._newest.__getitem__)]
-            self._recent_ids[conv, entry["seq"]] = int(entry["id"])
-            if len(self._recent_ids) > _RECENT_MAX:
-                del self._recent_ids[next(iter(self._recent_ids))]
 
     async def _fill(self, conv: str, head: int) -> None:
         """Fetches the missing conversation events up to seq `head`. The server skips any before `first_seq`."""
@@ -271,15 +272,16 @@ class Inbox:
         if self._timer:
             self._timer.cancel()
             self._timer = None
+        survivor = 0
         try:
             if not self._is_verified:
-                await self._verify()
+                survivor = await self._verify()
             if self._saved_cursor:
                 await self._ask("sync", {"cursor": self._saved_cursor, "after": _AFTER_ALL})
             await self._read_changes()
         except CaucusError as error:
             if error.code == "cursor_expired":
-                await self._rewind()
+                await self._rewind(survivor)
             elif error.code != "bad_request" or not self._cursor:
                 raise
             self._cursor = None
@@ -287,23 +289,28 @@ class Inbox:
         self._saved_cursor = None
         self._touched.clear()
 
-    async def _verify(self) -> None:
+    async def _verify(self) -> int:
         """Raises `cursor_expired` if the server has lost the newest event that this client received. See "Detecting a
-        rollback" in docs/reference/protocol/sync.md.
+        rollback" in docs/reference/protocol/sync.md. Returns the event's id, or 0 if no event could be checked.
         """
+        is_list_full = len(self._newest) == _NEWEST_MAX
         for conv, (id_, seq) in sorted(self._newest.items(), key=lambda item: item[1], reverse=True):
             try:
                 async with asyncio.timeout(_CHECK_S):
                     exists = await self._has_entry(conv, seq, id_)
             except TimeoutError:
                 self._plan_sync(_CHECKPOINT_S)
-                return
+                return 0
             if exists is False:
                 raise CaucusError("cursor_expired", "the server's data was rolled back")
             if exists:
-                break
+                self._is_verified = True
+                return id_
             del self._newest[conv]
+        if is_list_full:  # rewinding would repeat events for every user who leaves many conversations
+            _log.warning("cannot check for a server rollback, because the latest events are no longer readable")
         self._is_verified = True
+        return 0
 
     async def _has_entry(self, conv: str, seq: int, id_: int) -> bool | None:
         """Whether the server still has this conversation event. None if it has expired or the user is not a member."""
@@ -342,54 +349,44 @@ class Inbox:
             self._leave(conv)
             await self._put({"ev": "conv.removed", "conv": conv})
 
-    async def _rewind(self) -> None:
+    async def _rewind(self, survivor: int) -> None:
         """Rewinds each conversation after a restore from backup.
 
         Seqs that were already delivered may now belong to new entries.
         """
-        _log.warning("the server may have been restored: if its clock is behind, events can be missed or repeated")
+        _log.warning("the server may have been restored, so events can be delivered again")
         await self._wait_for_program(0)  # drain the queue first, or its events would advance `since` again
+        logs = {conv: self._read_backwards(conv, seq) for conv, seq in (self._left | self._seen).items()}
+        point = await self._known.rewind(logs, survivor, self.replay_max)
         for seqs in (self._seen, self._left):
-            for conv, seq in list(seqs.items()):
-                if (last := await self._last_old_seq(conv, seq)) is not None:
-                    seqs[conv] = last
-                else:  # if the user rejoins, delivery starts at the join
-                    await self._remove(conv)
-                    self._left.pop(conv, None)
-                    self.since.pop(conv, None)
+            seqs.update({conv: point.seqs[conv] for conv in seqs})
         self.since.update(self._seen)
         self._lengths.clear()
         self._newest.clear()
-        kept = self._left | self._seen
-        self._recent_ids = {key: id_ for key, id_ in self._recent_ids.items() if key[1] <= kept.get(key[0], 0)}
         self._is_verified = True
+        if not point.is_safe:
+            self._cursor = self._saved_cursor = None
+            raise CaucusError(
+                "cursor_expired",
+                "the server may have been restored, and only timestamps can identify the new events. If the server's "
+                "clock was correct, resume from the current `client.position`. To skip them, start without `since`",
+            )
 
-    async def _last_old_seq(self, conv: str, seq: int) -> int | None:
-        """Returns the last seq up to `seq` whose event survived the server's restore from backup, or None if the user
-        is not a member.
-        """
-        ids = {key[1]: id_ for key, id_ in self._recent_ids.items() if key[0] == conv}
-        replays_left = 0
+    async def _read_backwards(self, conv: str, seq: int) -> AsyncIterator[tuple[int, int]]:
+        """Yields the (id, seq) of each event up to `seq`. Forgets the conversation if the user is not a member."""
         while seq > 0:
             page = await self._ask_as_member(
                 "msg.history", {"conv": conv, "before": seq + 1, "limit": 20, "entries": True}
             )
-            if not page:
-                return None
-            for entry in reversed(page["messages"]):
-                seq, id_ = int(entry["seq"]), int(entry["id"])
-                if id_ == ids.get(seq):
-                    return seq
-                if 0 < self._newest_id < id_:  # ids start with a timestamp
-                    continue
-                if seq in ids:  # a new event has an old timestamp, so the server's clock is behind
-                    replays_left = _REPLAY_MAX
-                elif replays_left:
-                    replays_left -= 1
-                else:
-                    return seq
+            if not page:  # if the user rejoins, delivery starts at the join
+                await self._remove(conv)
+                self._left.pop(conv, None)
+                self.since.pop(conv, None)
+                return
+            # Drop the message bodies, because one page of every conversation is in memory at once.
+            for entry in [(int(one["id"]), one["seq"]) for one in reversed(page.pop("messages"))]:
+                yield entry
             seq = page["from_seq"] - 1 if page["more"] else 0
-        return 0
 
     def _since_behind(self, after: str) -> dict[str, int]:
         """Builds the `since` field for one page of `sync`, within the size limits.
@@ -414,6 +411,7 @@ class Inbox:
         if conv not in self._seen:
             self._begin_at_joining(conv, row)
         elif head < self._seen[conv]:  # the server was restored from an older backup
+            _log.warning("%s was restored from a backup: without a saved `position`, events can be missed", conv)
             self._seen[conv] = row["from_seq"] - 1
         self._seen[conv] = max(self._seen[conv], row["first_seq"] - 1)
         for entry in row["messages"]:

@@ -81,6 +81,7 @@ TEST_CASE_FIXTURE(controller_node,
   CHECK(first->cluster == cluster);
   CHECK(first->token_secret == std::string(32, 'k'));
   CHECK(first->map.nodes.size() == 2);
+  CHECK(first->horizon_ms == 1234);
   const auto again = ask<join_answer>(controller, wish(11));
   REQUIRE(again);
   CHECK(again->node == node_id{1});
