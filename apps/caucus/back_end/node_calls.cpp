@@ -34,6 +34,12 @@ node_answer call_node(const node_api& node, const json_object& command,
   return {std::string{answer.raw()}};
 }
 
+bool is_recreated(const node_api& node, const std::string& conv) {
+  const auto info
+    = call_node(node, make_op("conv.info").set("conv", conv), "conv_not_found");
+  return !info.ok()["start"].is_null();
+}
+
 void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take) {
   for (auto next = command;;) {

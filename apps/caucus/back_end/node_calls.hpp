@@ -50,6 +50,9 @@ using row_sink = std::function<void(json_view)>;
 node_answer call_node(const node_api& node, const json_object& command,
                       std::string_view allowed_error = {});
 
+/// Whether the conversation reuses the id of a deleted one.
+bool is_recreated(const node_api& node, const std::string& conv);
+
 /// Runs a paginated command to the end, and calls `take` for each element of
 /// the response array named `list`.
 void read_all_rows(const node_api& node, const json_object& command,

@@ -378,6 +378,8 @@ public:
     }
     if (is_new)
       create();
+    if (is_new && is_recreated(context_.node, conv_))
+      context_.summary.recreated.add(conv_);
     if (has_bans()) {
       restore_bans();
       open_group(info.ok());

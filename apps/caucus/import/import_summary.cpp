@@ -89,6 +89,9 @@ std::string import_summary::to_text() const {
            "warning: these looked unfinished and were set from the source; "
            "check that no change on this server was undone:",
            redone)
+         + write_lines("warning: these conversations had been deleted on this "
+                       "server, and were created again:",
+                       recreated)
          + write_lines(
            "error: these demotions and bans could undo a change on this "
            "server; apply them manually, or remove them from the source:",

@@ -31,6 +31,7 @@ struct import_summary {
   line_list kept{};            // changes in Caucus that were preserved
   line_list conflicts{};       // demotions and bans that were skipped
   line_list redone{};          // resumed steps that may have undone a change
+  line_list recreated{};       // conversations that had been deleted
   line_list reset_users{};     // accounts that were imported again
   line_list unreadable{};      // unreadable files and lines
   line_list refused{};         // commands that the node rejected

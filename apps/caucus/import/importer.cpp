@@ -594,6 +594,8 @@ private:
     // A user may already have started this direct conversation in Caucus.
     const bool is_new = answer.ok()["created"].is_true();
     ++(is_new ? summary_.rooms.added : summary_.rooms.known);
+    if (is_new && is_recreated(node_.api(), plan.conv))
+      summary_.recreated.add(plan.conv);
     if (!is_new || plan.is_direct)
       messages.read_history();
     for (auto first = members_at_once; first < plan.members.size();

@@ -365,7 +365,7 @@ test("an import gives late joiners neither ownership nor earlier messages", asyn
   await expectRun(importGroup(group, { texts }), 1, /^(?!.*add up).*two in g:\d+: members who joined later/s);
   assert.deepEqual(await seenByFay(), ["three"]);
   await fresh.service.ask("conv.delete", { conv });
-  await expectRun(importGroup(group, { texts }), 0, /new: 0 users and 3 messages/);
+  await expectRun(importGroup(group, { texts }), 0, /new: 0 users and 3 messages.*were created again:\s+g:/s);
   assert.deepEqual(await seenByFay(), ["three"]);
 });
 
