@@ -15,6 +15,7 @@ export class Garage {
   key = { AWS_ACCESS_KEY_ID: `GK${hex(12)}`, AWS_SECRET_ACCESS_KEY: hex(32) };
   delayMs = 0; // delay per request chunk; Infinity blocks the request
   pieces = 0;
+  beforePiece = null; // an async function that receives each request chunk before Garage does
   #dir = tempDir();
   #sockets = new Set();
   #isAway = false;
@@ -54,8 +55,9 @@ export class Garage {
     if (this.#isAway) return void socket.destroy();
     this.#sockets.add(socket);
     const delay = new Transform({
-      transform: (piece, _, pass) => {
+      transform: async (piece, _, pass) => {
         ++this.pieces;
+        await this.beforePiece?.(piece);
         if (this.delayMs < Infinity) setTimeout(pass, this.delayMs, null, piece);
       },
     });

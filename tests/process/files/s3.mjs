@@ -44,7 +44,11 @@ test("a bucket keeps files until a purge, and a restored copy leaves them alone"
   await succeeds(adminAt(restored, "purge"));
   await album.check(node);
 
+  await album.add(node); // an orphan, because the restored data does not refer to it
+  album.files.pop();
   await succeeds(adminAt(restored, "files", "move", "--take-over", url));
+  await until("the scan for orphans", () => /msg=orphan/.test(restored.said));
+  assert.match(restored.said, /orphaned_files.*\b2 uploads/); // includes the file that was purged before the takeover
   await album.untilOff(node, /another cluster/);
   const { id, seq } = album.files.at(-1);
   const address = await addressOf(node, album.account.token, id);
@@ -66,6 +70,25 @@ test("the guide restores a dead node from a bucket, with its files in a second b
   await within(10000, "a message", album.send(restored, {}));
   await within(promptMs, "the node to stop", restored.stop());
   await hanging;
+});
+
+test("a backup in a bucket is not pruned while a restore reads it", async t => {
+  const { garage, url } = await startGarage(t);
+  const node = await Node.start({ args: ["--backup-to", url, "--backup-keep", "1", "--backup-keep-daily", "0"] });
+  t.after(() => node.remove());
+  const album = await Album.begin(node);
+  const backUp = () => album.add(node).then(() => succeeds(adminAt(node, "backup")));
+  await backUp();
+
+  let isPinned = false;
+  garage.beforePiece = async piece => {
+    isPinned ||= /^PUT \S+\/pin-/.test(piece);
+    if (!isPinned || !/^GET /.test(piece)) return;
+    garage.beforePiece = null;
+    for (let i = 0; i < 3; ++i) await backUp(); // enough to prune a backup that has no pin
+  };
+  await succeeds(caucus("admin", "restore", "--from", url, "--data", `${node.data}/restored`));
+  assert.equal(album.files.length, 4);
 });
 
 test("a backup has more objects in one shard than a page of a list", async t => {
