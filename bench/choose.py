@@ -215,15 +215,19 @@ def measure(server):
 
 
 def rooms(build, peer, folder):
-    """Runs the chat room benchmark (caucus_rooms) against PEER, and returns its messages per second as a table cell."""
+    """Runs the chat room benchmark (caucus_rooms) against PEER, and returns the results as table cells."""
     subprocess.run(
         [ROOT / "scripts/bench/peers.sh", build, peer],
         check=True,
         stdout=sys.stderr,
         env={**os.environ, "CAUCUS_BENCH_RESULTS": str(folder)},
     )
-    result = json.loads((folder / f"room-{peer}-16.json").read_text())
-    return f"{result['messages_per_s']:,.0f}"
+    small, full = (json.loads((folder / f"room-{peer}-{size}.json").read_text()) for size in (16, 100))
+    return (
+        f"{small['messages_per_s']:,.0f}",
+        f"{full['deliveries_per_s']:,.0f}",
+        f"{full['server']['cpu_us_per_unit']:.2f} us",
+    )
 
 
 def main(build):
@@ -244,11 +248,13 @@ def main(build):
                 cells = measure(server)
             finally:
                 server.stop()
-            columns.append((*cells, rooms(build, peer, folder)))
+            columns.append(cells + rooms(build, peer, folder))
     names = (
         "Messages that a client receives after a minute offline",
         "Acknowledged messages lost by `kill -9` of the store",
         "Messages per second, 16 users",
+        "Deliveries per second, 100 users",
+        "CPU per delivery",
     )
     print("| | `caucus-redis` | with `appendfsync always` | `caucusd` |\n|---|---|---|---|")
     for row in zip(names, *columns):
