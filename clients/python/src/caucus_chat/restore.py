@@ -21,7 +21,7 @@ class RestorePoint:
     seqs: dict[str, int]
     """The seq after which each conversation resumes."""
     is_safe: bool
-    """False if `seqs` is correct only if the restored server's clock is."""
+    """False if `seqs` was estimated from timestamps, and so depends on the restored server's clock."""
 
 
 class KnownIds:
