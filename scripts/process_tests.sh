@@ -109,8 +109,8 @@ code=0
 # asserts on timing, so it runs alone.
 jobs=6 alone=overload
 if grep -q __asan_init "$CAUCUSD"; then
-  # Sanitizer builds are slow, and partition_test and entry_points_test assert on timing.
-  jobs=4 alone='overload|partition|entry_points'
+  # Sanitizer builds are slow, and these tests assert on timing or need the node to keep up with a fixed load.
+  jobs=4 alone='overload|partition|entry_points|day_counts'
 fi
 {
   test_files "$@" | sed -E "/\/($alone)_test/d" | run_files "$jobs"
