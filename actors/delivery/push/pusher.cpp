@@ -80,6 +80,8 @@ private:
     bool is_clearing = false;
     message_seq read{}; // the user's read position at the last attempt
     std::vector<failed_push> failures{};
+    /// The leaderless shards that `check_all` has skipped for this `row`.
+    std::set<shard_id> skipped_shards{};
     /// Set while the job has no `push` row. Receives false if a row is needed.
     std::optional<task_source<bool>> first_attempt{};
   };
@@ -402,12 +404,13 @@ private:
                  const storage::push_row& row) {
     if (job->seq() == message_seq{})
       job->pushed = deps_.state->pushed(key.user, key.conv);
-    job->row = row;
+    if (std::exchange(job->row, row) != row)
+      job->skipped_shards.clear();
     job->begin(mono_now(self_));
     (key.conv.value().empty() ? check_all(key, job) : check_one(key, job))
       .then([this, key, job](const caf::expected<void>& result) {
         if (!result && is_current(key, job)) // a shard has no leader
-          postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
+          postpone(key, job, retry_time());
       });
   }
 
@@ -423,21 +426,61 @@ private:
                limits::command_timeout);
   }
 
+  /// Returns the conversations to check now, and adds the leaderless shards of
+  /// the others to `skipped`. Skips no shard if `postpone` might drop the job,
+  /// because every retry would then read all other shards again.
+  std::vector<membership_row>
+  select_checkable(std::vector<membership_row> page, const tracked_job& job,
+                   std::set<shard_id>& skipped) const {
+    std::erase_if(page, [&](const membership_row& membership) {
+      const auto shard = shard_of(membership.conv);
+      if (!job.skipped_shards.empty() && !job.skipped_shards.contains(shard))
+        return true; // an earlier attempt has checked it
+      if (has_leader(shard) || jobs_.size() > limits::push_waiting_max)
+        return false;
+      skipped.insert(shard);
+      return true;
+    });
+    return page;
+  }
+
+  [[nodiscard]] bool has_leader(shard_id shard) const {
+    return deps_.actors.leaders.server(shard).has_value();
+  }
+
+  [[nodiscard]] bool awaits_leader(const tracked_job& job) const {
+    return !job.skipped_shards.empty()
+           && std::ranges::none_of(job.skipped_shards, [this](shard_id shard) {
+                return has_leader(shard);
+              });
+  }
+
   /// Queues a push for each of the user's conversations that has a message the
-  /// user has not been notified of.
+  /// user has not been notified of. Retries leaderless shards separately.
   task<> check_all(job_key key, job_ptr job) {
     // The previous leader may have queued this job after a cluster upgrade that
     // this node has not seen yet.
     if (!is_upgraded())
       co_return postpone(key, job,
                          mono_now(self_) + in_ms(limits::push_recheck));
+    std::set<shard_id> skipped;
     for (std::string after; is_current(key, job) && !hold(key, job);) {
+      if (awaits_leader(*job))
+        co_return postpone(key, job, retry_time());
       const auto page
         = deps_.state->conversations_of(key.user, after, limits::push_page);
-      if (page.empty())
+      if (page.empty() && skipped.empty())
         co_return finish(key, job);
+      if (page.empty()) {
+        job->skipped_shards = std::move(skipped);
+        co_return postpone(key, job, retry_time());
+      }
+      after = page.back().conv.value();
+      const auto checkable = select_checkable(page, *job, skipped);
+      if (checkable.empty())
+        continue;
       const auto began = mono_now(self_);
-      const auto rows = AWAIT(read_alerts(key.user, page));
+      const auto rows = AWAIT(read_alerts(key.user, checkable));
       const std::chrono::milliseconds took{mono_now(self_) - began};
       std::vector<task<apply_result>> commits;
       for (const auto& row : rows)
@@ -451,7 +494,8 @@ private:
       if (took.count() > 0) // throttle: these reads are not charged to the user
         AWAIT(delay(self_, took));
       // The response is size-limited, so it may not cover the whole page.
-      after = (rows.empty() ? page.back().conv : rows.back().conv.conv).value();
+      if (!rows.empty())
+        after = rows.back().conv.conv.value();
     }
   }
 
@@ -785,6 +829,10 @@ private:
     finish(key, job);
   }
 
+  [[nodiscard]] mono_ms retry_time() const {
+    return mono_now(self_) + in_ms(limits::push_retry_min);
+  }
+
   /// Retries the job at `until`. If too many jobs are waiting, drops it from
   /// memory; its row stays on disk and is picked up again.
   void postpone(const job_key& key, const job_ptr& job, mono_ms until) {
@@ -807,7 +855,7 @@ private:
         if (!is_current(key, job))
           return;
         if (!result) {
-          postpone(key, job, mono_now(self_) + in_ms(limits::push_retry_min));
+          postpone(key, job, retry_time());
           return;
         }
         erase_job(key);

@@ -213,4 +213,44 @@ TEST_CASE_FIXTURE(
   CHECK(waiting() == 0);
 }
 
+TEST_CASE_FIXTURE(pusher_fixture, "a shard without a leader delays only its "
+                                  "own conversations' deferred pushes") {
+  conv_id other = tea;
+  for (int i = 1000; replicas->contains(shard_of(other)); ++i)
+    other = conv_id{"g:" + std::to_string(i)};
+  const auto shard = shard_of(other);
+  add(shard);
+  kill(pusher);
+  start();
+  const auto count_sent = [this] {
+    for (int i = 0; i < 5; ++i) {
+      settle();
+      answer(200);
+    }
+    return stats->sent.load();
+  };
+  const auto set_active = [this](bool is_active) {
+    run_at(shard_of(bob),
+           set_last_seen{bob, 7, presence_status::online, is_active});
+  };
+  run_at(shard,
+         create_conversation{other, conv_kind::group, ann, "", {ann, bob}, 1});
+  settle();
+  set_active(true);
+  run_at(shard, append_message{other, ann, "a", "{}", {}, message_id{++said}});
+  say();
+  CHECK(count_sent() == 0);
+  auto& actors = services->actors;
+  actors.leaders.forget(shard, actors.node);
+  set_active(false);
+  CHECK(count_sent() == 1);
+  set_active(true);
+  say();
+  set_active(false);
+  CHECK(count_sent() == 2);
+  actors.leaders.learn({shard, log_term{2}, actors.node, true});
+  CHECK(count_sent() == 3);
+  CHECK(waiting() == 0);
+}
+
 } // namespace pusher_load_test
