@@ -140,14 +140,15 @@ private:
     auto charge
       = std::make_shared<net::buffer_charge>(net::buffer_kind::command);
     charge->move_to(held_memory_.account());
+    auto bytes = is_page ? limits::page_bytes_max : limits::buffer_unit_bytes;
+    for (const auto& word : words)
+      bytes += sizeof word + word.size();
+    // Charge first, so that many users' pages leave memory free for messages.
+    charge->set(bytes);
     if (authenticated_
         && !charge->has_room(is_page ? limits::page_buffer_share
                                      : limits::buffer_share))
       return nullptr;
-    auto bytes = is_page ? limits::page_bytes_max : limits::buffer_unit_bytes;
-    for (const auto& word : words)
-      bytes += sizeof word + word.size();
-    charge->set(bytes);
     return charge;
   }
 

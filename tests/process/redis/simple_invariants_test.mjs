@@ -166,7 +166,7 @@ test("a connection has at most four paginated reads in flight", async () => {
 });
 
 test("with little memory, a user's buffer quota fits only one page", () =>
-  withProcess({ wrap: ["env", "TEST_MEMORY_MIB=8", `LD_PRELOAD=${preload("small_memory")}`] }, async node => {
+  withProcess({ wrap: ["env", "TEST_MEMORY_MIB=16", `LD_PRELOAD=${preload("small_memory")}`] }, async node => {
     const answers = await sendFrame(
       node,
       ["hello", "conv.members", "conv.members"].map(op => [op, worst[op]()]),
