@@ -44,14 +44,16 @@ void client_commands::audit_denial(const frame::command& command) const {
                                 + event.by);
 }
 
-bool client_commands::should_audit_grant(command_ref ref) const {
+bool client_commands::should_audit_grant(command_ref ref,
+                                         const audit_event& event) const {
   // An admin's second attempt, with admin permissions, is already logged.
   for (const auto& entry : audited_)
     if (entry.first == ref.ticket)
       return false;
   const auto& user = client_.user.value();
   if (client_.role != user_role::member
-      || client_.node().audit.admit_grant(stable_hash(user), client_.now()))
+      || client_.node().audit.admit_grant(event, stable_hash(user),
+                                          client_.now()))
     return true;
   client_.node().events.add(log_level::warning, "audit_grants_dropped", {},
                             "too many access grants, the last from " + user);
@@ -60,9 +62,9 @@ bool client_commands::should_audit_grant(command_ref ref) const {
 
 void client_commands::audit(command_ref ref, const frame::op& op,
                             const user_id& as) {
-  if (grants_access(op) && !should_audit_grant(ref))
-    return;
   const auto event = make_audit_event(op, as);
+  if (grants_access(op) && !should_audit_grant(ref, event))
+    return;
   audited_.emplace_front(std::piecewise_construct, std::tie(ref.ticket),
                          std::tie(client_.node().audit, event));
 }

@@ -82,7 +82,8 @@ public:
 private:
   [[nodiscard]] audit_event make_audit_event(const frame::op& op,
                                              const user_id& as) const;
-  [[nodiscard]] bool should_audit_grant(command_ref ref) const;
+  [[nodiscard]] bool should_audit_grant(command_ref ref,
+                                        const audit_event& event) const;
   [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
   void end_command(command_ref ref, errc code, std::size_t answer_bytes);
 

@@ -51,9 +51,12 @@ bool audit_log::add_limited(const audit_event& event, errc outcome,
   return true;
 }
 
-bool audit_log::admit_grant(std::uint64_t source, rate_bucket::time now) const {
+bool audit_log::admit_grant(const audit_event& event, std::uint64_t source,
+                            rate_bucket::time now) const {
   constexpr auto limit = rate::per_minute(limits::audit_grants_per_minute);
-  return grant_buckets_[source % grant_buckets_.size()].take(limit, now) == 0;
+  const auto cost = 1 + event.action.size() / limits::audit_grant_bytes;
+  auto& bucket = grant_buckets_[source % grant_buckets_.size()];
+  return bucket.take(limit, now, static_cast<std::uint32_t>(cost)) == 0;
 }
 
 audited_request::audited_request(const audit_log& log, const audit_event& event)

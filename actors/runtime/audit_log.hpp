@@ -48,7 +48,7 @@ public:
 
   /// Whether the rate limit allows logging a member's access grant. `source`
   /// identifies the member.
-  [[nodiscard]] bool admit_grant(std::uint64_t source,
+  [[nodiscard]] bool admit_grant(const audit_event& event, std::uint64_t source,
                                  rate_bucket::time now) const;
 
 private:

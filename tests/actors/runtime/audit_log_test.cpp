@@ -49,10 +49,19 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "audited grants have their own limit per member") {
   const auto now = rate_bucket::time{} + std::chrono::hours{1};
   for (std::uint32_t i = 0; i < limits::audit_grants_per_minute; ++i)
-    REQUIRE(log.admit_grant(1, now));
-  CHECK_FALSE(log.admit_grant(1, now));
-  CHECK(log.admit_grant(2, now));
+    REQUIRE(log.admit_grant(event, 1, now));
+  CHECK_FALSE(log.admit_grant(event, 1, now));
+  CHECK(log.admit_grant(event, 2, now));
   CHECK(log.add_limited(event, errc::forbidden, 1, now));
+}
+
+TEST_CASE_FIXTURE(fixture, "a long member list counts as many grants") {
+  const auto now = rate_bucket::time{} + std::chrono::hours{1};
+  auto large = event;
+  large.action.resize(limits::audit_grant_bytes
+                      * limits::audit_grants_per_minute);
+  CHECK(log.admit_grant(large, 1, now));
+  CHECK_FALSE(log.admit_grant(event, 1, now));
 }
 
 } // namespace audit_log_test
