@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <fstream>
+#include <optional>
 #include <sched.h>
 #include <string>
 #include <string_view>
@@ -104,15 +105,64 @@ std::size_t count_allowed_cores() {
   return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
-} // namespace
-
-resources apply_cgroup_limits(resources machine, const path& root) {
+std::vector<path> list_cgroup_folders(const path& root) {
+  std::vector<path> folders;
   const auto mounts = read_kernel_lines(root / "proc/self/mountinfo");
   for (const auto& group : read_kernel_lines(root / "proc/self/cgroup"))
     for (const auto& mount : mounts)
       for (const auto& folder : find_cgroup_folders(group, mount))
-        apply_cgroup_folder(machine, root / folder.relative_path());
+        folders.push_back(root / folder.relative_path());
+  return folders;
+}
+
+std::optional<std::uint64_t> read_kernel_number(const path& file,
+                                                std::string_view prefix = "") {
+  auto text = read_kernel_value(file, prefix);
+  text.erase(0, text.find_first_not_of(' '));
+  return parse_number<std::uint64_t>(text.substr(0, text.find(' ')));
+}
+
+/// Lowers `available` to the unused part of `limit`.
+void cap_available(std::uint64_t& available, std::optional<std::uint64_t> limit,
+                   std::uint64_t used) {
+  if (limit)
+    available = std::min(available, *limit - std::min(*limit, used));
+}
+
+} // namespace
+
+resources apply_cgroup_limits(resources machine, const path& root) {
+  for (const auto& folder : list_cgroup_folders(root))
+    apply_cgroup_folder(machine, folder);
   return machine;
+}
+
+std::uint64_t read_available_memory(const path& root) {
+  const auto info = root / "proc/meminfo";
+  constexpr std::uint64_t unlimited_kib = 1ULL << 50;
+  auto ram
+    = read_kernel_number(info, "MemAvailable:").value_or(unlimited_kib) * 1024;
+  auto swap = read_kernel_number(info, "SwapFree:").value_or(0) * 1024;
+  auto both = ram + swap;
+  for (const auto& folder : list_cgroup_folders(root)) {
+    const auto stats = folder / "memory.stat";
+    const auto used = [&stats](auto... names) {
+      return (read_kernel_number(stats, names).value_or(0) + ...);
+    };
+    if (const auto limit = read_kernel_number(folder / "memory.max"))
+      cap_available(ram, limit,
+                    used("anon ", "shmem ", "sock ", "slab_unreclaimable "));
+    cap_available(
+      swap, read_kernel_number(folder / "memory.swap.max"),
+      read_kernel_number(folder / "memory.swap.current").value_or(0));
+    // cgroup v1
+    const auto resident = used("total_rss ", "total_shmem ");
+    cap_available(ram, read_kernel_number(stats, "hierarchical_memory_limit "),
+                  resident);
+    cap_available(both, read_kernel_number(stats, "hierarchical_memsw_limit "),
+                  resident + used("total_swap "));
+  }
+  return std::min(both, ram + swap);
 }
 
 resources read_resources(std::size_t files) {

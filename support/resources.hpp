@@ -26,4 +26,9 @@ struct resources {
 /// `files` is the open file limit.
 [[nodiscard]] resources read_resources(std::size_t files);
 
+/// How many more bytes fit in the machine and in this process's cgroups. Swap
+/// and the page cache count as available. Ignores missing files under `root`.
+[[nodiscard]] std::uint64_t
+read_available_memory(const std::filesystem::path& root);
+
 } // namespace caucus

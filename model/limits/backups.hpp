@@ -21,6 +21,9 @@ inline constexpr std::size_t backup_piece_bytes = 4 * 1024 * 1024;
 /// Maximum size of any backup object, with or without compression. Only objects
 /// that hold lists can exceed it, which fails the backup.
 inline constexpr std::size_t backup_object_bytes_max = 64 * 1024 * 1024;
+/// The estimated memory for decoding a backup object, as a multiple of its
+/// size. If less is available, the backup or restore fails.
+inline constexpr std::size_t backup_decoding_factor = 3;
 /// The longest time between two full backups of a shard. Only a full backup
 /// omits deleted text. This limit also bounds the log that a restore replays.
 inline constexpr std::chrono::days backup_full_interval{6};

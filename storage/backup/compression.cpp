@@ -1,12 +1,15 @@
 // Compresses each backup object into one Zstandard frame.
 #include "storage/backup/compression.hpp"
 
+#include "support/memory_guard.hpp"
+
 #include <stdexcept>
 #include <zstd.h>
 
 namespace caucus::backups {
 
 std::string compress(std::string_view bytes) {
+  require_memory(bytes.size());
   std::string frame(ZSTD_compressBound(bytes.size()), '\0');
   const auto size = ZSTD_compress(frame.data(), frame.size(), bytes.data(),
                                   bytes.size(), ZSTD_CLEVEL_DEFAULT);
@@ -22,6 +25,7 @@ std::optional<std::string> decompress(std::string_view frame,
   const auto size = ZSTD_getFrameContentSize(frame.data(), frame.size());
   if (size > bytes_max) // includes the codes for "unknown" and "error"
     return std::nullopt;
+  require_memory(size);
   std::string bytes(size, '\0');
   if (ZSTD_decompress(bytes.data(), size, frame.data(), frame.size()) != size)
     return std::nullopt;

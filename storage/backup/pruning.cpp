@@ -14,6 +14,7 @@
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
 #include "storage/files/folder.hpp"
+#include "support/memory_guard.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -35,7 +36,8 @@ path_set find_used(repository& target, shard_id shard,
   path_set used;
   const auto use = [&](const object_list& objects) {
     for (const auto& object : objects)
-      used.insert(path_of(shard, object));
+      if (used.insert(path_of(shard, object)).second)
+        check_growth(used);
   };
   // Some backup objects are lists of other objects. Track the visited lists
   // separately from `used`, because an uploaded file may have the same content,
@@ -54,8 +56,8 @@ path_set find_used(repository& target, shard_id shard,
     if (is_new(index.rows))
       use(target.load<object_list>(shard, index.rows));
     if (is_new(index.files))
-      for (const auto& file : target.load<file_list>(shard, index.files))
-        use(file.pieces);
+      target.for_each_file(shard, index.files,
+                           [&](const stored_file& file) { use(file.pieces); });
     for (const auto& file : index.new_files)
       use(file.pieces);
   }
@@ -206,12 +208,17 @@ void check_objects(repository& target, shard_id shard,
 void read_back(repository& target, shard_id shard, const object_ref& index,
                std::uint64_t turn) {
   const auto used = find_used(target, shard, {index});
-  const std::vector<std::string> paths{used.begin(), used.end()};
-  const auto first = stable_hash(std::to_string(turn)) / 2;
-  const auto count = std::min(paths.size(), limits::backup_read_back_objects);
+  if (used.empty())
+    return;
+  const auto first = stable_hash(std::to_string(turn)) / 2 % used.size();
+  auto path = std::next(used.begin(), static_cast<std::ptrdiff_t>(first));
+  const auto count = std::min(used.size(), limits::backup_read_back_objects);
   for (std::size_t i = 0, bytes = 0;
-       i < count && bytes < limits::backup_read_back_bytes; ++i)
-    bytes += target.read(paths[(first + i) % paths.size()]).size();
+       i < count && bytes < limits::backup_read_back_bytes; ++i) {
+    bytes += target.read(*path).size();
+    if (++path == used.end())
+      path = used.begin();
+  }
 }
 
 } // namespace caucus::backups

@@ -7,11 +7,11 @@
 #include "storage/files/folder.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
+#include "support/memory_guard.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
 #include <iomanip>
-#include <iterator>
 #include <sstream>
 #include <tuple>
 
@@ -42,7 +42,37 @@ erasure_list without_repeats(erasure_list all) {
   return all;
 }
 
+/// Passes each item of the encoded list `bytes` to `on_item`.
+template <class Item>
+void decode_each(const std::string& object, std::string_view bytes,
+                 const auto& on_item) {
+  decoder from{bytes};
+  for (auto left = from.get_number(); left > 0 && from.ok(); --left) {
+    Item item;
+    from.get(item);
+    if (from.ok())
+      on_item(std::move(item));
+  }
+  if (!from.done())
+    throw std::runtime_error{object + " was written by a newer Caucus"};
+}
+
 } // namespace
+
+template <class Item>
+std::string encode_list(const std::vector<Item>& list) {
+  auto size = encoder::number_bytes_max;
+  for (const auto& item : list)
+    size += to_bytes(item).size();
+  require_memory(size);
+  std::string bytes;
+  bytes.reserve(size);
+  encoder{bytes}.put(list);
+  return bytes;
+}
+
+template std::string encode_list(const object_list&);
+template std::string encode_list(const file_list&);
 
 std::string folder_of(shard_id shard) {
   return "shard-" + std::to_string(shard.value()) + '/';
@@ -89,13 +119,16 @@ std::string repository::describe(const std::string& path) const {
 }
 
 void repository::write(const std::string& path, std::string_view bytes) {
+  require_memory(bytes.size());
   upload(path, key_.seal(root_ + path, bytes));
 }
 
 void repository::write_compressed(const std::string& path,
                                   std::string_view bytes) {
   check_size(path, bytes.size());
-  upload(path, key_.seal(root_ + path + compressed_suffix, compress(bytes)));
+  const auto frame = compress(bytes);
+  require_memory(frame.size());
+  upload(path, key_.seal(root_ + path + compressed_suffix, frame));
 }
 
 void repository::check_size(const std::string& path, std::size_t bytes) const {
@@ -122,15 +155,33 @@ std::vector<std::string> repository::list(const std::string& folder,
   return names;
 }
 
-std::string repository::read(const std::string& path) {
-  const auto found
-    = store_->read(root_ + path, 0, limits::backup_object_bytes_max);
+std::string repository::download(const std::string& path) {
+  const auto name = root_ + path;
+  auto found = store_->read(name, 0, memory_check_bytes);
+  if (found.bytes.size() == memory_check_bytes) {
+    // Probe the size, and then read the object in one request, because a
+    // concurrent backup may replace it with a different ciphertext.
+    auto size = 2 * memory_check_bytes;
+    while (size < limits::backup_object_bytes_max
+           && store_->read(name, size, 1).bytes.size() == 1)
+      size += memory_check_bytes;
+    std::string{}.swap(found.bytes);
+    require_memory(2 * size); // ciphertext and plaintext
+    found = store_->read(name, 0, limits::backup_object_bytes_max);
+  }
   if (found.code == files::outcome::missing)
     throw damage{describe(path), true};
   throw_if_failed(found);
-  const auto frame = key_.open(root_ + path + compressed_suffix, found.bytes);
+  return std::move(found.bytes);
+}
+
+std::string repository::read(const std::string& path) {
+  auto box = download(path);
+  const auto frame = key_.open(root_ + path + compressed_suffix, box);
+  if (frame)
+    std::string{}.swap(box);
   auto bytes = frame ? decompress(*frame, limits::backup_object_bytes_max)
-                     : key_.open(root_ + path, found.bytes);
+                     : key_.open(root_ + path, box);
   if (!bytes)
     throw damage{describe(path), false};
   return std::move(*bytes);
@@ -138,8 +189,10 @@ std::string repository::read(const std::string& path) {
 
 template <class T>
 T repository::load(const std::string& path) {
+  const auto bytes = read(path);
+  require_memory(limits::backup_decoding_factor * bytes.size());
   T value;
-  if (!from_bytes(read(path), value))
+  if (!from_bytes(bytes, value))
     throw std::runtime_error{describe(path) + " was written by a newer Caucus"};
   return value;
 }
@@ -147,9 +200,17 @@ T repository::load(const std::string& path) {
 template manifest repository::load(const std::string&);
 template shard_index repository::load(const std::string&);
 template object_list repository::load(const std::string&);
-template file_list repository::load(const std::string&);
 template log_segment repository::load(const std::string&);
 template claim repository::load(const std::string&);
+
+void repository::for_each_file(
+  shard_id shard, const object_ref& files,
+  const std::function<void(stored_file)>& on_file) {
+  if (files.number == 0)
+    return;
+  const auto path = path_of(shard, files);
+  decode_each<stored_file>(describe(path), read(path), on_file);
+}
 
 std::vector<std::string> repository::list_manifests() {
   auto names = list(manifests_folder);
@@ -181,36 +242,42 @@ erasure_list repository::load_erasures() {
     throw damage{describe(erasures_folder), true};
   erasure_list all;
   for (const auto& name : names)
-    std::ranges::copy(load<erasure_list>(erasures_folder + name),
-                      std::back_inserter(all));
+    decode_each<remove_user>(
+      describe(erasures_folder + name), read(erasures_folder + name),
+      [&all](remove_user one) { push_checked(all, std::move(one)); });
   return without_repeats(std::move(all));
 }
 
 bool repository::has_erasures() {
   try {
-    (void)load_erasures();
-    return true;
+    const auto names = list(erasures_folder);
+    for (const auto& name : names)
+      decode_each<remove_user>(describe(erasures_folder + name),
+                               read(erasures_folder + name),
+                               [](const remove_user&) {});
+    return !names.empty();
   } catch (const damage&) {
     return false;
   }
 }
 
-void repository::add_erasures(const erasure_list& found) {
+void repository::add_erasures(erasure_list found) {
   const auto names = list(erasures_folder);
-  auto all = found;
-  std::string before;
+  std::string hash_before;
   for (const auto& name : names)
     try {
-      const auto known = load<erasure_list>(erasures_folder + name);
-      all.insert(all.end(), known.begin(), known.end());
-      before = to_bytes(known);
+      const auto known = read(erasures_folder + name);
+      decode_each<remove_user>(
+        describe(erasures_folder + name), known,
+        [&found](remove_user one) { push_checked(found, std::move(one)); });
+      hash_before = key_.hash(known);
     } catch (const damage&) {
       // Skip this unreadable list of deleted accounts. If it is corrupt, the
       // caller has rebuilt the full list in `found`. If it is missing, another
       // node has just merged it into a new list.
     }
-  const auto after = to_bytes(without_repeats(std::move(all)));
-  if (names.size() == 1 && after == before)
+  const auto after = encode_list(without_repeats(std::move(found)));
+  if (names.size() == 1 && key_.hash(after) == hash_before)
     return;
   write(erasures_folder + files::random_hex(), after);
   for (const auto& name : names)

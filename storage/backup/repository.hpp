@@ -5,6 +5,7 @@
 #include "storage/backup/format.hpp"
 #include "storage/files/object_store.hpp"
 
+#include <functional>
 #include <optional>
 #include <stdexcept>
 
@@ -31,6 +32,10 @@ inline constexpr const char* claim_path = "claim";
 [[nodiscard]] std::string prefix_of(std::uint64_t number);
 /// Formats a cluster id in hex, as `caucus admin status` shows it.
 [[nodiscard]] std::string cluster_text(cluster_id cluster);
+
+/// Like `to_bytes`, but allocates once, and throws if memory is short.
+template <class Item>
+[[nodiscard]] std::string encode_list(const std::vector<Item>& list);
 
 /// Accesses only one cluster's directory in the backup store. All paths are
 /// relative to that directory.
@@ -65,6 +70,10 @@ public:
     return object.number == 0 ? T{} : load<T>(path_of(shard, object));
   }
 
+  /// Decodes the `file_list` object `files` one item at a time.
+  void for_each_file(shard_id shard, const object_ref& files,
+                     const std::function<void(stored_file)>& on_file);
+
   /// The names of all manifests, the oldest first.
   [[nodiscard]] std::vector<std::string> list_manifests();
 
@@ -80,9 +89,10 @@ public:
   /// Merges `found` and the stored lists of deleted accounts into one new list,
   /// dropping corrupt lists. It deletes only the lists that it has read, so
   /// nodes may call it concurrently.
-  void add_erasures(const erasure_list& found);
+  void add_erasures(erasure_list found);
 
 private:
+  [[nodiscard]] std::string download(const std::string& path);
   [[nodiscard]] std::string describe(const std::string& path) const;
   void check_size(const std::string& path, std::size_t bytes) const;
   void upload(const std::string& path, const std::string& box);

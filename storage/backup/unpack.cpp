@@ -99,16 +99,16 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
                              .create = make_replica_id(backup.writer, 1)};
       stop_if(db.log().write({&create, 1}).error);
       unpack_tables(from, shard, index, db);
-      auto stored = from.load<file_list>(shard, index.files);
-      stored.insert(stored.end(), index.new_files.begin(),
-                    index.new_files.end());
-      std::erase_if(stored, [&db](const stored_file& file) {
-        return is_deleted_upload(db.state(), file);
-      });
-      for (const auto& file : stored)
+      const auto restore_file = [&](const stored_file& file) {
+        if (is_deleted_upload(db.state(), file))
+          return;
         if (const auto line = unpack_file(from, shard, file, uploads);
             !line.empty())
           on_damage.file(line);
+      };
+      from.for_each_file(shard, index.files, restore_file);
+      for (const auto& file : index.new_files)
+        restore_file(file);
     } catch (const damage& found) {
       on_damage.shard(found.what());
       const log_write drop{.shard = shard_id{i}, .drop = true};

@@ -12,6 +12,7 @@
 #include "storage/format/records.hpp"
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
+#include "support/memory_guard.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -84,6 +85,8 @@ public:
     else if (earlier.number == 0 && shard_ != control_shard)
       throw std::runtime_error{"no reachable node has shard "
                                + std::to_string(shard_.value())};
+    if (const auto& ids = index_.missing_files; !ids.empty())
+      require_memory(2 * ids.size() * ids.front().value().size());
     draft.shards.push_back(put(to_bytes(index_)));
     draft.missing_files += index_.missing_files.size();
     draft.lost_files += lost_files_;
@@ -167,12 +170,13 @@ private:
     const auto table = static_cast<data_table>(key.at(0));
     if (table == data_table::user) {
       if (const auto removal = decode_row<user_row>(value).removal)
-        run_.erasures.push_back({user_id{std::string{key.substr(1)}},
-                                 removal->mode, removal->at_ms, true});
+        push_checked(run_.erasures, {user_id{std::string{key.substr(1)}},
+                                     removal->mode, removal->at_ms, true});
     } else if (table == data_table::file) {
       const auto file = decode_row<file_row>(value);
-      if (file.state != file_state::begun && !file.is_released())
-        wanted_[object_name(file.id, file.sha256)] = file.id;
+      if (file.state != file_state::begun && !file.is_released()
+          && wanted_.emplace(object_name(file.id, file.sha256), file.id).second)
+        check_growth(wanted_);
     }
   }
 
@@ -265,12 +269,12 @@ private:
         if (stable_hash(key) % limits::backup_chunk_bytes
               < key.size() + value.size()
             || chunk.size() >= limits::backup_page_bytes)
-          chunks.push_back(put(std::exchange(chunk, {})));
+          push_checked(chunks, put(std::exchange(chunk, {})));
       }
     }
     if (!chunk.empty())
       chunks.push_back(put(chunk));
-    index_.rows = put_list(chunks);
+    index_.rows = put_list(std::move(chunks));
   }
 
   // -- backing up uploaded files ----------------------------------------------
@@ -282,18 +286,19 @@ private:
     const bool rewrites_list
       = wants_all
         || known.size() + wanted_.size() > limits::backup_new_files_max;
-    if (rewrites_list) {
-      const auto listed = run_.target.load<file_list>(shard_, index_.files);
-      known.insert(known.begin(), listed.begin(), listed.end());
-    }
-    for (auto& file : known)
+    const auto keep_if_wanted = [&](stored_file file) {
       if (wanted_.erase(file.name) > 0 || !wants_all)
-        index_.new_files.push_back(std::move(file));
+        push_checked(index_.new_files, std::move(file));
+    };
+    if (rewrites_list)
+      run_.target.for_each_file(shard_, index_.files, keep_if_wanted);
+    for (auto& file : known)
+      keep_if_wanted(std::move(file));
     index_.missing_files.clear();
     for (const auto& [name, id] : wanted_) {
       const auto began = run_.from.now();
       if (run_.files_left_ms <= 0 || !copy_file(name, id))
-        index_.missing_files.push_back(id);
+        push_checked(index_.missing_files, id);
       run_.files_left_ms -= run_.from.now() - began;
     }
     if (rewrites_list)
@@ -325,7 +330,7 @@ private:
       }
       file.pieces.push_back(put(piece.bytes));
     }
-    index_.new_files.push_back(std::move(file));
+    push_checked(index_.new_files, std::move(file));
     return true;
   }
 
@@ -342,17 +347,23 @@ private:
 
   void reuse(const object_list& objects) {
     for (const auto& object : objects)
-      numbers_.emplace(object.hash, object.number);
+      if (numbers_.emplace(object.hash, object.number).second)
+        check_growth(numbers_);
   }
 
-  object_ref put_list(const auto& list) {
-    return list.empty() ? object_ref{} : put(to_bytes(list));
+  object_ref put_list(auto list) {
+    if (list.empty())
+      return {};
+    const auto bytes = encode_list(std::exchange(list, {})); // frees the items
+    return put(bytes);
   }
 
   object_ref put(std::string_view bytes) {
     run_.from.on_progress();
     const auto [known, is_new]
       = numbers_.emplace(run_.target.key().hash(bytes), run_.number);
+    if (is_new)
+      check_growth(numbers_);
     object_ref object{known->second, known->first};
     const auto path = path_of(shard_, object);
     if (!is_new || was_sent(path, bytes.size()))
@@ -496,7 +507,7 @@ written_backup write_backup(repository& target, const source& from,
   if (!target.key().has_key())
     draft.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
-    target.add_erasures(run.erasures);
+    target.add_erasures(std::move(run.erasures));
   // Manifests are not compressed, so that every release can read their version.
   target.write(manifests_folder + draft.name(), to_bytes(draft));
   return {std::move(draft), std::move(run.file_problem),

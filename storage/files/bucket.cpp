@@ -9,6 +9,7 @@
 #include "storage/files/s3_answer.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/freed_by.hpp"
+#include "support/memory_guard.hpp"
 #include "support/parsed_url.hpp"
 
 #include <curl/curl.h>
@@ -74,8 +75,8 @@ public:
   }
 
   result write(const std::string& name, const std::string& text) override {
-    auto buffer = text;
-    const input_stream in{::fmemopen(buffer.data(), buffer.size(), "rb")};
+    auto* buffer = const_cast<char*>(text.data()); // the stream is read-only
+    const input_stream in{::fmemopen(buffer, text.size(), "rb")};
     return upload({"PUT", name, sha256_hex(text), in.get(), text.size()});
   }
 
@@ -112,8 +113,15 @@ public:
       const auto page = perform(call);
       if (!page.ok())
         return failure(page.problem);
-      if (!read_s3_listing(page.bytes, path, names, next))
+      std::vector<std::string> listed;
+      if (!read_s3_listing(page.bytes, path, listed, next))
         return failure(url() + ": the server's object listing is malformed");
+      try {
+        for (auto& name : listed)
+          push_checked(names, std::move(name));
+      } catch (const memory_shortage& error) {
+        return failure(url() + ": " + error.what());
+      }
     } while (!next.empty());
     return {};
   }

@@ -5,6 +5,7 @@
 #include "storage/files/digest.hpp"
 #include "storage/files/object_store.hpp"
 #include "support/file.hpp"
+#include "support/memory_guard.hpp"
 
 #include <algorithm>
 #include <fcntl.h>
@@ -24,6 +25,8 @@ result catch_errors(const std::string& folder,
     return {};
   } catch (const std::system_error& error) {
     return failure(folder + ": " + error.code().message());
+  } catch (const memory_shortage& error) {
+    return failure(folder + ": " + error.what());
   }
 }
 
@@ -115,7 +118,7 @@ public:
       for (const auto& entry : fs::directory_iterator{root_ / folder})
         if (auto name = entry.path().filename().string();
             name.starts_with(prefix))
-          names.push_back(std::move(name));
+          push_checked(names, std::move(name));
     });
   }
 

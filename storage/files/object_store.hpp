@@ -36,6 +36,7 @@ public:
 
   /// Appends the names of the objects and subdirectories in `folder` that begin
   /// with `prefix`. `folder` is empty or ends with a slash, and need not exist.
+  /// Fails if the names do not fit in memory.
   virtual result list(const std::string& folder, const std::string& prefix,
                       std::vector<std::string>& names)
     = 0;

@@ -4,6 +4,7 @@
 #include "model/conversations/conv_rules.hpp"
 #include "model/limits.hpp"
 #include "storage/format/first_epoch.hpp"
+#include "support/memory_guard.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -172,6 +173,8 @@ public:
           && (state_.conversation(conv)
               || store_.find(keys_of(conv).former(conv))))
         intact = name;
+      if (name != intact && lost.try_emplace(name).second)
+        check_growth(lost);
       return name != intact;
     };
     const auto note_entry = [&](const names& key, const conv_entry& entry) {
@@ -361,8 +364,10 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
 std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
   std::map<std::string, removal_mode> modes;
   const auto note = [&modes](const std::string& user, removal_mode mode) {
-    auto& known = modes.try_emplace(user, mode).first->second;
-    known = std::max(known, mode);
+    const auto [known, is_new] = modes.try_emplace(user, mode);
+    known->second = std::max(known->second, mode);
+    if (is_new)
+      check_growth(modes);
   };
   store.scan<data_table::user>([&](const auto& key, const user_row& row) {
     if (row.removal)
@@ -374,11 +379,11 @@ std::vector<remove_user> find_removals(offline_store& store, unix_ms now_ms) {
   // Who requested an account deletion is not recorded. Assume that the user did
   // (`by_self`), which keeps abuse reports about them as evidence.
   for (const auto& [user, mode] : modes)
-    removals.push_back({.user = user_id{user},
-                        .mode = mode,
-                        .now_ms = now_ms,
-                        .is_replay = true,
-                        .by_self = true});
+    push_checked(removals, {.user = user_id{user},
+                            .mode = mode,
+                            .now_ms = now_ms,
+                            .is_replay = true,
+                            .by_self = true});
   return removals;
 }
 

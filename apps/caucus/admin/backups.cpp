@@ -10,6 +10,7 @@
 #include "auth/key_ring.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/memory_guard.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -197,7 +198,9 @@ fetched_backup::fetched_backup(const admin_options& options,
     const auto backup = choose_backup(*from, options.backup);
     const auto pin = try_pin(*from, backup.name());
     for (auto& erasure : fetch_erasures(*from, options))
-      erasures.push_back(std::move(erasure));
+      push_checked(erasures, std::move(erasure));
+    // The replay copies this list. Fail before a long download.
+    require_memory(erasures.size() * sizeof(remove_user));
     lost_files = backup.missing_files;
     folders = {folder_.emplace(scratch / "caucus-fetched").path() / "backup"};
     const auto on_file = [this](const std::string& line) {

@@ -3,6 +3,7 @@
 
 #include "apps/caucus/admin/requests.hpp"
 #include "net/protocol/field_reader.hpp"
+#include "support/memory_guard.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -41,7 +42,8 @@ std::vector<remove_user> read_erasures(const std::string& path) {
     if (line.empty())
       continue;
     auto in = net::field_reader::of_body(line);
-    erasures.push_back(
+    push_checked(
+      erasures,
       {.user = in.user("user"),
        .mode = in.choice("messages", {removal_mode::keep, removal_mode::erase}),
        .now_ms = static_cast<unix_ms>(

@@ -18,6 +18,7 @@
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
 #include "storage/rocks/folder_lock.hpp"
+#include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
 
 #include <algorithm>
@@ -279,7 +280,7 @@ private:
       const auto account = store.state().user(erasure.user);
       erasure.by_self
         = account && account->removal && account->removal->mode >= erasure.mode;
-      removals.push_back(erasure);
+      push_checked(removals, erasure);
     }
     if (removals.empty())
       return horizon_ms;

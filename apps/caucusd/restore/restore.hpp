@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -25,7 +26,7 @@ struct recovery {
   /// Unpacked backups. Each is a database copy, or a directory with one copy
   /// per node in node-N subdirectories.
   std::vector<std::filesystem::path> backups{};
-  std::vector<remove_user> erasures{}; // account deletions to replay
+  std::span<const remove_user> erasures{}; // account deletions to replay
   std::filesystem::path to{};
   bool gives_up_shards = false;     // recreate missing shards empty
   bool has_lost_file_store = false; // restore uploads from the backup

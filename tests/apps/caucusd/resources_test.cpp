@@ -2,6 +2,7 @@
 #include "apps/caucusd/resources/sizing.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "model/limits/push.hpp"
+#include "support/memory_guard.hpp"
 #include "support/resources.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
@@ -13,6 +14,7 @@
 #include <fstream>
 #include <map>
 #include <string>
+#include <vector>
 
 namespace resources_test {
 
@@ -23,12 +25,17 @@ constexpr std::uint64_t mib = 1024 * 1024;
 constexpr resources large_host{32, 65536 * mib};
 constexpr auto version_2 = "30 24 0:26 / /cg rw shared:4 - cgroup2 cgroup2 rw";
 
-resources allowed_by(const std::map<std::string, std::string>& files) {
-  const test::temp_dir root;
+void write_files(const test::temp_dir& root,
+                 const std::map<std::string, std::string>& files) {
   for (const auto& [name, text] : files) {
     std::filesystem::create_directories((root.path() / name).parent_path());
     std::ofstream{root.path() / name} << text << '\n';
   }
+}
+
+resources allowed_by(const std::map<std::string, std::string>& files) {
+  const test::temp_dir root;
+  write_files(root, files);
   return apply_cgroup_limits(large_host, root.path());
 }
 
@@ -42,6 +49,30 @@ TEST_CASE("the lowest limit of a cgroup and its parents counts") {
                     {"cg/pods/a:b/node/memory.max", "max"},
                     {"cg/pods/other/memory.max", "1"}})
         == resources{2, 5000});
+}
+
+TEST_CASE("a list that does not fit in the container's memory is an error") {
+  const test::temp_dir dir;
+  const auto root = dir.path().string();
+  CHECK_NOTHROW(require_memory(4096 * mib, root.c_str())); // no /proc
+  write_files(
+    dir, {{"proc/self/mountinfo", version_2},
+          {"proc/self/cgroup", "0::/"},
+          {"proc/meminfo", "MemAvailable:  900000 kB\nSwapFree:  1024 kB"},
+          {"cg/memory.max", std::to_string(256 * mib)},
+          {"cg/memory.swap.max", "0"},
+          {"cg/memory.stat", "file 9999\nanon " + std::to_string(232 * mib)}});
+  CHECK_NOTHROW(require_memory(8 * mib, root.c_str()));
+  CHECK_THROWS_WITH(require_memory(9 * mib, root.c_str()),
+                    "not enough memory: the next step needs 25 MiB, but only "
+                    "24 MiB are available. Raise the memory limit");
+  const std::vector<int> full(8192);
+  CHECK_THROWS_AS(check_growth(full, root.c_str()), memory_shortage);
+  write_files(dir, {{"cg/memory.swap.max", "max"}});
+  CHECK_NOTHROW(check_growth(full, root.c_str()));
+  write_files(
+    dir, {{"cg/memory.stat", "hierarchical_memory_limit 700\ntotal_rss 200"}});
+  CHECK(read_available_memory(root) == mib + 500); // cgroup v1, with swap
 }
 
 TEST_CASE("a cgroup namespace has its limits at the top") {

@@ -9,6 +9,7 @@
 #include "storage/backup/unpack.hpp"
 #include "storage/backup/writer.hpp"
 #include "storage/files/guarded_store.hpp"
+#include "support/memory_guard.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -35,12 +36,14 @@ struct memory_store final : files::object_store {
   files::result put(const std::string&, const files::local_file&) override {
     return files::failure("backups do not use it");
   }
-  files::result read(const std::string& name, std::uint64_t,
-                     std::size_t) override {
+  files::result read(const std::string& name, std::uint64_t offset,
+                     std::size_t length) override {
     step(name);
     if (!objects.contains(name))
       return {files::outcome::missing};
-    return {.bytes = objects[name]};
+    const auto& bytes = objects[name];
+    return {.bytes = bytes.substr(std::min<std::size_t>(offset, bytes.size()),
+                                  length)};
   }
   files::result remove(const std::string& name) override {
     step(name);
@@ -402,6 +405,24 @@ TEST_CASE_FIXTURE(rig, "a pinned backup is not pruned until the pin expires") {
   back_up();
   CHECK_THROWS_AS(check_objects(target, shard, index), damage);
   CHECK(target.list(manifests_folder) == target.list_manifests());
+}
+
+TEST_CASE("a large file list is read item by item, and must be complete") {
+  repository target{std::make_shared<memory_store>(), cluster_id{1}, {}};
+  const object_ref object{1, "hash"};
+  const auto path = path_of(shard_id{}, object);
+  std::vector<std::size_t> sizes;
+  const auto note
+    = [&](const stored_file& file) { sizes.push_back(file.name.size()); };
+  file_list listed(2);
+  listed[0].name.assign(2 * memory_check_bytes, 'a');
+  listed[1].name = "b";
+  target.write(path, encode_list(listed));
+  target.for_each_file(shard_id{}, object, note);
+  CHECK(sizes == std::vector<std::size_t>{2 * memory_check_bytes, 1});
+  target.write(path, "\x01"); // a count without its item
+  CHECK_THROWS(target.for_each_file(shard_id{}, object, note));
+  CHECK(sizes.size() == 2);
 }
 
 TEST_CASE_FIXTURE(rig, "a corrupt erasure list is rebuilt") {
