@@ -142,7 +142,7 @@ private:
     charge->move_to(held_memory_.account());
     auto bytes = is_page ? limits::page_bytes_max : limits::buffer_unit_bytes;
     for (const auto& word : words)
-      bytes += sizeof word + word.size();
+      bytes += sizeof(std::string) + word.size();
     // Charge first, so that many users' pages leave memory free for messages.
     charge->set(bytes);
     if (authenticated_
