@@ -202,7 +202,7 @@ struct owner_cascade : state_machine {
       dedupe_row row;
       if (!view_.read(key, row) || row.seq != entry.seq)
         continue;
-      row.body_hash = 0;
+      row.body_hash = checksum_of(row.body_hash);
       if (may_be_retried && !row.is_too_old(view_.clock(shard_, keys_).seconds))
         view_.put(key, row);
       else

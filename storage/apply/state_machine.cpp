@@ -102,10 +102,11 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
   dedupe_row before;
   if (!view_.read(dedupe_key, before) || before.is_too_old(now))
     return std::nullopt;
-  if (before.body_hash != hash && before.body_hash != 0) // see `forget_hash`
+  if (before.body_hash != hash && before.body_hash != 0
+      && before.body_hash != checksum_of(hash)) // see `forget_hash`
     return refused(errc::conflict,
                    "this `cid` was already used for a different request");
-  const bool superseded = before.body_hash == 0 && version_ >= version_1_1;
+  const bool superseded = before.body_hash != hash && version_ >= version_1_1;
   return apply_result{
     .content = duplicate_result{before.seq, before.id, before.ts, superseded}};
 }
@@ -113,9 +114,18 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
 void state_machine::forget_hash(const conv_id& conv, const user_id& from,
                                 const std::string& cid, message_id id) {
   const auto key = keys_.dedupe(conv, from, cid);
-  if (dedupe_row row; view_.read(key, row) && row.id == id
-                      && std::exchange(row.body_hash, 0) != 0)
+  dedupe_row row;
+  if (!view_.read(key, row) || row.id != id)
+    return;
+  const auto checksum = checksum_of(row.body_hash);
+  if (std::exchange(row.body_hash, checksum) != checksum)
     view_.put(key, row);
+}
+
+std::uint64_t state_machine::checksum_of(std::uint64_t hash) const {
+  if (version_ < version_1_1 || hash == 0)
+    return 0;
+  return (hash - 1) % dedupe_row::checksum_max + 1;
 }
 
 void state_machine::forget_last_edit(const conv_id& conv,

@@ -203,9 +203,12 @@ protected:
   std::optional<apply_result>
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
-  /// Clears the content hash of deleted text, because short text could be
-  /// guessed from even a part of it. Any command with this idempotency key
-  /// (`cid`) then gets a `superseded` result. `id` identifies the original
+  /// Reduces a content hash to one byte, which detects a reused idempotency key
+  /// but matches one in 255 of all texts. Idempotent. Before the upgrade to 1.1
+  /// it returns 0, which matches every text.
+  [[nodiscard]] std::uint64_t checksum_of(std::uint64_t hash) const;
+  /// Replaces the content hash of deleted text with its checksum, because short
+  /// text could be brute-forced from the hash. `id` identifies the original
   /// command, because a `cid` can be reused after limits::dedupe_age_max.
   void forget_hash(const conv_id& conv, const user_id& from,
                    const std::string& cid, message_id id);

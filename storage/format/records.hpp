@@ -116,13 +116,16 @@ struct dedupe_row {
   std::uint32_t log_seconds = 0; // the shard's `log_clock` when stored
   unix_ms ts = 0;                // the command's timestamp
 
+  /// A `body_hash` up to this value is only the checksum of removed text.
+  static constexpr std::uint64_t checksum_max = 255;
+
   /// Whether the idempotency key has expired at `now`, in seconds on the
   /// shard's deterministic `log_clock`.
   [[nodiscard]] bool is_too_old(std::uint32_t now) const;
 };
 
 /// The idempotency key of a message's last edit. It locates the edit's content
-/// hash, which is cleared when the edited text is removed.
+/// hash, which is reduced to a checksum when the edited text is removed.
 struct last_edit_row {
   static constexpr version_number added_in = 3;
 

@@ -22,7 +22,7 @@ namespace {
 /// rows that an edit or deletion writes in addition to the message.
 bool may_replace_text(data_table table, std::string_view value) {
   if (dedupe_row row; table == data_table::dedupe) // see `forget_hash`
-    return decode(value, row) && row.body_hash == 0;
+    return decode(value, row) && row.body_hash <= dedupe_row::checksum_max;
   if (table != data_table::change)
     return owners_of(table).purge == purged::with_text;
   conv_entry entry;

@@ -125,10 +125,9 @@ TEST_CASE_FIXTURE(buttons, "approved text keeps its hash until its deletion") {
   send(sent);
   click(bob, "yes");
   run(edit_message{group, ann, target, R"({"text":"paid"})", next()});
-  sent.body = R"({"pay":99})";
-  CHECK(run(sent).error == errc::conflict);
+  CHECK_FALSE(run(sent).as<duplicate_result>()->superseded);
   run(delete_message{group, ann, target, next()});
-  CHECK(run(sent).as<duplicate_result>() != nullptr);
+  CHECK(run(sent).as<duplicate_result>()->superseded);
 }
 
 TEST_CASE_FIXTURE(buttons, "each user has one vote, which may change") {

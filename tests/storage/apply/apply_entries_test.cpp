@@ -226,7 +226,7 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(again == apply_result{.content = original});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  CHECK(edit_as("e1", "{\"a\":4}") == again);
+  CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
 }
 
 TEST_CASE_FIXTURE(

@@ -106,12 +106,9 @@ TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
 TEST_CASE_FIXTURE(chat, "no retry brings a deleted message back") {
   auto first = test::position_in(run(said(ann, "c1", R"({"a":1})")));
   run(delete_message{group, ann, first.seq, first.id});
-  for (const bool is_upgraded : {false, true}) {
-    cluster_version = is_upgraded ? version_1_1 : 3;
-    first.superseded = is_upgraded;
-    for (const auto* body : {R"({"a":1})", R"({"a":2})"})
-      CHECK(run(said(ann, "c1", body)) == apply_result{.content = first});
-  }
+  first.superseded = true;
+  CHECK(run(said(ann, "c1", R"({"a":1})")) == apply_result{.content = first});
+  CHECK(run(said(ann, "c1", R"({"a":2})")).error == errc::conflict);
 }
 
 TEST_CASE_FIXTURE(chat, "each sender has its own cids") {

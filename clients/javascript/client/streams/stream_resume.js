@@ -58,7 +58,7 @@ async function deleteIfAllowed(message, seq) {
 async function isCidUsed(message, cid) {
   try {
     await message.send({ cid, reply_to: UNUSED_SEQ });
-    return true; // the `cid` of a deleted message is accepted as a duplicate, whatever the content
+    return true; // the `cid` of a deleted message may be accepted as a duplicate despite other content
   } catch (error) {
     if (error.code !== "conflict" && error.code !== "message_not_found") throw error;
     return error.code === "conflict";

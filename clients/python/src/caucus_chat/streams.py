@@ -102,7 +102,7 @@ async def _is_cid_used(send: _Send, cid: str) -> bool:
         if error.code not in ("conflict", "message_not_found"):
             raise
         return error.code == "conflict"
-    return True  # the `cid` of a deleted message is accepted as a duplicate, whatever the content
+    return True  # the `cid` of a deleted message may be accepted as a duplicate despite other content
 
 
 class _Message:
