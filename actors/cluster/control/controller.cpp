@@ -491,15 +491,24 @@ private:
   /// Forwards a request to the controller on the control group's leader, unless
   /// the request was already forwarded once.
   template <class R, class Request>
-  caf::result<R> pass_on(const Request& request) {
+  task<R> pass_on(Request request) {
     const auto links = leading_links();
-    if (request.forwarded || links.empty())
-      return caf::make_error(
-        errc::unavailable,
-        std::string{"the control group has no leader; try again"});
-    auto copy = request;
-    copy.forwarded = true;
-    return self_->delegate(links[turn_++ % links.size()], std::move(copy));
+    if (std::exchange(request.forwarded, true) || links.empty())
+      co_return error_with(errc::unavailable,
+                           "the control group has no leader; try again");
+    const auto link = links[turn_++ % links.size()];
+    co_return AWAIT(ask(self_, link, std::move(request)));
+  }
+
+  /// The node that the new node has contacted adds the high-water mark, because
+  /// a forwarding node on 1.0.0 could not decode it.
+  task<join_answer> admit_or_forward(join_request request) {
+    auto admission
+      = ready() ? admission_.admit(request) : pass_on<join_answer>(request);
+    auto response = AWAIT(std::move(admission));
+    if (!request.forwarded && request.program.highest >= version_1_1)
+      response.horizon_ms = deps_.horizon_ms;
+    co_return response;
   }
 
   caf::result<join_answer> on_join(const join_request& request) {
@@ -514,19 +523,17 @@ private:
                                "this binary " + why);
     if (request.wanted)
       addresses_.claim_address(*request.wanted, request.cluster_address);
-    if (!ready())
-      return pass_on<join_answer>(request);
     // Admit no node while the cluster version is being raised: the node's
     // compatibility was checked against the old version.
-    if (operators_.raises_version())
+    if (ready() && operators_.raises_version())
       return error_with(errc::unavailable,
                         "a cluster version upgrade is in progress; try again");
-    return respond_with(self_, admission_.admit(request));
+    return respond_with(self_, admit_or_forward(request));
   }
 
   caf::result<admin_answer> on_admin(const admin_call& call) {
     if (!ready() && deps_.link_manager)
-      return pass_on<admin_answer>(call);
+      return respond_with(self_, pass_on<admin_answer>(call));
     return respond_with(self_, run_when_ready(call));
   }
 

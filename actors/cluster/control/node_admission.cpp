@@ -76,11 +76,8 @@ task<join_answer> node_admission::admit(join_request request) {
       make_join_event("op=node.join node=" + std::to_string(node.value()),
                       request),
       errc::none);
-  const unix_ms horizon_ms
-    = core_.map().format.version >= version_1_1 ? core_.deps().horizon_ms : 0;
   co_return join_answer{node, core_.deps().cluster,
-                        core_.services().token_keys->encode(), core_.map(),
-                        horizon_ms};
+                        core_.services().token_keys->encode(), core_.map()};
 }
 
 task<errc> node_admission::update_address(node_id node, join_request request) {

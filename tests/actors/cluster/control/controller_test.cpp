@@ -85,8 +85,11 @@ TEST_CASE_FIXTURE(controller_node,
   const auto again = ask<join_answer>(controller, wish(11));
   REQUIRE(again);
   CHECK(again->node == node_id{1});
-  const auto other = ask<join_answer>(controller, wish(12));
+  auto forwarded = wish(12);
+  forwarded.forwarded = true;
+  const auto other = ask<join_answer>(controller, forwarded);
   REQUIRE(other);
+  CHECK(other->horizon_ms == 0); // the forwarding node may run 1.0.0
   CHECK(other->node == node_id{2});
   auto taken = wish(13);
   taken.wanted = node_id{1};
@@ -269,6 +272,7 @@ TEST_CASE_FIXTURE(
   const auto passed = ask<join_answer>(controller, wish(11));
   REQUIRE(passed);
   CHECK(passed->node == node_id{9});
+  CHECK(passed->horizon_ms == 1234);
   CHECK(got->all<join_request>().at(0).forwarded);
   CHECK(ask<admin_answer>(controller, admin_call{}));
   auto again = wish(11);
