@@ -674,6 +674,9 @@ export interface UserChangedEvent {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True if external JWTs open the account by its username, because it is not linked to a
+   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+  jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user
@@ -1363,6 +1366,9 @@ export interface Ack {
   ts: number;
   /** If true, a moderation webhook may have replaced the message body. */
   checked?: true;
+  /** If true, this request stored nothing. The response describes an earlier request with the
+   * same `cid`, whose text was edited, deleted or expired and could not be compared. */
+  superseded?: true;
 }
 
 /** Edits a message by replacing its body. */
@@ -1401,6 +1407,8 @@ export interface Entered {
   id?: string;
   /** Unix time in milliseconds. */
   ts?: number;
+  /** If true, this request stored nothing. See `Ack`. */
+  superseded?: true;
 }
 
 /** Deletes a message. */
@@ -2484,6 +2492,9 @@ export interface Invite {
   /** The link's state. A link also counts as `revoked` if its group was deleted, or if its
    * creator may no longer invite users. */
   state: InviteState;
+  /** True if the state is `revoked` without a call of `invite.revoke`. The link may work again
+   * if its creator regains the permission to invite users. */
+  suspended?: boolean;
 }
 
 /** Lists invite links. */
@@ -2670,6 +2681,9 @@ export interface UserInfo {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True if external JWTs open the account by its username, because it is not linked to a
+   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+  jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user
@@ -2771,6 +2785,9 @@ export interface User {
   /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
    * from 1.0 is finished. */
   second_factor?: true;
+  /** True if external JWTs open the account by its username, because it is not linked to a
+   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+  jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
   /** If true, the user has only the `send` permission by default, and is hidden from the user

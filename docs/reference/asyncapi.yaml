@@ -3267,6 +3267,10 @@ components:
           type: boolean
           const: true
           description: If true, a moderation webhook may have replaced the message body.
+        superseded:
+          type: boolean
+          const: true
+          description: If true, this request stored nothing. The response describes an earlier request with the same `cid`, whose text was edited, deleted or expired and could not be compared.
     Action:
       type: object
       description: A button attached to a message.
@@ -4941,6 +4945,10 @@ components:
           $ref: "#/components/schemas/Id"
         ts:
           $ref: "#/components/schemas/Time"
+        superseded:
+          type: boolean
+          const: true
+          description: If true, this request stored nothing. See `Ack`.
     Entry:
       description: An item in a conversation's history (`messages`). An item without `ev` is a message in its current state. An item with `ev` is a stored event of that type, such as an edit or a membership change.
       oneOf:
@@ -5994,6 +6002,9 @@ components:
           minimum: 0
         state:
           $ref: "#/components/schemas/InviteState"
+        suspended:
+          type: boolean
+          description: True if the state is `revoked` without a call of `invite.revoke`. The link may work again if its creator regains the permission to invite users.
     InviteAcceptCommand:
       type: object
       description: Accepts an invite link and joins its group.
@@ -10242,6 +10253,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          const: true
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           const: true
@@ -10304,6 +10319,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          const: true
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           const: true
@@ -10366,6 +10385,10 @@ components:
           type: boolean
           const: true
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          const: true
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           const: true

@@ -4228,6 +4228,9 @@ components:
         checked:
           type: boolean
           description: If true, a moderation webhook may have replaced the message body.
+        superseded:
+          type: boolean
+          description: If true, this request stored nothing. The response describes an earlier request with the same `cid`, whose text was edited, deleted or expired and could not be compared.
     Action:
       type: object
       description: A button attached to a message.
@@ -5984,6 +5987,9 @@ components:
           $ref: "#/components/schemas/Id"
         ts:
           $ref: "#/components/schemas/Time"
+        superseded:
+          type: boolean
+          description: If true, this request stored nothing. See `Ack`.
     Entry:
       description: An item in a conversation's history (`messages`). An item without `ev` is a message in its current state. An item with `ev` is a stored event of that type, such as an edit or a membership change.
       type: object
@@ -10726,6 +10732,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10784,6 +10793,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10842,6 +10854,9 @@ components:
         second_factor:
           type: boolean
           description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+        jwt_only:
+          type: boolean
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
         bot:
           type: boolean
           description: True for a bot with a member key.

@@ -751,6 +751,7 @@ UserChangedEvent = TypedDict("UserChangedEvent", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
@@ -777,6 +778,8 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`jwt_only`: True if external JWTs open the account by its username, because it is
+not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -1459,6 +1462,7 @@ Ack = TypedDict("Ack", {
     "id": str,
     "ts": int,
     "checked": NotRequired[Literal[True]],
+    "superseded": NotRequired[Literal[True]],
 })
 """The response to `msg.send`.
 
@@ -1468,7 +1472,10 @@ an edit, in its conversation.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
 `ts`: Unix time in milliseconds.
-`checked`: If true, a moderation webhook may have replaced the message body."""
+`checked`: If true, a moderation webhook may have replaced the message body.
+`superseded`: If true, this request stored nothing. The response describes an
+earlier request with the same `cid`, whose text was edited, deleted or expired and
+could not be compared."""
 
 Entered = TypedDict("Entered", {
     "conv": str,
@@ -1476,6 +1483,7 @@ Entered = TypedDict("Entered", {
     "seq": NotRequired[int],
     "id": NotRequired[str],
     "ts": NotRequired[int],
+    "superseded": NotRequired[Literal[True]],
 })
 """The response to a command that stores an event, such as an edit, in the
 conversation's history.
@@ -1486,7 +1494,8 @@ conversation's history.
 omitted if nothing changed, or if members were added to a large group.
 `id`: A 64-bit id as a decimal string. Within a conversation, message ids increase
 with `seq`.
-`ts`: Unix time in milliseconds."""
+`ts`: Unix time in milliseconds.
+`superseded`: If true, this request stored nothing. See `Ack`."""
 
 Page = TypedDict("Page", {
     "conv": str,
@@ -2056,6 +2065,7 @@ Invite = TypedDict("Invite", {
     "max_uses": NotRequired[int],
     "uses": int,
     "state": InviteState,
+    "suspended": NotRequired[bool],
 })
 """An invite link.
 
@@ -2068,7 +2078,9 @@ creator. A server admin may need a recent login.
 `created`: Unix time in milliseconds.
 `expires`: Unix time in milliseconds.
 `state`: The link's state. A link also counts as `revoked` if its group was deleted,
-or if its creator may no longer invite users."""
+or if its creator may no longer invite users.
+`suspended`: True if the state is `revoked` without a call of `invite.revoke`. The
+link may work again if its creator regains the permission to invite users."""
 
 InvitePage = TypedDict("InvitePage", {
     "invites": list[Invite],
@@ -2158,6 +2170,7 @@ UserInfo = TypedDict("UserInfo", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
@@ -2183,6 +2196,8 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`jwt_only`: True if external JWTs open the account by its username, because it is
+not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -2207,6 +2222,7 @@ User = TypedDict("User", {
     "disabled": bool,
     "claimed": bool,
     "second_factor": NotRequired[Literal[True]],
+    "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
@@ -2231,6 +2247,8 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 Omitted until an upgrade from 1.0 is finished.
+`jwt_only`: True if external JWTs open the account by its username, because it is
+not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
