@@ -2,6 +2,7 @@
 // election. A drained node also redirects its clients to other nodes in small batches, and no
 // client gets an error.
 import assert from "node:assert/strict";
+import { monitorEventLoopDelay } from "node:perf_hooks";
 import { after, before, test } from "node:test";
 import { figures } from "../lib/traffic/chatters.mjs";
 import { Client } from "../lib/client.mjs";
@@ -54,6 +55,8 @@ test("a drain rejects no command and loses no client", async () => {
     const at = node => traffic.roamers.filter(each => each.visited.at(-1) === node);
     const going = at(leaving);
     assert(going.length >= 4, "nobody writes at the node");
+    const stalls = monitorEventLoopDelay();
+    stalls.enable();
     const begin = performance.now();
     await cluster.operate(leaving.number, "drain", staying[0]);
     await until(
@@ -76,9 +79,12 @@ test("a drain rejects no command and loses no client", async () => {
       assert(urls.includes(url), `sent to ${url}`);
       assert(delay_ms > 0);
     }
-    // Check only that no event is early. If this process stalls, it receives many events at once.
     const times = told.map(one => Math.ceil(one.at - begin)).sort((a, b) => a - b);
     for (const [i, ms] of times.entries()) assert(ms >= (i - 1) * tickMs, `clients left after ${times} ms`);
+    // If this process stalls, it receives many events at once, so allow for its longest stall.
+    const half = times.length >> 1;
+    for (const [i, ms] of times.slice(half).entries())
+      assert(ms - times[i] + stalls.max / 1e6 >= tickMs, `half of the clients left at once: ${times} ms`);
     for (const each of traffic.roamers) {
       assert.deepEqual(each.refusals, []);
       assert.notEqual(each.visited.at(-1), leaving);
