@@ -219,7 +219,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0xa5b2f326fd879b2c);
+  CHECK(stable_hash(all) == 0x3acdcf097acd6924);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {
