@@ -146,7 +146,8 @@ private:
 
 /// A manually completed task, for waiting on something other than a request,
 /// such as a queue slot. Destroying the last copy without a result destroys the
-/// waiting coroutines.
+/// waiting coroutines. A coroutine must therefore not own the source that it
+/// waits for, or it leaks when its actor stops.
 template <class T = void>
 class task_source {
 public:

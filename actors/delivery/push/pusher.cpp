@@ -83,7 +83,7 @@ private:
     /// The leaderless shards that `check_all` has skipped for this `row`.
     std::set<shard_id> skipped_shards{};
     /// Set while the job has no `push` row. Receives false if a row is needed.
-    std::optional<task_source<bool>> first_attempt{};
+    std::weak_ptr<task_source<bool>> first_attempt{};
   };
 
   using job_ptr = std::shared_ptr<tracked_job>;
@@ -216,14 +216,17 @@ private:
   }
 
   task<offer_results> take_offers(offer_pushes page) {
-    std::vector<task_source<bool>> first_attempts(page.offers.size());
+    std::vector<std::shared_ptr<task_source<bool>>> first_attempts;
     std::vector<task<offer_result>> parts;
-    for (std::size_t i = 0; i < page.offers.size(); ++i)
-      parts.push_back(take_offer(std::move(page.offers[i]), first_attempts[i]));
+    for (auto& offer : page.offers) {
+      first_attempts.push_back(std::make_shared<task_source<bool>>());
+      parts.push_back(take_offer(std::move(offer), first_attempts.back()));
+    }
+    // Only the timer owns the sources, so the coroutines end with the actor.
     delay(self_, limits::push_first_attempt_wait)
-      .then([first_attempts](const caf::expected<void>&) {
-        for (const auto& first_attempt : first_attempts)
-          first_attempt.succeed(false);
+      .then([sources = std::move(first_attempts)](const caf::expected<void>&) {
+        for (const auto& source : sources)
+          source->succeed(false);
       });
     offer_results results;
     for (auto& part : parts) {
@@ -236,8 +239,8 @@ private:
 
   /// Sends the notification now if possible. Queues the notification on disk
   /// unless all push services accept it within `push_first_attempt_wait`.
-  task<offer_result> take_offer(push_offer offer,
-                                task_source<bool> first_attempt) {
+  task<offer_result>
+  take_offer(push_offer offer, std::weak_ptr<task_source<bool>> first_attempt) {
     auto& notice = offer.notice;
     const job_key key{shard_of(notice.user), notice.user, notice.conv};
     if (!led_.contains(key.shard))
@@ -267,7 +270,8 @@ private:
       notice.preview = {};
     result.has_notification = has_clearing_device(key.user);
     send_all(key, job, notice);
-    const bool is_sent = AWAIT(first_attempt.get_task());
+    auto attempt = first_attempt.lock()->get_task();
+    const bool is_sent = AWAIT(std::move(attempt));
     job->first_attempt.reset();
     result.outcome = offer_outcome::sent;
     if (!is_sent)
@@ -810,7 +814,7 @@ private:
     const auto step = job->next([&] { return is_crowded(key.user); });
     for (const auto& [device, why] : job->take_given_up())
       give_up(key, *job, device, why);
-    if (const auto first_attempt = job->first_attempt;
+    if (const auto first_attempt = job->first_attempt.lock();
         first_attempt && step != push_job::step::wait) {
       // Scans skip the row of a busy job, so a row that was queued during the
       // attempt needs `finish`, which schedules another scan.
