@@ -34,7 +34,7 @@ test("messages have the right time after the node's clock was corrected", async 
     assert(BigInt(second.id) > BigInt(first.id), "ids rise");
     const edit = await client.ask("msg.edit", { conv, seq: second.seq, body: { text: "edited" } });
     near(edit.ts, Date.now());
-    assert.deepEqual(await say(), second, "a retry has the same time");
+    assert.deepEqual(await say(), { ...second, superseded: true }, "a retry has the same time");
     const { messages } = await client.ask("msg.history", { conv, limit: 10 });
     const kept = messages.find(one => one.seq === second.seq);
     assert.equal(kept.ts, second.ts);
