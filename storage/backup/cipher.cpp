@@ -41,14 +41,17 @@ cipher::cipher(std::string_view secret)
   : key_(blake2b("caucus backup key 1", blake2b(secret))),
     hash_key_(blake2b("caucus backup names 1", blake2b(secret))) {
   if (!is_strong_secret(secret))
-    throw std::runtime_error{"the backup encryption key is unreadable or too "
-                             "weak: generate one with `caucus admin secret`"};
+    throw std::runtime_error{"the backup encryption key is too weak: "
+                             "generate one with `caucus admin secret`"};
 }
 
 cipher cipher::from_file(const std::string& path) {
   if (path.empty())
     return {};
   const auto text = read_whole_file(path);
+  if (text.empty())
+    throw std::runtime_error{"the backup key file " + path
+                             + " is missing, unreadable or empty"};
   return cipher{text.substr(0, text.find_last_not_of(" \r\n") + 1)};
 }
 
