@@ -13,7 +13,7 @@ add_custom_target(unit_tests) # builds all NAME_test binaries
 set(caucus_sanitizer_environment
     "ASAN_OPTIONS=strict_string_checks=1:detect_stack_use_after_return=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
-    "TSAN_OPTIONS=ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1")
+    "TSAN_OPTIONS=ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1:suppressions='${PROJECT_SOURCE_DIR}/scripts/check/tsan_suppressions.txt'")
 
 set(caucus_test_seconds 600)
 if(CMAKE_CROSSCOMPILING)
