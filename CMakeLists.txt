@@ -3,7 +3,7 @@
 cmake_minimum_required(VERSION 3.25)
 project(caucus LANGUAGES C CXX)
 # Set separately, because project() accepts only numeric versions.
-set(CAUCUS_VERSION 1.1.0-dev)
+set(CAUCUS_VERSION 1.1.0)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
