@@ -125,17 +125,13 @@ async function round() {
       say(what);
       const took = await traffic.everyoneWrites(from, writableMs);
       const [wasStopped] = await Promise.all([health.stopIfAllowed(nodeToStop, writableMs), rest(stay)]);
-      if (wasStopped) say(`  upgrade check said yes, and all shards were writable without node ${nodeToStop.number}`);
+      if (wasStopped) say(`  upgrade check passed, and all shards were writable without node ${nodeToStop.number}`);
       await heal();
       const healed = performance.now();
       await cluster.whole();
-      const wholeMs = performance.now() - healed;
+      const recoverySeconds = Math.round((performance.now() - healed) / 1000);
       await traffic.everyoneWrites(healed, writableMs);
-      say(
-        `  clients could write again after ${Math.round(took)} ms; the cluster was whole ${Math.round(
-          wholeMs / 1000,
-        )} s after the fault had ended`,
-      );
+      say(`  writes resumed after ${Math.round(took)} ms; fully replicated ${recoverySeconds} s after the fault ended`);
       await visitors.check();
       await devices.check();
       health.check();
@@ -175,7 +171,7 @@ try {
   } while (Date.now() < end);
   devices.close();
   say(await health.end());
-  say(`no device kept a wrong picture in ${devices.acted} actions`);
+  say(`the SDK clients matched the server's state throughout ${devices.acted} actions`);
   say(await sharers.end());
   say(await streamers.end());
   for (const { user, conv, hash } of finished)
@@ -184,10 +180,9 @@ try {
   await checkCopies(markers);
   // No injected fault restores an older disk state, so no node may have been isolated as rolled back.
   for (const node of cluster.nodes) assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
-  say(`each of ${markers.length} shards has three copies in three zones`);
-  say(
-    `passed: nothing that was acknowledged is lost, doubled or out of order; ${await visitors.close()} sessions came and went, and missed nothing silently`,
-  );
+  say(`each of ${markers.length} shards has three replicas in three zones`);
+  say(`${await visitors.close()} connections received every event, or were told to resync`);
+  say("passed: no acknowledged message is lost, duplicated or out of order");
 } catch (error) {
   await interruption; // nodes stopped by an interrupt are not a failure
   say(`FAILED with seed ${random.seed}: ${error.stack}`);

@@ -119,7 +119,7 @@ export const machineFaults = {
   async killAll({ nodes }) {
     await each(nodes, node => node.kill());
     await each(nodes, node => node.up());
-    return ["kill -9 of all nodes at once, and their start", () => {}];
+    return ["kill -9 of all nodes at once, and a restart", () => {}];
   },
   async killMost(cluster, random) {
     const spared = random.pick(cluster.nodes);
@@ -131,7 +131,7 @@ export const machineFaults = {
       node => node.up(),
     );
     return [
-      `kill -9 of all but ${name(spared)}, and the start of all but zone ${zone}`,
+      `kill -9 of all but ${name(spared)}, and a restart of all but zone ${zone}`,
       () => each(cluster.inZone(zone), node => node.up()),
     ];
   },
@@ -156,7 +156,7 @@ export const machineFaults = {
   async restart({ nodes }, random) {
     const node = random.pick(nodes);
     await node.stop();
-    return [`stop of ${name(node)}`, () => node.up()];
+    return [`graceful shutdown of ${name(node)}`, () => node.up()];
   },
   async wipe(cluster, random) {
     const node = random.pick(cluster.nodes);
@@ -171,7 +171,7 @@ export const machineFaults = {
     await destroy(node);
     node.args[node.args.indexOf("--cluster-listen") + 1] = `${node.host}:${await freePort()}`;
     return [
-      `${name(node)} is lost, and a new one comes ${isLate ? "after" : "before"} the healing`,
+      `${name(node)} is lost, and its replacement joins ${isLate ? "after" : "before"} self-healing`,
       async () => {
         if (isLate) await cluster.healedWithout([node]);
         await node.up();

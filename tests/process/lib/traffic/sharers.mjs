@@ -100,7 +100,7 @@ export class Sharers {
     for (const { roamer } of this.#people) roamer.close();
     const deleted = this.#files.filter(file => file.isDeleted).length;
     assert(deleted > 0, "next to nothing was uploaded");
-    return `${this.#files.length - deleted} confirmed files were read back, and ${deleted} deleted ones are gone`;
+    return `${this.#files.length - deleted} acknowledged files were read back, and ${deleted} deleted ones are gone`;
   }
 
   async #check(file, node) {

@@ -94,7 +94,7 @@ export class Streamers {
     }
     assert.deepEqual(this.#problems, []);
     assert(this.#written.size > this.#interrupted, "most streams were interrupted");
-    return `${this.#written.size} streamed messages reached every reader whole, and ${
+    return `${this.#written.size} streamed messages reached every reader intact, and ${
       this.#interrupted
     } were interrupted`;
   }

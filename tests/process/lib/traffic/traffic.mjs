@@ -121,14 +121,12 @@ export class Traffic {
       this.history.sessions.reduce((sum, { events }) => sum + events.filter(event => event.ev === ev).length, 0);
     if (this.history.ackCount > 40 * convCount)
       for (const ev of ["typing", "presence", "mark", "message.edited", "message.reaction", "message.deleted"])
-        assert(count(ev) > 0, `nobody heard of any ${ev}`);
-    return `${this.history.ackCount} messages and ${
-      this.history.changes.length
-    } changes of them acknowledged, on all of ${
-      cluster.alive.length
-    } nodes once and in one order; the slowest took ${Math.round(this.history.slowest())} ms; heard of typing ${count(
-      "typing",
-    )} times, of presence ${count("presence")} times`;
+        assert(count(ev) > 0, `no client received a ${ev} event`);
+    return (
+      `${cluster.alive.length} nodes agree on ${this.history.ackCount} acknowledged messages and ` +
+      `${this.history.changes.length} changes; maximum latency ${Math.round(this.history.slowest())} ms; ` +
+      `${count("typing")} typing and ${count("presence")} presence events`
+    );
   }
 
   async close() {
