@@ -1,6 +1,7 @@
 // The user and backend actions that generate a release's test data. For a new type of database row, add
 // a step that writes the row, and a recorded request that depends on it. For a new export field, add a
-// step that sets the field.
+// step that sets the field. The rollback test runs these steps before `upgrade finish`, so a step that
+// uses a new feature must check the cluster version.
 import assert from "node:assert/strict";
 import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd } from "../lib/back_end.mjs";
@@ -40,6 +41,7 @@ export const storyArgs = [
 
 export class Story {
   #node;
+  #clusterVersion;
   #tokens = {};
   /// Requests whose whole responses are recorded.
   #reads = [];
@@ -60,6 +62,12 @@ export class Story {
     const { answer } = await send(this.#node, command(this.#tokens[user], op, fields));
     assert(answer.ok, `${op}: ${JSON.stringify(answer)}`);
     return answer.ok;
+  }
+
+  /// Sends a message. Returns the fields with which later commands select it: { seq, id }.
+  async #post(user, fields) {
+    const { seq, id } = await this.#ask(user, "msg.send", fields);
+    return this.#clusterVersion >= 4 ? { seq, id } : { seq };
   }
 
   #read(user, op, fields) {
@@ -111,16 +119,16 @@ export class Story {
     if (purges) await this.#operate("purge");
     await this.#meet();
     await this.#talk();
-    await this.#followThreads();
+    if (this.#clusterVersion >= 4) await this.#followThreads();
     await this.#askQuestions();
     await this.#shareFiles();
     await this.#moderate();
     await this.#setRules();
     await this.#openDoors();
     await this.#gatherCrowd();
-    await this.#linkIdentities();
+    if (this.#clusterVersion >= 4) await this.#linkIdentities();
     await this.#setPreferences();
-    await this.#setDefaultLevels();
+    if (this.#clusterVersion >= 4) await this.#setDefaultLevels();
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
@@ -136,8 +144,9 @@ export class Story {
     for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay", "kim", "lou"))
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
-    this.#tokens.bot = await addKey(node, "bot", "member");
-    await Client.open(node, await signOn(node, Date.now())); // stays online
+    const client = await Client.open(node, await signOn(node, Date.now())); // stays online
+    this.#clusterVersion = client.session.cluster_version;
+    assert(this.#clusterVersion > 0);
     await this.#ask("shop", "user.put", {
       user: "buyer",
       name: "A Buyer",
@@ -146,7 +155,7 @@ export class Story {
       rights: { profile: true },
     });
     await this.#ask("ann", "profile.set", { name: "Ann Åberg", about: "Tea", avatar: await this.#uploadPicture() });
-    for (const user of ["ann", "bot", "buyer", "eve", "kim"]) this.#read("shop", "user.info", { user });
+    for (const user of ["ann", "buyer", "eve", "kim"]) this.#read("shop", "user.info", { user });
     this.#read("bob", "user.search", { text: "aberg" });
     this.#writes.push({
       method: "POST",
@@ -218,7 +227,7 @@ export class Story {
   }
 
   async #talk() {
-    const say = (user, cid, text, more) => this.#ask(user, "msg.send", { conv, cid, body: { text }, ...more });
+    const say = (user, cid, text, more) => this.#post(user, { conv, cid, body: { text }, ...more });
     await this.#ask("shop", "msg.import", {
       conv,
       messages: [{ from: "ceo", cid: "old", ts: 1e12, body: { text: "From 2001" } }],
@@ -231,7 +240,7 @@ export class Story {
       answer: {},
     });
     const first = { conv, cid: "first", body: { text: "Lunch?" }, mentions: ["bob"] };
-    const { seq, id } = await this.#ask("ann", "msg.send", first);
+    const { seq, id } = await this.#post("ann", first);
     this.#read("ann", "msg.send", first); // a retry gets the original response
     await this.#ask("ann", "msg.edit", { conv, seq, id, cid: "edit", body: { text: "Lunch at noon?" } });
     await this.#ask("cat", "msg.react", { conv, seq, id, reaction: "👍" });
@@ -259,6 +268,8 @@ export class Story {
   }
 
   async #followThreads() {
+    this.#tokens.bot = await addKey(this.#node, "bot", "member");
+    this.#read("shop", "user.info", { user: "bot" });
     const forum = { conv: "a:forum" };
     await this.#ask("shop", "conv.put", { ...forum, members: ["ann", "bob", "cat", "bot"] });
     const { seq } = await this.#ask("ann", "msg.send", { ...forum, cid: "root", body: { text: "Plans?" } });
@@ -276,7 +287,7 @@ export class Story {
   }
 
   async #askQuestions() {
-    const ask = (cid, more) => this.#ask("ann", "msg.send", { conv, cid, body: { text: "Tea?" }, actions, ...more });
+    const ask = (cid, more) => this.#post("ann", { conv, cid, body: { text: "Tea?" }, actions, ...more });
     const questions = [await ask("poll"), await ask("approval", { once: true, for: ["bob"] })];
     const seqs = questions.map(({ seq }) => seq);
     for (const { seq, id } of questions)
@@ -284,7 +295,7 @@ export class Story {
     await this.#ask("shop", "msg.act", { as: "ann", conv, seq: seqs[0], action: "n", cid: "vote" });
     await this.#ask("ann", "msg.edit", { conv, seq: seqs[1], body: { text: "Tea!" } });
     this.#read("bob", "msg.get", { conv, seqs });
-    this.#read("bob", "msg.votes", { conv, seq: seqs[0] });
+    if (this.#clusterVersion >= 4) this.#read("bob", "msg.votes", { conv, seq: seqs[0] });
   }
 
   async #shareFiles() {
@@ -306,13 +317,13 @@ export class Story {
   }
 
   async #moderate() {
-    const { seq, id } = await this.#ask("dan", "msg.send", { conv, cid: "ad", body: { text: "Buy!" } });
+    const { seq, id } = await this.#post("dan", { conv, cid: "ad", body: { text: "Buy!" } });
     await this.#ask("cat", "msg.report", { conv, seq, id, reason: "spam" });
     await this.#ask("ann", "conv.mute", { conv, user: "dan", until: 4e12 });
     await this.#ask("dan", "conv.leave", { conv });
     await this.#ask("ann", "conv.remove", { conv, members: ["dan"] });
     await this.#ask("shop", "conv.remove", { conv, members: ["dan", "lou"] }); // lou never joined
-    await this.#ask("ann", "conv.unban", { conv, user: "lou" });
+    if (this.#clusterVersion >= 4) await this.#ask("ann", "conv.unban", { conv, user: "lou" });
     this.#read("ann", "conv.bans", { conv });
     this.#read("shop", "report.list");
     this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }), {
@@ -385,7 +396,7 @@ export class Story {
       hide_text: true,
     });
     this.#read("ann", "notifications.get");
-    await this.#set("mobile-push-text", "on");
+    if (this.#clusterVersion >= 4) await this.#set("mobile-push-text", "on");
     // The read receipt copies the notification to the user's shard (the table `pushed`).
     await this.#ask("lou", "mark.read", { conv: "a:pushed", seq: await this.#pushTo("lou", "a:pushed") });
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));
