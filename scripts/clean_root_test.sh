@@ -6,7 +6,7 @@
 #
 # Usage: clean_root_test.sh [--suite bookworm|trixie] [--with-cache DIR]
 #                           [--keep] [smoke | COMMAND ARGS...]
-#   COMMAND       defaults to ./dev test
+#   COMMAND       by default, the smoke test and then ./dev test
 #   smoke         start ./dev run, and check that it serves the web client
 #   --with-cache  keep built dependencies and ccache in DIR, which is chowned to the test user
 #   --keep        do not delete the chroot
@@ -26,7 +26,6 @@ while [ $# -gt 0 ]; do
     *) break ;;
   esac
 done
-[ $# -gt 0 ] || set -- ./dev test
 
 # Creates the chroot with the host's mirror, apt settings and CA certificates, which a proxy may
 # require.
@@ -89,8 +88,11 @@ work="$(mktemp -d)"
 dir="$work/root"
 [ -n "$keep" ] || trap 'rm -rf --one-file-system "$work"' EXIT
 make_root "$dir"
-say "running in the chroot: $*"
-[ "$*" != smoke ] || set -- bash -ec "$smoke"
+say "running in the chroot: ${*:-./dev run, then ./dev test}"
+case "$*" in
+  "") set -- bash -ec "$smoke; ./dev test" ;;
+  smoke) set -- bash -ec "$smoke" ;;
+esac
 code=0
 run_inside "$@" || code=$?
 [ -z "$keep" ] || say "the chroot is kept in $dir"
