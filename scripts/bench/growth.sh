@@ -3,7 +3,7 @@
 # The data is written directly through the storage layer. Takes several minutes and 6 GB of disk.
 #
 # Usage: growth.sh [BUILD_DIR [short] [MESSAGES]...]     (default: 100 k, 1 M, 10 M)
-#   short  skip the throughput, which has to wait for the search index
+#   short  skip the throughput benchmarks, which have to wait for the search index
 # There is one conversation per ten messages, and the longest holds a tenth of all messages.
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"

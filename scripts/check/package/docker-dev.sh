@@ -16,7 +16,7 @@ dev() {
     DEV_ENGINE=docker DEV_BASE_IMAGE=minimal-debian "$clone/dev" "$@" </dev/null
 }
 
-# The engine is offline, so the base image contains the downloads of ./dev, but none is installed.
+# The engine is offline, so the base image contains the packages that ./dev needs, downloaded but not installed.
 import_base_image() {
   local base="$engine_dir/base"
   # shellcheck disable=SC2046 # one word per package
