@@ -374,6 +374,9 @@ public:
     read_members();
     if (!is_new && is_group) {
       refuse_foreign_group();
+      if (info.ok()["open"].is_true() && !row_["open"].is_true())
+        throw node_refusal{"the group is private in the export, but public on "
+                           "this server; make it private, and import again"};
       leave_out_departed();
     }
     if (is_new)

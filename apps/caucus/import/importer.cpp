@@ -200,6 +200,9 @@ public:
   /// Skips all further messages with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
 
+  /// Skips the messages that no earlier import has stored, with this reason.
+  void skip_new(std::string reason) { skip_new_reason_ = std::move(reason); }
+
   /// Reads the messages stored since the last call. The first call finds those
   /// from earlier imports, which the node itself deduplicates for only a week.
   /// The paging loop duplicates `read_all_entries`: change both together.
@@ -273,8 +276,11 @@ private:
     if (!make_cid_unique(from, post))
       return reasons::copy;
     std::vector<std::string> uploads;
-    if (!known_.contains(key_of(from, post.cid)))
+    if (!known_.contains(key_of(from, post.cid))) {
+      if (!skip_new_reason_.empty())
+        return skip_new_reason_;
       uploads = upload_files(post);
+    }
     // Rebuild the body without the `[name]` placeholders of uploaded files. A
     // long message that is split keeps them, so that every run splits it
     // identically.
@@ -446,6 +452,7 @@ private:
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
+  std::string skip_new_reason_;
   /// The seq of each message on the node up to `read_through_`, by the hash of
   /// its author and idempotency key (`key_of`).
   std::unordered_map<std::uint64_t, std::uint64_t> known_;
@@ -549,6 +556,8 @@ private:
       messages.give_up(reason);
       if (room.kind == room_kind::unlisted)
         summary_.unreadable.add("the members of " + room.name);
+    } else if (!plan.is_open && known_groups_.contains(plan.conv)) {
+      check_private_members(plan, messages);
     }
     const auto found_before = summary_.messages.found;
     from_.read(position, [&](old_record record) {
@@ -559,6 +568,22 @@ private:
     if (exists && !plan.is_direct)
       finish_group(plan, summary_.messages.found > found_before);
     show_();
+  }
+
+  /// Skips a private group's new messages if it has a member who cannot read
+  /// them in the source, such as one removed there since the last import.
+  void check_private_members(const room_plan& plan,
+                             message_import& messages) const {
+    const std::set allowed(plan.members.begin(), plan.members.end());
+    const auto check = [&](json_view member) {
+      if (const auto user = member["user"].text(); !allowed.contains(user))
+        messages.skip_new(
+          "new messages of the private group " + plan.conv
+          + " (remove the members that the source lacks, such as " + user
+          + ", and import again)");
+    };
+    read_all_rows(node_.api(), make_op("conv.members").set("conv", plan.conv),
+                  "members", check);
   }
 
   /// Removes banned users from the planned members, because adding them would

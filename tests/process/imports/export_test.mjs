@@ -329,6 +329,16 @@ test("a repeated import restores neither a lifted ban nor a member who left", as
   assert.deepEqual(await rolesAt(fresh, conv), ["eve member"]);
 });
 
+test("a repeated import adds no private messages to a public group", async () => {
+  const conv = "a:closed";
+  const group = { conv, members: [{ user: "eve" }] };
+  await expectRun(importGroup({ ...group, open: true }), 0, /1 conversation/);
+  await expectRun(importGroup(group, { texts: ["secret"] }), 1, /a:closed: the group is private in the export/);
+  assert.deepEqual(await messagesAt(fresh, conv), []);
+  await fresh.service.ask("conv.update", { conv, open: false });
+  await expectRun(importGroup(group, { texts: ["secret"] }), 0, /new: 0 users and 1 message/);
+});
+
 test("an import resumes in the middle of a ban, and of adding late joiners", async () => {
   const conv = "a:resumed";
   const bans = [{ user: "troll", removed: true }];
@@ -517,6 +527,27 @@ test("a second import from Slack does not undo a demotion, a ban or making a gro
   await expectRun(target.run("slack", join(dir, "moderated.zip")), 0, /1  memberships of banned users/);
   const { members, open = false } = await target.service.ask("conv.info", { conv });
   assert.deepEqual([members, open], [1, false]);
+});
+
+test("a second import from Slack shows no new messages to a private channel's former member", async () => {
+  const importChannel = (members, texts) => {
+    writeFiles({
+      "private/users.json": ["ida", "jon"].map(name => ({ id: name, name })),
+      "private/channels.json": [],
+      "private/groups.json": [{ id: "G7", name: "board", members }],
+      "private/board/2020-01-01.json": texts.map((text, i) => ({ user: "ida", ts: `157783680${i}.000100`, text })),
+    });
+    execFileSync("python3", ["-m", "zipfile", "-c", "private.zip", "private"], { cwd: dir });
+    return fresh.run("slack", join(dir, "private.zip"));
+  };
+  await expectRun(importChannel(["ida", "jon"], ["hi"]), 0, /new: 2 users and 1 message/);
+  await expectRun(importChannel(["ida"], ["hi"]), 0, /new: 0 users and 0 messages/);
+  const { code, text } = await importChannel(["ida"], ["hi", "secret"]);
+  assert.equal(code, 1, text);
+  const [, conv] = /1  new messages of the private group (\S+) .* such as jon/.exec(text);
+  assert.equal((await messagesAt(fresh, conv)).length, 1);
+  await fresh.service.ask("conv.remove", { conv, members: ["jon"] });
+  await expectRun(importChannel(["ida"], ["hi", "secret"]), 0, /new: 0 users and 1 message/);
 });
 
 async function expectCat(conv, text) {
