@@ -3,17 +3,10 @@
 enable_testing()
 add_custom_target(unit_tests) # builds all NAME_test binaries
 
-# Each sanitizer reads only its own variable.
-#
-# Debian's librocksdb, libstdc++ and OpenSSL are not instrumented, so the thread sanitizer cannot
-# see their atomics and would report false races. `ignore_noninstrumented_modules` skips their
-# memory accesses, but still checks our callbacks. A suppression such as "race:librocksdb" would be
-# worse: it hides our own races if the library is on the stack, and misses false reports that go
-# through libstdc++.
+# Each sanitizer reads only its own variable. scripts/check/tsan.sh sets TSAN_OPTIONS.
 set(caucus_sanitizer_environment
     "ASAN_OPTIONS=strict_string_checks=1:detect_stack_use_after_return=1"
-    "UBSAN_OPTIONS=print_stacktrace=1"
-    "TSAN_OPTIONS=ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1:suppressions='${PROJECT_SOURCE_DIR}/scripts/check/tsan_suppressions.txt'")
+    "UBSAN_OPTIONS=print_stacktrace=1")
 
 set(caucus_test_seconds 600)
 if(CMAKE_CROSSCOMPILING)

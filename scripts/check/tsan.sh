@@ -5,6 +5,16 @@
 # shellcheck disable=SC2034 # build_preset reads it
 targets=(actors_test net_test cluster_test caucusd)
 build_preset tsan node
+
+# Debian's librocksdb, libstdc++ and OpenSSL are not instrumented, so the thread sanitizer cannot
+# see their atomics and would report false races. `ignore_noninstrumented_modules` skips their
+# memory accesses, but still checks our callbacks. A suppression such as "race:librocksdb" would be
+# worse: it hides our own races if the library is on the stack, and misses false reports that go
+# through libstdc++.
+TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
+TSAN_OPTIONS+=$(printf ':suppressions="%s"' "$root/scripts/check/tsan_suppressions.txt")
+export TSAN_OPTIONS
+
 say "unit tests with the thread sanitizer"
 # Disable ASLR, which prevents GCC 12's thread sanitizer from starting on some kernels.
 fixed=(setarch "$(uname -m)" -R)
@@ -15,10 +25,8 @@ say "three nodes with the thread sanitizer"
 . "$root/scripts/deps/node.sh"
 use_node
 install_npm_packages "$root/tests/process"
-TSAN_OPTIONS="ignore_noninstrumented_modules=1:second_deadlock_stack=1:halt_on_error=1"
-TSAN_OPTIONS+=$(printf ':suppressions="%s"' "$root/scripts/check/tsan_suppressions.txt")
 CAUCUSD="$root/build/tsan/caucusd"
-export TSAN_OPTIONS CAUCUSD TEST_CORES=8 # for several appliers and pushers
+export CAUCUSD TEST_CORES=8 # for several appliers and pushers
 (cd "$root/tests/process" && timeout --foreground 600 "${fixed[@]}" node \
   --test-reporter=spec cluster/cluster_test.mjs) \
   || fail "a test failed or took more than 10 minutes, or the thread sanitizer found a race; see above"
