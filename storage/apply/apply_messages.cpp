@@ -528,10 +528,10 @@ struct message_commands : state_machine {
     // short text could be brute-forced. Do so even for a no-op edit, because
     // its idempotency record also stores a hash of the text.
     if (version_ >= version_1_0) {
-      // Approved text stays on disk anyway. Its hash stops another request
-      // with the same `cid` from inheriting the approval.
+      // An approval request keeps its hash, which stops another request with
+      // the same `cid` from inheriting the decision.
       if (version_ < version_1_1 || !message->buttons
-          || !message->buttons->decision)
+          || !message->buttons->is_once)
         forget_hash(command.conv, target.from, message->cid, target.id);
       forget_last_edit(command.conv, target);
       if (!command.cid.empty())

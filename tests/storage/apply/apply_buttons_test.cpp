@@ -120,10 +120,13 @@ TEST_CASE_FIXTURE(buttons, "a decision keeps its text from version 4 on") {
   }
 }
 
-TEST_CASE_FIXTURE(buttons, "approved text keeps its hash until its deletion") {
+TEST_CASE_FIXTURE(buttons, "an approval keeps its hash until its deletion") {
   auto sent = message_with(approval);
   send(sent);
-  click(bob, "yes");
+  SUBCASE("edited before the decision") {}
+  SUBCASE("edited after the decision") {
+    click(bob, "yes");
+  }
   run(edit_message{group, ann, target, R"({"text":"paid"})", next()});
   CHECK_FALSE(run(sent).as<duplicate_result>()->superseded);
   run(delete_message{group, ann, target, next()});
