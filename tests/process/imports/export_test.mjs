@@ -532,22 +532,22 @@ test("a second import from Slack does not undo a demotion, a ban or making a gro
 test("a second import from Slack shows no new messages to a private channel's former member", async () => {
   const importChannel = (members, texts) => {
     writeFiles({
-      "private/users.json": ["ida", "jon"].map(name => ({ id: name, name })),
+      "private/users.json": ["una", "vic"].map(name => ({ id: name, name })),
       "private/channels.json": [],
       "private/groups.json": [{ id: "G7", name: "board", members }],
-      "private/board/2020-01-01.json": texts.map((text, i) => ({ user: "ida", ts: `157783680${i}.000100`, text })),
+      "private/board/2020-01-01.json": texts.map((text, i) => ({ user: "una", ts: `157783680${i}.000100`, text })),
     });
     execFileSync("python3", ["-m", "zipfile", "-c", "private.zip", "private"], { cwd: dir });
     return fresh.run("slack", join(dir, "private.zip"));
   };
-  await expectRun(importChannel(["ida", "jon"], ["hi"]), 0, /new: 2 users and 1 message/);
-  await expectRun(importChannel(["ida"], ["hi"]), 0, /new: 0 users and 0 messages/);
-  const { code, text } = await importChannel(["ida"], ["hi", "secret"]);
+  await expectRun(importChannel(["una", "vic"], ["hi"]), 0, /new: 2 users and 1 message/);
+  await expectRun(importChannel(["una"], ["hi"]), 0, /new: 0 users and 0 messages/);
+  const { code, text } = await importChannel(["una"], ["hi", "secret"]);
   assert.equal(code, 1, text);
-  const [, conv] = /1  new messages of the private group (\S+) .* such as jon/.exec(text);
+  const [, conv] = /1  new messages of the private group (\S+) .* such as vic/.exec(text);
   assert.equal((await messagesAt(fresh, conv)).length, 1);
-  await fresh.service.ask("conv.remove", { conv, members: ["jon"] });
-  await expectRun(importChannel(["ida"], ["hi", "secret"]), 0, /new: 0 users and 1 message/);
+  await fresh.service.ask("conv.remove", { conv, members: ["vic"] });
+  await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message/);
 });
 
 async function expectCat(conv, text) {
