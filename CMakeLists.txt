@@ -1,6 +1,9 @@
 # Each source directory is a library that links only to its allowed dependencies, so a layering
 # violation fails to link. scripts/check/layers.py checks the includes.
 cmake_minimum_required(VERSION 3.25)
+if(POLICY CMP0144) # CMake 3.27 and later otherwise warn about CRAFT_ROOT
+  cmake_policy(SET CMP0144 NEW)
+endif()
 project(caucus LANGUAGES C CXX)
 # Set separately, because project() accepts only numeric versions.
 set(CAUCUS_VERSION 1.1.0)
