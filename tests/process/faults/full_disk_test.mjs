@@ -59,7 +59,7 @@ const reports = (node, refused) =>
   );
 
 test("a single node rejects writes before its disk is full", async t => {
-  if (!mounted) return t.skip("it takes the right to mount");
+  if (!mounted) return t.skip("requires permission to mount a file system");
   const data = join(dir, "single");
   const node = await Node.start({ data, args: ["--min-free", "64M"] });
   try {
@@ -119,7 +119,7 @@ test("a single node rejects writes before its disk is full", async t => {
 });
 
 test("other nodes lead while the disk of one node is full", async t => {
-  if (!mounted) return t.skip("it takes the right to mount");
+  if (!mounted) return t.skip("requires permission to mount a file system");
   const cluster = new Cluster();
   let traffic;
   try {
@@ -154,7 +154,7 @@ test("other nodes lead while the disk of one node is full", async t => {
 });
 
 test("new nodes take over from a cluster whose only disk is nearly full", async t => {
-  if (!mounted) return t.skip("it takes the right to mount");
+  if (!mounted) return t.skip("requires permission to mount a file system");
   const cluster = new Cluster();
   let ann;
   try {

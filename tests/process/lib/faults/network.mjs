@@ -19,7 +19,7 @@ export class Network {
 
   /// Returns why this machine cannot create network namespaces; "" if it can.
   static problem() {
-    if (process.getuid() !== 0) return "it takes root rights";
+    if (process.getuid() !== 0) return "requires root";
     const name = `cau${randomInt(1e6)}`;
     try {
       ip("netns", "add", name);
