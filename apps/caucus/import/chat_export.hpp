@@ -41,6 +41,8 @@ struct old_room {
   std::set<std::string> authors{};
   std::set<std::string> owners{};
   std::string topic{};
+  /// Whether `members` includes authors whom the source does not list.
+  bool has_inferred_members = false;
 };
 
 struct old_reaction {

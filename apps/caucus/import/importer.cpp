@@ -657,6 +657,8 @@ private:
     add_extras(plan.members_left_out);
     if (plan.members.empty() && has_messages)
       summary_.without_members.add(plan.conv + ' ' + plan.title);
+    if (plan.has_inferred_members && !plan.is_open)
+      summary_.inferred.add(plan.conv + ' ' + plan.title);
     if (plan.owners.empty())
       return;
     const auto answer = node_.ask([&](json_fields& put) {

@@ -193,8 +193,11 @@ private:
     });
     // Other applications may list only online users as members, so add the
     // authors.
-    if (!is_ours)
+    if (!is_ours) {
+      room.has_inferred_members
+        = !std::ranges::includes(room.members, room.authors);
       room.members.insert(room.authors.begin(), room.authors.end());
+    }
     if (kind == "group")
       room.owners = {run_({"HGET", key + ":info", "owner"}).text};
     find_title(room, key, is_ours);

@@ -105,6 +105,11 @@ room_plan plan_room(const old_room& room, const people_directory& people,
   plan.members_left_out["memberships of deactivated and external users"]
     = listed.size() - only_active(listed).size();
   auto members = choose_members(room, people);
+  plan.has_inferred_members
+    = room.has_inferred_members
+      || std::ranges::any_of(members, [&room](const old_person* person) {
+           return !room.members.contains(person->key);
+         });
   const auto owners = choose_owners(room, members);
   if (members.size() > limits::members_max.after) {
     plan.members_left_out["members of " + plan.conv + ", which is full"]

@@ -14,6 +14,8 @@ struct room_plan {
   bool is_open = false;
   std::vector<std::string> members{}; // ids in Caucus, the owners first
   std::vector<std::string> owners{};
+  /// Whether `members` includes users whom the source does not list.
+  bool has_inferred_members = false;
   /// Counts the source conversation's members who are not imported, by reason.
   reason_counts members_left_out{};
 };

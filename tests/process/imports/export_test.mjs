@@ -547,7 +547,8 @@ test("a second import from Slack shows no new messages to a private channel's fo
   const [, conv] = /1  new messages of the private group (\S+) .* such as vic/.exec(text);
   assert.equal((await messagesAt(fresh, conv)).length, 1);
   await fresh.service.ask("conv.remove", { conv, members: ["vic"] });
-  await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message/);
+  await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message(?!.*warning)/s);
+  await expectRun(importChannel([], ["hi", "secret"]), 0, /warning: these private groups include authors.*\n.* board/);
 });
 
 async function expectCat(conv, text) {

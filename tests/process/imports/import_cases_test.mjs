@@ -10,6 +10,7 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Importer, redisOfCase, zipOfCase } from "../lib/importer.mjs";
 import { password, tempDir } from "../lib/node.mjs";
+import { Redis } from "../lib/redis.mjs";
 import { claims, sign } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -175,6 +176,16 @@ test("redis-numbered-users: users and rooms get their names", async t => {
     assert.deepEqual((await listOf(client, 2)).map(({ title }) => title).sort(), ["Lobby", "ann, bob"]);
     assert.deepEqual(await texts(client, "a:room:1:2"), ["ann: only for bob"]);
   }
+});
+
+test("a Redis import warns if it makes an unlisted author a member", async t => {
+  const [importer, redis] = await Promise.all([emptyNode(t), Redis.start()]);
+  t.after(() => redis.remove());
+  await redis.cli("SADD", "chat:room:1:members", "ann", "bob");
+  await redis.cli("ZADD", "chat:room:1", "1700000000", JSON.stringify({ user: "bob", msg: "hi" }));
+  assert.doesNotMatch(succeeds(await importer.runRedis(redis)), /warning/);
+  await redis.cli("SREM", "chat:room:1:members", "bob");
+  assert.match(succeeds(await importer.runRedis(redis)), /warning: these private groups include authors.*\n {2}a:1 /);
 });
 
 test("a channel of 5001 users, 2001 of them deactivated, arrives", async t => {
