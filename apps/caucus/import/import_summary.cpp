@@ -76,8 +76,8 @@ std::string import_summary::to_text() const {
          + write_lines("nobody can read these groups until you add members:",
                        without_members)
          + write_lines(
-           "warning: these private groups include authors whom the source does "
-           "not list as members; remove any who should not have access:",
+           "warning: these private groups may include authors whom the source "
+           "does not list as members; remove any who should not have access:",
            inferred)
          + write_lines("warning: these differ from the source, but a second "
                        "import does not change them:",

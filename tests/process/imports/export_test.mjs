@@ -548,7 +548,8 @@ test("a second import from Slack shows no new messages to a private channel's fo
   assert.equal((await messagesAt(fresh, conv)).length, 1);
   await fresh.service.ask("conv.remove", { conv, members: ["vic"] });
   await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message(?!.*warning)/s);
-  await expectRun(importChannel([], ["hi", "secret"]), 0, /warning: these private groups include authors.*\n.* board/);
+  // Without a member list, authors become members, and the importer warns.
+  await expectRun(importChannel([], ["hi", "secret"]), 0, /warning: .* may include authors.*\n.* board/);
 });
 
 async function expectCat(conv, text) {

@@ -185,7 +185,7 @@ test("a Redis import warns if it makes an unlisted author a member", async t => 
   await redis.cli("ZADD", "chat:room:1", "1700000000", JSON.stringify({ user: "bob", msg: "hi" }));
   assert.doesNotMatch(succeeds(await importer.runRedis(redis)), /warning/);
   await redis.cli("SREM", "chat:room:1:members", "bob");
-  assert.match(succeeds(await importer.runRedis(redis)), /warning: these private groups include authors.*\n {2}a:1 /);
+  assert.match(succeeds(await importer.runRedis(redis)), /warning: .* may include authors.*\n {2}a:1 /);
 });
 
 test("a channel of 5001 users, 2001 of them deactivated, arrives", async t => {
