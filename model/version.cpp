@@ -8,7 +8,7 @@ namespace caucus {
 // This is a weak symbol, so that tests/process/older/older_program.cpp can
 // replace it to simulate an older binary.
 [[gnu::weak]] program_format this_program() noexcept {
-  return {first_version, newest_version, limits::shard_count};
+  return {oldest_served_version, newest_version, limits::shard_count};
 }
 
 std::string describe_versions(const program_format& program) {
@@ -23,13 +23,16 @@ std::string find_incompatibility(const program_format& program,
   if (cluster.shards != 0 && program.shards != cluster.shards)
     return "has " + std::to_string(program.shards)
            + " shards, but the cluster has " + std::to_string(cluster.shards);
-  const bool is_old = program.highest < cluster.version;
-  if (cluster.version == 0 || (!is_old && program.lowest <= cluster.version))
-    return {};
-  return "supports " + describe_versions(program)
-         + ", but the cluster is at version " + std::to_string(cluster.version)
-         + (is_old ? ": run a newer Caucus"
-                   : ": upgrade the cluster with an earlier Caucus first");
+  const auto supported = "supports " + describe_versions(program);
+  const auto found = std::to_string(cluster.version);
+  if (cluster.version > program.highest)
+    return supported + ", but the cluster is at version " + found
+           + ": run a newer Caucus";
+  if (cluster.version != 0 && cluster.version < program.lowest)
+    return supported + ", but the data is at cluster version " + found
+           + ": first start or restore it with " + previous_release
+           + ", then run `caucus admin upgrade finish`";
+  return {};
 }
 
 } // namespace caucus

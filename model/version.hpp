@@ -10,15 +10,20 @@
 namespace caucus {
 
 /// The highest cluster version that this source tree supports.
-inline constexpr version_number newest_version = 4;
+inline constexpr version_number newest_version = 5;
 
-/// The cluster version of release 1.1. Until a cluster is upgraded to it, the
-/// nodes store and issue only what 1.0.0 understands.
-inline constexpr version_number version_1_1 = 4;
+/// A release serves only its own cluster version and the previous one. It still
+/// replays Raft log entries and reads rows from `first_version` onwards.
+inline constexpr version_number oldest_served_version = newest_version - 1;
 
-/// The cluster version of release 1.0.0. Every comparison with this constant
-/// exists only for data written by 1.0.0-rc.1: see docs/internals/rc1_data.md.
+/// The release that upgrades a cluster to `oldest_served_version`.
+inline constexpr const char* previous_release = "Caucus 1.1";
+
+/// The cluster versions of releases 1.0 and 1.1. A running cluster is never
+/// below them, so only code that replays old Raft log entries may use them: see
+/// docs/internals/old_data.md.
 inline constexpr version_number version_1_0 = 3;
+inline constexpr version_number version_1_1 = 4;
 
 /// The range of cluster versions, and the shard count, that a binary supports.
 struct program_format {
@@ -41,7 +46,7 @@ struct cluster_format {
 /// `newest_version`, because tests override it to simulate an older binary.
 [[nodiscard]] program_format this_program() noexcept;
 
-/// Formats the version range: `version 2`, or `versions 2 to 3`.
+/// Formats the version range: `version 4`, or `versions 4 to 5`.
 [[nodiscard]] std::string describe_versions(const program_format& program);
 
 /// Explains why a binary is incompatible with the cluster, as a phrase such as

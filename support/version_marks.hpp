@@ -18,7 +18,8 @@ namespace caucus {
 
 using version_number = std::uint8_t;
 
-/// The cluster version of release 1.0.0-rc.1.
+/// The cluster version of release 1.0.0-rc.1: the oldest format that is
+/// decoded.
 inline constexpr version_number first_version = 2;
 
 /// Annotates a new field, whose default must be 0, false or empty. Only a

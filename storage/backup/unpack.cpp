@@ -84,9 +84,6 @@ std::string unpack_file(repository& from, shard_id shard,
 
 void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage) {
-  if (auto why = find_incompatibility(this_program(), backup.format);
-      !why.empty())
-    throw std::runtime_error{"this binary " + why};
   stop_if(storage::save_format(db.node(), backup.format).error);
   std::filesystem::create_directory(uploads);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)

@@ -20,6 +20,7 @@ struct damage_handlers {
 
 /// Restores a replica of each Raft group into the empty `db`, with all Raft log
 /// entries applied, and writes the uploaded files to the directory `uploads`.
+/// The caller must check that this binary supports `backup.format`.
 void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage);
 

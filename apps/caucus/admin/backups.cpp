@@ -11,6 +11,7 @@
 #include "storage/backup/pruning.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/memory_guard.hpp"
+#include "support/stop_with.hpp"
 
 #include <algorithm>
 #include <iostream>
@@ -196,6 +197,9 @@ fetched_backup::fetched_backup(const admin_options& options,
       throw wrong_options{
         url + " contains cluster-wide backups: pass only one --from"};
     const auto backup = choose_backup(*from, options.backup);
+    // Check the version first, because even the pin is a write to the backup.
+    stop_if(find_incompatibility(this_program(), backup.format),
+            "backup " + backup.name() + ": this binary ");
     const auto pin = try_pin(*from, backup.name());
     for (auto& erasure : fetch_erasures(*from, options))
       push_checked(erasures, std::move(erasure));

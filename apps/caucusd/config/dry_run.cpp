@@ -6,6 +6,7 @@
 #include "apps/caucusd/node.hpp"
 #include "auth/key_ring.hpp"
 #include "net/socket/tls_keys.hpp"
+#include "storage/rocks/database.hpp"
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
 #include "support/stop_with.hpp"
@@ -34,12 +35,14 @@ void require_writable(const std::filesystem::path& dir) {
 }
 
 void require_usable_data(const config& options) {
+  const auto where = "data directory " + options.data.string() + ": ";
   require_writable(options.data);
-  if (std::filesystem::exists(options.data / "db"))
+  if (std::filesystem::exists(options.data / "db")) {
     require_writable(options.data / "db");
-  else
-    stop_if(problem_of_fresh(options.cluster),
-            "data directory " + options.data.string() + ": ");
+    stop_if(storage::find_version_problem(options.data), where);
+  } else {
+    stop_if(problem_of_fresh(options.cluster), where);
+  }
   if (const auto file = token_key_file(options.data);
       std::filesystem::exists(file))
     if (const auto key = auth::load_secret(file); !key)

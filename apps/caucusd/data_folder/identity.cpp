@@ -10,6 +10,7 @@
 #include "support/stop_with.hpp"
 #include "support/text.hpp"
 
+#include <algorithm>
 #include <cerrno>
 #include <random>
 #include <string_view>
@@ -76,6 +77,10 @@ std::string load_identity(storage::node_store& facts, identity& out) {
     if (!from_bytes(*kept, out.map))
       return "the stored cluster map is damaged";
   }
+  // `save_map` stores the cluster version before the map. After a crash in
+  // between, the map can still have a version that this binary does not serve.
+  if (auto& version = out.map.format.version; version != 0)
+    version = std::max(version, this_program().lowest);
   return {};
 }
 

@@ -12,12 +12,10 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/files/backup.hpp"
-#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
-#include "storage/rocks/folder_lock.hpp"
 #include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
 
@@ -322,11 +320,6 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
 }
 
 std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
-  // RocksDB would open a truncated MANIFEST as an older database, so verify the
-  // backup's checksums first. Skip that if a node or a repair has since
-  // modified the files.
-  if (!storage::folder_lock::was_taken(dir))
-    stop_if(files::verify_database_checksums(dir).problem);
   return open(dir, true);
 }
 

@@ -65,7 +65,7 @@ find_backup_copies(const std::vector<std::filesystem::path>& from,
                    const restore_progress& on_skipped);
 
 /// Opens a database copy read-only. Throws std::runtime_error if it is corrupt
-/// or from a newer version.
+/// or has an unsupported cluster version.
 [[nodiscard]] std::unique_ptr<storage::database>
 open_backup_copy(const std::filesystem::path& dir);
 

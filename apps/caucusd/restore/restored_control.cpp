@@ -81,10 +81,8 @@ restored_control read_control(const restore_plan& plan) {
             && map.version != 0))
       control.map = map;
   // Keep the old cluster version: raising it prevents a downgrade, so that is
-  // left to `caucus admin upgrade finish`. Only rc.1's version is raised
-  // automatically.
-  auto version
-    = std::max<version_number>(control.map.format.version, version_1_0);
+  // left to `caucus admin upgrade finish`.
+  auto version = control.map.format.version;
   for (const auto& source : plan.sources())
     version = std::max(version, source.cluster_version);
   control.map.format = {version, this_program().shards};

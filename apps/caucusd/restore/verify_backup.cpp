@@ -2,11 +2,9 @@
 #include "apps/caucusd/restore/verify_backup.hpp"
 
 #include "apps/caucusd/data_folder/identity.hpp"
-#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"
-#include "storage/rocks/folder_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "support/stop_with.hpp"
 
@@ -67,8 +65,6 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   restored_rows rows{to};
   for (const auto& copy : find_backup_copies(from, stop_with)) {
     progress("reading all files in " + copy.string());
-    if (!storage::folder_lock::was_taken(copy)) // a backup of 1.0.0-rc.1
-      stop_if(files::verify_checksums(copy).problem);
     const auto db = open_backup_copy(copy);
     stop_if(db->verify_tables().error, copy.string() + " is damaged: ");
     rows.has_bucket = rows.has_bucket || uses_bucket(*db);
