@@ -97,8 +97,8 @@ bool cursor_codec::is_encrypted(std::string_view text) {
 }
 
 std::string cursor_codec::to_text(const sync_cursor& cursor) const {
-  if (version < version_1_1 || cursor.empty())
-    return cursor.to_text(user, cluster);
+  if (cursor.empty())
+    return {};
   const auto box = encrypt_cursor(*this, stamp + '.' + cursor.encode());
   return std::string{encrypted_cursor_prefix}
          + to_base64url(checksum_of_box(box, user) + box);
@@ -108,7 +108,7 @@ errc cursor_codec::parse(std::string_view text, sync_cursor& out,
                          std::string* stamp_out) const {
   if (!is_encrypted(text)) {
     const auto error = out.parse(text, user, cluster);
-    const bool has_expired = version >= version_1_1 && now >= plain_end_ms;
+    const bool has_expired = now >= plain_end_ms;
     return error == errc::none && has_expired ? errc::cursor_expired : error;
   }
   const auto bytes

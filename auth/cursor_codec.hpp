@@ -4,19 +4,16 @@
 
 #include "auth/key_ring.hpp"
 #include "model/conversations/sync_cursor.hpp"
-#include "model/version.hpp"
 
 namespace caucus::auth {
 
 /// Encrypts and decrypts one user's `sync` cursors with XChaCha20-Poly1305.
-/// Until the cluster is upgraded to 1.1, it writes the unencrypted 1.0.0
-/// format.
+/// It also reads the unencrypted cursors that clients got from 1.0.0.
 struct cursor_codec {
   const key_ring& keys;
   user_id user;
   cluster_id cluster;
-  version_number version = 0; // the cluster version
-  unix_ms plain_end_ms = 0;   // see `setting_plain_cursors_end`
+  unix_ms plain_end_ms = 0; // see `setting_plain_cursors_end`
   unix_ms now = 0;
   std::string stamp{}; // for `to_text`; see cluster/rollback/disk_stamp.hpp
 

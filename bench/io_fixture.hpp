@@ -89,7 +89,6 @@ public:
       [](const propose&) { return apply_result{}; },
       [](const find_users&) { return std::vector<user_id>{}; },
       [](const read_list&) { return frame::reply{frame::user_page{}}; },
-      [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_conversation&) { return conv_snapshot{}; },
       [](const list_events&) { return frame::reply{frame::event_page{}}; },

@@ -12,18 +12,6 @@ namespace caucus::cluster {
 
 namespace {
 
-/// Whether to raise the version of a cluster created by 1.0.0-rc.1 now. This
-/// does not wait for the operator's `upgrade finish`, because rc.1 lacks rules
-/// that protect data and accounts. rc.1 was never published, so no downgrade
-/// path is needed.
-bool may_leave_rc1(const cluster_map& map, const duty_facts& facts) {
-  const auto is_up
-    = [&facts](node_id node) { return facts.plan.reachable.contains(node); };
-  return map.format.version == first_version
-         && highest_version(facts.programs) >= version_1_0
-         && validate_upgrade(map, facts.programs, is_up).code == errc::none;
-}
-
 /// Whether a dead node can be dropped from the cluster map. Checking the
 /// planned placement is not enough, because the old node still holds the data
 /// while a replica moves. So every Raft leader must have reported its actual
@@ -35,8 +23,8 @@ bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
   const auto has_files_of = [node](const store_row& store) {
     return store.is_local() && store.node == node;
   };
-  return map.format.version >= version_1_0 && facts.overdue.contains(node)
-         && !facts.reachable.contains(node) && placed_on(map, node) == 0
+  return facts.overdue.contains(node) && !facts.reachable.contains(node)
+         && placed_on(map, node) == 0
          && facts.led.size() == limits::raft_group_count
          && std::ranges::none_of(facts.led, votes_in)
          && std::ranges::none_of(map.files, has_files_of);
@@ -44,13 +32,9 @@ bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
 
 } // namespace
 
-std::string storable_zone(const cluster_map& map, const std::string& zone) {
-  return map.format.version >= version_1_0 ? zone : std::string{};
-}
-
-std::optional<set_node_address>
-find_address_change(const cluster_map& map, node_id node, node_address said) {
-  said.zone = storable_zone(map, said.zone);
+std::optional<set_node_address> find_address_change(const cluster_map& map,
+                                                    node_id node,
+                                                    const node_address& said) {
   const auto* row = find_node(map, node);
   if (row == nullptr || row->state == node_state::removed
       || (!row->is_superseded
@@ -67,9 +51,7 @@ std::optional<command> next_duty(const cluster_map& map,
   if (map.format.version == 0)
     return raise_version{{facts.program.highest, facts.program.shards},
                          map.version};
-  if (may_leave_rc1(map, facts))
-    return raise_version{{version_1_0, map.format.shards}, map.version};
-  if (!facts.settings.empty() && map.format.version >= version_1_0)
+  if (!facts.settings.empty())
     return set_setting{std::string{setting_server}, facts.settings,
                        map.settings};
   const auto self = facts.said.find(facts.self);
@@ -79,7 +61,7 @@ std::optional<command> next_duty(const cluster_map& map,
                       facts.self,
                       facts.now,
                       facts.attempt,
-                      storable_zone(map, self->second.zone)};
+                      self->second.zone};
   for (const auto& [node, where] : facts.said)
     if (auto change = find_address_change(map, node, where))
       return *change;

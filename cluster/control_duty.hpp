@@ -3,8 +3,8 @@
 #pragma once
 
 #include "cluster/placement_planner.hpp"
-#include "cluster/version_rules.hpp"
 #include "model/log/command.hpp"
+#include "model/version.hpp"
 
 #include <map>
 #include <optional>
@@ -21,15 +21,12 @@ struct node_address {
   bool operator==(const node_address&) const = default;
 };
 
-/// Returns `zone`, or an empty string if the cluster version predates zones.
-[[nodiscard]] std::string storable_zone(const cluster_map& map,
-                                        const std::string& zone);
-
 /// Returns the command that stores a node's advertised addresses and zone.
 /// Returns nullopt if the cluster map is up to date, or the node is removed or
 /// unknown.
 [[nodiscard]] std::optional<set_node_address>
-find_address_change(const cluster_map& map, node_id node, node_address said);
+find_address_change(const cluster_map& map, node_id node,
+                    const node_address& said);
 
 /// The inputs, besides the cluster map, from which `next_duty` picks the next
 /// change to the cluster's metadata.
@@ -41,15 +38,13 @@ struct duty_facts {
   unix_ms now = 0;
   std::vector<service_key> used_keys{}; // API key use reported by nodes
   program_format program = this_program();
-  node_formats programs{};
   std::string settings{}; // new value of `setting_server`, if any
 };
 
 /// Returns the next command for the control group, or nullopt if the cluster
 /// map is up to date. Each command is idempotent. In order of priority:
 ///
-/// 1. Set a new cluster's version to the highest that its first node supports,
-///    or raise the version of an rc.1 cluster.
+/// 1. Set a new cluster's version to the highest that its first node supports.
 /// 2. Store the settings, so that every joining node finds them.
 /// 3. Add this node to the map.
 /// 4. Update changed node addresses, then the replica placement.

@@ -25,10 +25,7 @@ std::string encode_key(const service_key& key) {
   return to_bytes(fields); // adds the struct's length prefix
 }
 
-refusal validate_rotation(const service_key& stored, const service_key& given,
-                          version_number version) {
-  if (version < version_1_0)
-    return {errc::upgrade_pending, "upgrade all nodes first"};
+refusal validate_rotation(const service_key& stored, const service_key& given) {
   if (stored.old_secrets.size() >= limits::old_secrets_max)
     return {errc::too_large, "retire the key's old secrets first"};
   if (given.expires_ms == 0 && stored.expires_ms != 0
@@ -71,7 +68,7 @@ refusal validate_key_change(admin_op op, const service_key& key,
   const auto stored = std::ranges::find(map.keys, key.name, &service_key::name);
   const bool exists = stored != map.keys.end();
   if (exists && op == admin_op::rotate_key)
-    return validate_rotation(*stored, key, map.format.version);
+    return validate_rotation(*stored, key);
   if (op != admin_op::add_key)
     return exists ? refusal{}
                   : refusal{errc::user_not_found, "there is no such API key"};

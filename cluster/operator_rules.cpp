@@ -75,8 +75,7 @@ refusal validate_admin_op(admin_op op, const operator_facts& facts) {
   const auto* row = find_node(facts.map, facts.node);
   // A node that self-healing has replaced holds no replicas, and only the state
   // machine still has a record of it.
-  if (row == nullptr && op == admin_op::remove
-      && facts.map.format.version >= version_1_1)
+  if (row == nullptr && op == admin_op::remove)
     return {};
   if (row == nullptr)
     return {errc::node_not_found, "there is no " + node_label(facts.node)};

@@ -223,8 +223,7 @@ private:
       return active(node) && facts_.low_disks.contains(node)
              && !has(voters, node);
     });
-    // Leaders of 1.0.0-rc.1 report no voters.
-    return !voters.empty() && staying < std::ssize(row) && full != row.end()
+    return staying < std::ssize(row) && full != row.end()
            && move_away(row, *full);
   }
 

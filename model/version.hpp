@@ -19,6 +19,10 @@ inline constexpr version_number oldest_served_version = newest_version - 1;
 /// The release that upgrades a cluster to `oldest_served_version`.
 inline constexpr const char* previous_release = "Caucus 1.1";
 
+/// The cluster version of release 1.2. Until a cluster is upgraded to it, the
+/// nodes store and issue only what 1.1 understands.
+inline constexpr version_number version_1_2 = 5;
+
 /// The cluster versions of releases 1.0 and 1.1. A running cluster is never
 /// below them, so only code that replays old Raft log entries may use them: see
 /// docs/internals/old_data.md.

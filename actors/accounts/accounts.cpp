@@ -167,8 +167,7 @@ private:
     if (!holder.checked.is_right)
       co_return refuse_password(holder.checked);
     const auto& row = holder.credentials;
-    if (auth::needs_rehash(row.password_hash)
-        && services_->settings.cluster_version() >= version_1_0)
+    if (auth::needs_rehash(row.password_hash))
       renew_hash(row, who).detach(); // on failure, the next login retries
     std::optional<auth::claims> renewed;
     if (!who.token.empty()) {
@@ -241,7 +240,7 @@ private:
       co_return error_with(
         errc::forbidden,
         "An API key has no session. Only an operator can remove the key.");
-    if (needs_resolving(*services_, who)) {
+    if (needs_resolving(who)) {
       const auto resolved = AWAIT_RESULT(resolve_jwt(steps_.links(), who));
       if (!resolved)
         co_return error_with(tokens.refuse(code_of(resolved)));

@@ -1,6 +1,6 @@
 // Session management. A session is recorded before its token is issued, so the
 // user's session list is complete. Tokens are issued without a record only
-// during an unfinished cluster upgrade or when the disk is completely full.
+// when the disk is completely full.
 #include "actors/accounts/logins.hpp"
 
 #include "auth/key_registry.hpp"
@@ -25,8 +25,6 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                                   net::caller from,
                                   std::optional<token_facts> by) {
   const auto now = steps.services().now();
-  const bool stores_key
-    = steps.services().settings.cluster_version() >= version_1_1;
   const record_login change{who.user,
                             {.id = who.token.hash,
                              .began_ms = who.login_ms,
@@ -34,7 +32,7 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                              .expires_ms = who.expires_ms,
                              .address = net::address_text(from.address),
                              .agent = printable_agent(from.agent),
-                             .key_id = stores_key ? who.key_id : std::nullopt},
+                             .key_id = who.key_id},
                             who.token.epoch,
                             by};
   const auto applied = AWAIT(steps.commit(shard_of(who.user), change));
@@ -83,13 +81,8 @@ task<> require_listed(account_steps& steps, auth::claims who,
     AWAIT(put_into_list(steps, who, from, who.token));
 }
 
-account_task sign_login(account_steps& steps, auth::claims who,
-                        bool only_listed, unix_ms now) {
-  who.token.is_unlisted
-    = who.token.serial == 0
-      && steps.services().settings.cluster_version() >= version_1_1;
-  if (who.token.serial == 0 && !who.token.is_unlisted && only_listed)
-    co_return error_with(errc::unavailable, "The server's disk is full.");
+account_task sign_login(account_steps& steps, auth::claims who, unix_ms now) {
+  who.token.is_unlisted = who.token.serial == 0;
   auto answer = account_success(who.user);
   answer.expires_ms = who.expires_ms;
   answer.token = steps.tokens().issue(who, now);
@@ -116,24 +109,16 @@ account_task make_login_token(account_steps& steps,
                                           : limits::token_lifetime;
   who.expires_ms = whole_seconds(now + in_ms(lifetime));
   who.key_id = steps.tokens().newest_key_id();
-  if (row.lists_all_logins
-      || services.settings.cluster_version() >= version_1_0) {
-    const auto by = renewed ? std::optional{who.token} : std::nullopt;
-    const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
-    const auto code = code_of(serial);
-    // Just after a cluster upgrade, the shard's leader may not have seen the
-    // new cluster version yet, and then cannot record the session.
-    const bool is_leader_behind
-      = code == errc::upgrade_pending && !row.lists_all_logins;
-    if (serial)
-      who.token.serial = *serial;
-    else if (retryable(code)
-             && services.status.space_level == disk_space_level::exhausted)
-      who = make_full_disk_claims(before, row.tokens, now);
-    else if (!is_leader_behind)
-      co_return serial.error();
-  }
-  co_return AWAIT(sign_login(steps, who, row.tokens.only_listed, now));
+  const auto by = renewed ? std::optional{who.token} : std::nullopt;
+  const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
+  if (serial)
+    who.token.serial = *serial;
+  else if (retryable(code_of(serial))
+           && services.status.space_level == disk_space_level::exhausted)
+    who = make_full_disk_claims(before, row.tokens, now);
+  else
+    co_return serial.error();
+  co_return AWAIT(sign_login(steps, who, now));
 }
 
 } // namespace

@@ -371,12 +371,10 @@ private:
   }
 
   /// Returns nullopt if the next backup will build on another node's concurrent
-  /// backup, or until an upgrade from 1.0 is finished.
+  /// backup.
   std::optional<log_hold>
   make_hold(backups::repository& target, const std::string& url,
             const backups::written_backup& backup) const {
-    if (services_.settings.cluster_version() < version_1_1)
-      return std::nullopt;
     const auto names = target.list_manifests();
     if (names.empty() || names.back() != backup.written.name())
       return std::nullopt;

@@ -133,9 +133,8 @@ private:
 
   /// Retains the entries that are written during a long first backup.
   void hold_during_backup(node_id writer, const store_copy& copy) {
-    if (services_->settings.cluster_version() < version_1_1
-        || std::ranges::any_of(holds_.all(),
-                               std::bind_front(is_in_progress, writer)))
+    if (std::ranges::any_of(holds_.all(),
+                            std::bind_front(is_in_progress, writer)))
       return;
     log_hold hold{.writer = writer, .at_ms = services_->now()};
     hold.from.resize(limits::shard_count);

@@ -189,8 +189,7 @@ private:
           const reply_promise& promise) {
     if constexpr (adds_entry<Request>) {
       auto command = make_command(call, request);
-      note_rights(command, call, held_rights(call),
-                  context_.services->settings.cluster_version());
+      note_rights(command, call, held_rights(call));
       checks_.check_and_add(call, std::move(command), promise);
     } else if constexpr (requires { members_.on(call, request, promise); }) {
       members_.on(call, request, promise);

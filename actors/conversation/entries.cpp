@@ -6,7 +6,6 @@
 #include "model/conversations/mentions.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
-#include "model/version.hpp"
 
 namespace caucus {
 
@@ -101,20 +100,9 @@ command make_command(const conv_call& call, const frame::conv_add& request) {
                     .privileged = call.privileged};
 }
 
-void note_rights(command& made, const conv_call& call, right_set held,
-                 version_number version) {
-  if (auto* adds = get_if<add_people>(&made);
-      adds != nullptr && version >= version_1_0)
+void note_rights(command& made, const conv_call& call, right_set held) {
+  if (auto* adds = get_if<add_people>(&made))
     adds->rights = call.rights;
-  // Remove the fields that 1.0.0 cannot read. The client's node may have set
-  // them because it saw the cluster upgrade finish before this node did.
-  if (auto* click = get_if<click_button>(&made);
-      click != nullptr && version < version_1_1) {
-    click->credential.reset();
-    click->key = {};
-  }
-  if (version < version_1_0)
-    return;
   const auto allowed
     = held.has(right::mention_all) ? text_mentions::all : text_mentions::users;
   if (auto* edit = get_if<edit_message>(&made);

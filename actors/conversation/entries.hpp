@@ -41,7 +41,6 @@ concept adds_entry = requires(const conv_call& call, const Request& request) {
 
 /// Copies the sender's permissions into the Raft command, if the state machine
 /// needs them. `held` is the sender's permission set in this conversation.
-void note_rights(command& made, const conv_call& call, right_set held,
-                 version_number version);
+void note_rights(command& made, const conv_call& call, right_set held);
 
 } // namespace caucus

@@ -148,8 +148,6 @@ bool entry_pipeline::admit_entry(const user_id& caller) const {
 void entry_pipeline::reserve_unknown_names(std::vector<user_id> names,
                                            const reply_promise& promise,
                                            std::function<void()> then) {
-  if (context_.services->settings.cluster_version() < version_1_0)
-    return then();
   context_.ask(context_.services->actors.router,
                find_users{.users = std::move(names), .kind = conv_kind::direct},
                promise, [this, promise, then](std::vector<user_id>& unknown) {

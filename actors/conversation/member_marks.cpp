@@ -53,7 +53,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
 /// Returns the time until the current batch of receipts must be proposed to
 /// Raft.
 mono_ms member_marks::wait_ms() const {
-  if (waiting_.size() >= limits::mark_batch_max || !is_upgraded())
+  if (waiting_.size() >= limits::mark_batch_max)
     return 0;
   return std::max<mono_ms>(pause_ends_ - mono_now(context_.self), 0);
 }
@@ -143,22 +143,15 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
   const auto shown = shown_marks(reader);
   const bool is_public = old != nullptr && shown_marks(*old) != shown;
   if (is_public) {
-    const bool tells_all = cached.is_direct() || !is_upgraded();
     std::vector<user_id> users;
     for (const auto& user : *cached.everyone())
-      if (tells_all || user == reader.user
+      if (cached.is_direct() || user == reader.user
           || concerns_author(*cached.member(user), shown_marks(*old), shown))
         users.push_back(user);
     send(std::move(users), shown, true);
   }
   if (!is_public || reader.shown)
     send({reader.user}, {reader.delivered, reader.read}, false);
-}
-
-/// Whether the cluster version is high enough to commit receipts in batches,
-/// and to store the member fields that `concerns_author` reads.
-bool member_marks::is_upgraded() const {
-  return context_.services->settings.cluster_version() >= version_1_0;
 }
 
 } // namespace caucus

@@ -40,7 +40,6 @@ private:
   void finish_batch(const batch& marks, const apply_result& result);
   void announce_batch(const batch& marks, const written_rows& changes);
   void send_mark(const member_row& reader, session_id except);
-  [[nodiscard]] bool is_upgraded() const;
 
   conversation_context& context_;
   member_state& members_;

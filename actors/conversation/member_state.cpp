@@ -36,9 +36,7 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
         ? limits::list_page_max
         : std::min<std::size_t>(request.limit, limits::list_page_max);
   const auto users = sorted_unique(request.users);
-  std::optional<right_set> rights;
-  if (context_.services->settings.cluster_version() >= version_1_1)
-    rights = usable_rights(call);
+  const auto rights = usable_rights(call);
   const auto answer = [this, user = call.user, after = request.after, limit,
                        users, rights, promise](const conversation_cache& rows) {
     answer_page(user, rows.page(user, after, limit + 1, users), limit, rights,
@@ -59,8 +57,7 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
 
 void member_state::answer_page(const user_id& reader,
                                std::vector<member_row> members,
-                               std::size_t limit,
-                               std::optional<right_set> rights,
+                               std::size_t limit, right_set rights,
                                const reply_promise& promise) {
   std::string next;
   if (members.size() > limit) {
@@ -274,14 +271,9 @@ bool member_state::is_hidden(const conv_call& call) const {
 right_set member_state::usable_rights(const conv_call& call) const {
   const auto& row = context_.cached->row();
   const auto* member = context_.cached->member(call.user);
-  const auto pending
-    = context_.services->settings.cluster_version() < version_1_0
-        ? right::mention_all
-        : no_rights;
   if (call.privileged || member == nullptr)
-    return conversation_rights - pending
-           - rights_beyond_role(row, member_role::owner);
-  return rights_in(row, call.rights, false) - personal_rights - pending
+    return conversation_rights - rights_beyond_role(row, member_role::owner);
+  return rights_in(row, call.rights, false) - personal_rights
          - rights_beyond_role(row, member->role)
          - rights_beyond_size(row, member->role, call.rights)
          - withheld_rights(row, member->role, member->muted_until_ms,

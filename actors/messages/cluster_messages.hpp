@@ -313,7 +313,7 @@ struct link_ack {
 /// Heartbeat on a cluster link.
 struct link_ping {
   std::uint64_t epoch = 0;
-  unix_ms now_ms = 0; // the sender's wall clock; 0 to or from a 1.0.0 node
+  unix_ms now_ms = 0; // the sender's wall clock
 
   static constexpr std::tuple added_fields{added_field{&link_ping::now_ms, 4}};
 };
@@ -411,8 +411,7 @@ struct node_report {
   std::uint16_t purging = 0;     // number of shards still to be purged
   program_format program{};
   std::optional<store_report> files{};
-  /// Server settings given to the node as startup options. Empty below cluster
-  /// version 3, because older nodes cannot decode the field.
+  /// Server settings given to the node as startup options.
   std::optional<setting_rows> options{};
   std::string zone{};
   std::vector<node_id> overdue{}; // see cluster/healing/absence_tracker.hpp

@@ -51,7 +51,8 @@ struct node_notices {
     added_field{&node_notices::problems, 4}};
 };
 
-/// Asks an upgraded peer for its `node_notices` during an upgrade from 1.0.0.
+/// Unused: release 1.1 sent these two messages only below cluster version 4.
+/// They remain because released formats are frozen.
 struct read_notices {
   static constexpr version_number added_in = 4;
 };

@@ -273,15 +273,13 @@ private:
   /// next leader. An invisible user's last-seen time is the time of becoming
   /// invisible.
   void save() {
-    const auto version = services_->settings.cluster_version();
-    const auto row = logic_.begin_save(version >= version_1_0);
+    const auto row = logic_.begin_save();
     if (!row)
       return;
     report();
     commit_deferred(
       self_, services_->actors.router, shard_of(user_),
-      set_last_seen{user_, row->last_seen_ms, row->status, row->is_active},
-      version)
+      set_last_seen{user_, row->last_seen_ms, row->status, row->is_active})
       .then([this](const caf::expected<apply_result>& result) {
         const bool is_done = result || code_of(result) == errc::user_not_found;
         logic_.end_save(is_done);

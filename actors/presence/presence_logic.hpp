@@ -180,11 +180,9 @@ public:
   }
 
   /// Returns the state to store, if it has changed. Then call `end_save`.
-  /// `with_activity` is false until the cluster version supports storing
-  /// `is_active`.
-  std::optional<frame::presence_row> begin_save(bool with_activity) {
+  std::optional<frame::presence_row> begin_save() {
     frame::presence_row row{user_, stored(), seen_ms_};
-    row.is_active = is_active_ && with_activity;
+    row.is_active = is_active_;
     if (saved_ == row.status && saved_active_ == row.is_active)
       return std::nullopt;
     saved_ = row.status;

@@ -37,26 +37,19 @@ task<std::vector<frame::presence_row>>
 gather_presence(caf::scheduled_actor* self, const node_services* services,
                 std::vector<user_id> users) {
   const auto& actors = services->actors;
-  // A 1.0.0 node looks up all users of a query in the first user's shard.
-  const bool splits_by_shard
-    = services->settings.cluster_version() < version_1_1;
   std::vector<user_id> local;
-  std::map<std::pair<node_id, shard_id>, presence_query> remote;
+  std::map<node_id, presence_query> remote;
   for (auto& user : users) {
-    const auto shard = shard_of(user);
-    const auto node = actors.leaders.server(shard);
+    const auto node = actors.leaders.server(shard_of(user));
     if (!node)
       co_return error_with(errc::unavailable);
-    auto& part
-      = *node == actors.node
-          ? local
-          : remote[{*node, splits_by_shard ? shard : shard_id{}}].users;
+    auto& part = *node == actors.node ? local : remote[*node].users;
     part.push_back(std::move(user));
   }
   std::vector<task<std::vector<frame::presence_row>>> requests;
   for (auto& part : remote)
     requests.push_back(
-      ask(self, actors.links.find(part.first.first), std::move(part.second)));
+      ask(self, actors.links.find(part.first), std::move(part.second)));
   requests.push_back(read_local_presence(self, services, std::move(local)));
   auto parts = AWAIT(when_all(std::move(requests)));
   auto rows = std::move(parts.back());

@@ -38,25 +38,16 @@ cluster_id cluster_of(const list_owner& owner) {
 
 auth::cursor_codec cursor_codec_of(const list_owner& owner) {
   const auto& services = *owner.services;
-  // Read the cluster version first, so that the cluster metadata (`map`) is at
-  // least as recent.
-  const auto version = services.settings.cluster_version();
   const auto map = services.settings.map.get();
-  return {*services.token_keys,
-          owner.user,
-          cluster_of(owner),
-          version,
-          map ? map->plain_cursors_end_ms : 0,
-          services.now(),
-          cursor_stamp(services)};
+  return {*services.token_keys, owner.user,
+          cluster_of(owner),    map ? map->plain_cursors_end_ms : 0,
+          services.now(),       cursor_stamp(services)};
 }
 
 /// Starts a `sync` pass, which may span several pages. Call this before reading
-/// the conversation list. No cursor is issued until the cluster is upgraded to
-/// 1.0.0, because older versions do not record the Raft index of changes.
+/// the conversation list. No cursor is issued until the cluster id is known.
 void begin_round(const list_owner& owner, sync_cursor& cursor) {
-  if (owner.services->settings.cluster_version() < version_1_0
-      || cluster_of(owner) == cluster_id{})
+  if (cluster_of(owner) == cluster_id{})
     return;
   cursor.begin_round();
   cursor.note_read(sync_cursor::list_slot,
@@ -422,8 +413,7 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
   // be forged. Otherwise the client would get its forged positions back in an
   // encrypted cursor, and could use that to probe the Raft log's length even
   // after the old format is disabled.
-  if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor)
-      && owner.services->settings.cluster_version() >= version_1_1)
+  if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor))
     co_return error_with(errc::unavailable);
   if (request.after.empty())
     begin_round(owner, cursor);

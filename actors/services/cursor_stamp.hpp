@@ -4,18 +4,15 @@
 
 #include "actors/services/services.hpp"
 #include "cluster/rollback/disk_stamp.hpp"
-#include "model/version.hpp"
 
 namespace caucus {
 
 /// Returns the disk write position to embed in a cursor, for rollback
 /// detection. Call after reading the data that the cursor covers. Returns no
-/// stamp in a multi-node cluster, where peers detect rollbacks, or while a
-/// 1.0.0 node could still receive the cursor.
+/// stamp in a multi-node cluster, where peers detect rollbacks.
 [[nodiscard]] inline std::string cursor_stamp(const node_services& services) {
   const auto map = services.settings.map.get();
-  if (!map || map->nodes.size() != 1
-      || services.settings.cluster_version() < version_1_1)
+  if (!map || map->nodes.size() != 1)
     return {};
   return cluster::make_stamp(services.status.rollback);
 }

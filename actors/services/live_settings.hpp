@@ -53,7 +53,8 @@ struct live_settings : synchronized<server_settings> {
 
   /// The highest format version that may be stored or sent. During bootstrap, a
   /// cluster has no version yet and consists of only this node, so the local
-  /// version applies.
+  /// version applies. Never below `program.lowest`, because the node accepts
+  /// neither such a data directory nor such a map.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
     return known != 0 ? known : std::min(folder_version, program.highest);
@@ -64,27 +65,17 @@ struct live_settings : synchronized<server_settings> {
     return time < map_lease_end;
   }
 
-  /// Returns the effective 2FA requirement. 2FA stays optional below cluster
-  /// version 3 (release 1.0.0), because users cannot enrol until that upgrade.
   [[nodiscard]] second_factor_rule second_factor() const noexcept {
-    return cluster_version() < version_1_0 ? second_factor_rule::optional
-                                           : get().second_factor;
+    return get().second_factor;
   }
 
-  /// A 1.0.0 node keeps old signing keys for only limits::token_lifetime, so
-  /// tokens are capped at that lifetime during an upgrade.
   [[nodiscard]] std::chrono::seconds session_lifetime() const noexcept {
-    const auto chosen = get().session_lifetime;
-    return cluster_version() < version_1_1
-             ? std::min<std::chrono::seconds>(chosen, limits::token_lifetime)
-             : chosen;
+    return get().session_lifetime;
   }
 
-  /// The default notification level for a new user's groups. A 1.0.0 node
-  /// cannot store the level.
+  /// The default notification level for a new user's groups.
   [[nodiscard]] notify_level group_level() const noexcept {
-    return cluster_version() < version_1_1 ? notify_level::all
-                                           : get().group_level;
+    return get().group_level;
   }
 
   [[nodiscard]] bool has_search() const noexcept { return get().has_search; }

@@ -22,10 +22,9 @@ task<apply_result> commit_command(caf::scheduled_actor* self,
 
 task<apply_result> commit_deferred(caf::scheduled_actor* self,
                                    const router_actor& router, shard_id shard,
-                                   const command& command,
-                                   version_number version) {
+                                   const command& command) {
   auto proposal = make_proposal(shard, command);
-  proposal.can_wait = version >= version_1_1;
+  proposal.can_wait = true;
   return require_applied(ask(self, router, std::move(proposal)));
 }
 

@@ -26,11 +26,10 @@ task<apply_result> commit_command(caf::scheduled_actor* self,
                                   const command& command);
 
 /// Like `commit_command`, for a command that no client waits for (see
-/// `propose::can_wait`). `version` is the cluster version.
+/// `propose::can_wait`).
 task<apply_result> commit_deferred(caf::scheduled_actor* self,
                                    const router_actor& router, shard_id shard,
-                                   const command& command,
-                                   version_number version);
+                                   const command& command);
 
 /// Fulfils the promise `to` with the result of `work`. Errors are converted to
 /// `errc`, which can be sent to other nodes.

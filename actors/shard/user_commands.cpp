@@ -429,9 +429,7 @@ task<> user_commands::notify_sessions(user_id user) {
 
 task<frame::reply> user_commands::read_row(user_id user, std::size_t units,
                                            bool is_new) {
-  const read_users query{
-    .users = {user},
-    .with_second_factor = services_->settings.cluster_version() >= version_1_1};
+  const read_users query{.users = {user}, .with_second_factor = true};
   auto found = AWAIT(ask(self_, services_->actors.reader(), query));
   if (found.empty())
     co_return error_with(errc::user_not_found);

@@ -55,7 +55,7 @@ bool is_secure_url(std::string_view url) {
     return false;
   if (!url.starts_with("http://") || parsed->has_credentials)
     return url.starts_with("https://");
-  // Accept only canonical loopback hosts: 1.0.0 nodes in the same cluster
+  // Accept only canonical loopback hosts: nodes of the previous release
   // reject variants such as `127.1`.
   const auto address = split_address(parsed->authority);
   const auto host = address ? address->host : parsed->authority;

@@ -101,8 +101,8 @@ struct invite_facts {
   // been revoked.
   bool is_fenced = false;
   // Whether the invite stops working while its creator is in a moderation
-  // timeout, or its chat group is read-only or empty. False until the cluster
-  // is upgraded to `version_1_0`.
+  // timeout, or its chat group is read-only or empty. False only when a Raft
+  // log entry of cluster version 2 is replayed.
   bool has_sanctions = true;
 };
 

@@ -116,8 +116,8 @@ inline constexpr std::string_view setting_cluster_id = "cluster_id";
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
 /// The setting that holds a deadline, as a decimal timestamp. Until then,
-/// `sync` accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish`.
-/// Absent if the cluster never issued such cursors.
+/// `sync` accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish` in
+/// release 1.1. Absent if the cluster never issued such cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
 /// Each API key is stored in a setting named `key/NAME`. Setting an empty value

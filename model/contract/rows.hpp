@@ -190,12 +190,10 @@ void describe(auto& d, const user_row& row) {
   d.required("claimed", !row.unclaimed,
              "True once a login method has been set up for the account.");
   d.optional("second_factor", row.has_second_factor,
-             "True if the user has enabled two-factor authentication (2FA). "
-             "Omitted until an upgrade from 1.0 is finished.");
+             "True if the user has enabled two-factor authentication (2FA).");
   d.optional("jwt_only", row.is_jwt_only,
              "True if external JWTs open the account by its username, because "
-             "it is not linked to a `sub`. Omitted until an upgrade from 1.0 "
-             "is finished.");
+             "it is not linked to a `sub`.");
   d.optional("bot", row.is_bot, "True for a bot with a member key.");
   d.optional("restricted", row.restricted, api::restricted);
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));

@@ -31,7 +31,7 @@ inline constexpr auto id
                    "message ids increase with `seq`.");
 inline constexpr const char* expected_id
   = "The expected `id` of the referenced message. If the id differs, the "
-    "command fails with `message_not_found`. Requires cluster version 4.";
+    "command fails with `message_not_found`.";
 inline constexpr auto file
   = text(file_id_size, file_id_size)
       .matching("^[0-9a-f]+$")

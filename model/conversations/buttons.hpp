@@ -49,8 +49,8 @@ struct button_decision {
   user_id by{};
   std::string action{};
   unix_ms at_ms = 0;
-  // How the user who clicked was authenticated. Recorded only once the cluster
-  // is upgraded to version 4 (release 1.1).
+  // How the user who clicked was authenticated. Absent for clicks from before
+  // cluster version 4 (release 1.1).
   std::optional<credential_kind> credential{};
   user_id key{}; // the API key or service behind the click, if any
   // The message's edit timestamp at the time of the click, or 0 if unedited.

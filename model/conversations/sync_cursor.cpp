@@ -43,15 +43,6 @@ errc sync_cursor::parse(std::string_view text, const user_id& user,
                                                     : errc::bad_request;
 }
 
-std::string sync_cursor::to_text(const user_id& user,
-                                 cluster_id cluster) const {
-  if (empty())
-    return {};
-  const auto fields = plain_cursor_header(cluster) + encode();
-  return to_base64url(
-    to_bytes(std::pair{fields, cursor_checksum(fields, user)}));
-}
-
 std::string sync_cursor::encode() const {
   std::string fields;
   encoder to{fields};

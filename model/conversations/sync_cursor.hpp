@@ -32,10 +32,6 @@ public:
   /// restore.
   [[nodiscard]] errc parse(std::string_view text, const user_id& user,
                            cluster_id cluster);
-  /// Serialises in the unencrypted format. An empty cursor gives an empty
-  /// string.
-  [[nodiscard]] std::string to_text(const user_id& user,
-                                    cluster_id cluster) const;
 
   /// Serialises only the Raft log positions, which are the payload of both
   /// encrypted and unencrypted cursors.

@@ -109,7 +109,7 @@ struct presence_watch {
     d.optional("conv", conv);
     d.optional("replaces", replaces,
                "A group to unsubscribe from first, which saves a "
-               "`presence.unwatch`. Requires cluster version 4.");
+               "`presence.unwatch`.");
     d.error(
       errc::too_large,
       "The connection would exceed the limit on watched users or groups.");

@@ -356,8 +356,7 @@ struct conv_summary {
     const auto is_readable
       = [this](message_seq seq) { return seq >= conv.first_seq; };
     d.optional("has_pins", std::ranges::any_of(conv.pins, is_readable),
-               "True if the conversation has pinned messages. Before cluster "
-               "version 4, a node may omit this field even then.");
+               "True if the conversation has pinned messages.");
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
     d.entries_of(conv.conv);
@@ -514,7 +513,7 @@ struct member_page {
     d.optional("next", next, api::next);
     d.optional("rights", rights,
                "The caller's current permissions in this conversation, as in "
-               "`conv.info`. Present from cluster version 4.");
+               "`conv.info`.");
   }
 };
 

@@ -53,9 +53,6 @@ inline constexpr std::uint64_t import_time_max = std::uint64_t{1} << 42;
 /// Maximum size of an event feed or `sync` cursor. Exceeding the limit returns
 /// `bad_request`.
 inline constexpr std::size_t cursor_bytes_max = 2048;
-/// How long the unencrypted `sync` cursors of 1.0.0 stay valid after an
-/// operator runs `upgrade finish`. Afterwards they return `cursor_expired`.
-inline constexpr auto plain_cursor_lifetime = std::chrono::hours{24 * 7};
 /// Maximum event types in an `event.list` filter. Exceeding the limit returns
 /// `bad_request`.
 inline constexpr std::size_t event_types_max = 32;

@@ -30,11 +30,9 @@ inline constexpr std::chrono::days backup_full_interval{6};
 /// Maximum log segments recorded inline in a shard's backup index. At this
 /// limit, they move to a separate list.
 inline constexpr std::size_t backup_inline_segments_max = 64;
-/// Maximum lists of log segments per shard. Before cluster version 4,
-/// `backup_segments_max` limits the segments instead. At either limit, the
-/// shard gets a full backup.
+/// Maximum lists of log segments per shard. At this limit, the shard gets a
+/// full backup.
 inline constexpr std::size_t backup_segment_lists_max = 1024;
-inline constexpr std::size_t backup_segments_max = 256;
 /// Maximum new uploads recorded inline in a shard's backup index. Above this
 /// limit, they are merged into the shard's separate file list.
 inline constexpr std::size_t backup_new_files_max = 64;

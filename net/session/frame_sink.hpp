@@ -46,7 +46,7 @@ struct outgoing {
 
 /// The `topic` value for the events `conv.added` and `conv.removed`, which are
 /// queued even if the write queue is full. A new `traffic` value would be
-/// incompatible with 1.0.0 nodes.
+/// incompatible with nodes of the previous release.
 inline constexpr std::uint64_t membership_topic = 2;
 
 /// The topic of an ephemeral frame, e.g. one user's typing in one conversation.

@@ -52,7 +52,6 @@ public:
   [[nodiscard]] std::uint64_t sent_bytes() const noexcept { return sent_; }
 
   void write(const std::string& path, std::string_view bytes);
-  /// Release 1.0.0 reports a compressed object as corrupt.
   void write_compressed(const std::string& path, std::string_view bytes);
   void remove(const std::string& path);
   /// Returns the sorted names in `folder`, without the temporary files

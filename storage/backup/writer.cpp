@@ -119,10 +119,9 @@ private:
 
   // -- scheduling full backups ------------------------------------------------
 
-  /// Release 1.0.0 has no schedule: it takes a full backup after each purge.
+  /// Without a schedule, the shard gets a full backup after each purge.
   [[nodiscard]] bool has_schedule() const {
-    return run_.version >= version_1_1 && shard_ != control_shard
-           && run_.rules.full_interval_ms() > 0;
+    return shard_ != control_shard && run_.rules.full_interval_ms() > 0;
   }
 
   [[nodiscard]] bool is_full_due(log_index purge_through) const {
@@ -234,8 +233,6 @@ private:
   /// Returns whether another log segment may be added. Every backup uploads the
   /// shard's index, so older segments move to lists that are uploaded once.
   bool reserve_segment() {
-    if (run_.version < version_1_1)
-      return index_.log.size() < limits::backup_segments_max;
     if (index_.log.size() >= limits::backup_inline_segments_max)
       index_.log_lists.push_back(put_list(std::exchange(index_.log, {})));
     return index_.log_lists.size() < limits::backup_segment_lists_max;
@@ -368,10 +365,7 @@ private:
     const auto path = path_of(shard_, object);
     if (!is_new || was_sent(path, bytes.size()))
       return object;
-    if (run_.version >= version_1_1)
-      run_.target.write_compressed(path, bytes);
-    else
-      run_.target.write(path, bytes);
+    run_.target.write_compressed(path, bytes);
     return object;
   }
 

@@ -9,8 +9,7 @@ namespace caucus::storage {
 /// Names a per-shard setting that a restore writes: the minimum token epoch, in
 /// decimal. A token is valid only if it carries its account's epoch counter.
 /// Without a new minimum, the token of an account that is missing from the
-/// backup would be valid for a new account with the same name. A restore also
-/// upgrades an rc.1 cluster, so rc.1 nodes never encounter this setting.
+/// backup would be valid for a new account with the same name.
 inline constexpr std::string_view setting_first_epoch = "first_epoch";
 
 } // namespace caucus::storage

@@ -709,8 +709,7 @@ cluster_map state_store::cluster() {
       map.format.shards = std::uint16_t(number(setting_shards));
       map.setup = setting(setting_setup).value_or("");
       map.settings = setting(setting_server).value_or("");
-      if (map.format.version >= version_1_1)
-        map.plain_cursors_end_ms = unix_ms(number(setting_plain_cursors_end));
+      map.plain_cursors_end_ms = unix_ms(number(setting_plain_cursors_end));
       map.files = decode_layout(setting(setting_files).value_or(""));
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,

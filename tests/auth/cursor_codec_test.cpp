@@ -2,6 +2,7 @@
 #include "auth/cursor_codec.hpp"
 #include "support/bytes.hpp"
 #include "support/encoding/base64.hpp"
+#include "tests/fixtures/plain_cursor.hpp"
 
 #include <doctest/doctest.h>
 
@@ -20,7 +21,7 @@ sync_cursor cursor_at(std::uint64_t index) {
 
 struct node {
   auth::key_ring keys{std::string(32, 'k')};
-  auth::cursor_codec codec{keys, user_id{"ann"}, cluster_id{7}, version_1_1};
+  auth::cursor_codec codec{keys, user_id{"ann"}, cluster_id{7}};
   const sync_cursor cursor = cursor_at(5);
   const std::string text = codec.to_text(cursor);
 
@@ -84,14 +85,7 @@ TEST_CASE_FIXTURE(node, "cursors survive key rotations") {
 }
 
 TEST_CASE_FIXTURE(node, "plain cursors work until the upgrade's deadline") {
-  codec.version = version_1_1 - 1;
-  const auto plain = codec.to_text(cursor);
-  CHECK(plain == cursor.to_text(codec.user, codec.cluster));
-  CHECK(parse(plain) == errc::none);
-  // Encrypted cursors are accepted before the upgrade too, because another node
-  // may have learnt of the new cluster version first.
-  CHECK(parse(text) == errc::none);
-  codec.version = version_1_1;
+  const auto plain = test::make_plain_cursor(cursor, codec.user, codec.cluster);
   codec.plain_end_ms = 1;
   CHECK(parse(plain) == errc::none);
   codec.now = 1;

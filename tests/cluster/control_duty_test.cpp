@@ -25,7 +25,7 @@ duty_facts facts_of(node_id self) {
 cluster_map two_nodes() {
   cluster_map map;
   map.version = 3;
-  map.format = {1, limits::shard_count};
+  map.format = {newest_version, limits::shard_count};
   map.nodes = {{node_id{0}, node_state::active, "a:1", "http://a", 1},
                {node_id{1}, node_state::active, "b:1", "http://b", 1}};
   return map;
@@ -47,7 +47,8 @@ TEST_CASE("a new cluster first gets the highest version of its first node") {
 }
 
 TEST_CASE("then the leading controller adds its own node to the map") {
-  const auto next = next_duty({.format = {1, 64}}, facts_of(node_id{4}));
+  const auto next
+    = next_duty({.format = {newest_version, 64}}, facts_of(node_id{4}));
   REQUIRE(next);
   const auto& admit = get<admit_node>(*next);
   CHECK(admit.wanted == node_id{4});
@@ -78,8 +79,6 @@ TEST_CASE(
   "a report stores a new zone, and shows that a superseded node is alive") {
   auto map = two_nodes();
   const node_address said{"b:1", "http://b", "west"};
-  CHECK_FALSE(find_address_change(map, node_id{1}, said));
-  map.format.version = version_1_0;
   CHECK(find_address_change(map, node_id{1}, said).value().zone == "west");
   map.nodes[1].zone = "west";
   CHECK_FALSE(find_address_change(map, node_id{1}, said));
@@ -90,7 +89,6 @@ TEST_CASE(
 TEST_CASE("a long-dead node leaves the map only if nothing depends on it") {
   const node_id lost{2};
   auto map = placed_on_both();
-  map.format.version = version_1_0;
   map.nodes.push_back({lost, node_state::draining});
   auto known = facts_of(node_id{0});
   known.plan.overdue = {lost};

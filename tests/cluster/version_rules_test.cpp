@@ -57,9 +57,17 @@ TEST_CASE(
   CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {2, 64})
         == "node 0 supports version 1, but the cluster is at version 2: run a "
            "newer Caucus");
-  CHECK(refusal_between({2, 3, 64}, {1, 2, 64}, {1, 64})
-        == "node 0 supports versions 2 to 3, but the cluster is at version 1: "
-           "upgrade the cluster with an earlier Caucus first");
+  CHECK(
+    refusal_between({4, 5, 64}, {2, 4, 64}, {3, 64})
+    == "node 0 supports versions 4 to 5, but the data is at cluster version 3: "
+       "first start or restore it with Caucus 1.1, then run `caucus admin "
+       "upgrade finish`");
+}
+
+TEST_CASE("a node that has missed `upgrade finish` still gets a link") {
+  CHECK(find_link_refusal({node_id{0}, {4, 5, 64}, {4, 64}},
+                          {node_id{1}, {2, 4, 64}, {3, 64}})
+          .empty());
 }
 
 TEST_CASE("a node with another number of shards gets no link") {

@@ -7,6 +7,7 @@
 #include "support/bytes.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
+#include "tests/fixtures/plain_cursor.hpp"
 
 #include <cstdint>
 #include <cstdlib>
@@ -24,7 +25,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const std::pair sealed{
     bytes, static_cast<std::uint32_t>(stable_hash(bytes + user.value()))};
   const auth::key_ring keys{std::string(32, 'k')};
-  const auth::cursor_codec codec{keys, user, cluster, version_1_1, 1};
+  const auth::cursor_codec codec{keys, user, cluster, 1};
   std::string checksum;
   append_big_endian(checksum, sealed.second, 4);
   for (const auto& text :
@@ -33,10 +34,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     sync_cursor cursor;
     if (codec.parse(text, cursor) != errc::none)
       continue;
-    const auto written = cursor.to_text(user, cluster);
+    const auto written = test::make_plain_cursor(cursor, user, cluster);
     sync_cursor again;
     if (written.size() > limits::cursor_bytes_max
-        || (!written.empty()
+        || (!cursor.empty()
             && (again.parse(written, user, cluster) != errc::none
                 || again != cursor
                 || codec.parse(codec.to_text(cursor), again) != errc::none

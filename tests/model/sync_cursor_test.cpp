@@ -1,5 +1,6 @@
 // Tests how a `sync` cursor advances, and which cursor strings are rejected.
 #include "model/conversations/sync_cursor.hpp"
+#include "tests/fixtures/plain_cursor.hpp"
 
 #include <doctest/doctest.h>
 
@@ -27,7 +28,8 @@ TEST_CASE("a cursor moves to the oldest read of a round, when that ends") {
   first_page.note_read(0, log_index{8});
   first_page.hold(1);
   sync_cursor cursor;
-  REQUIRE(cursor.parse(first_page.to_text(ann, own_cluster), ann, own_cluster)
+  REQUIRE(cursor.parse(test::make_plain_cursor(first_page, ann, own_cluster),
+                       ann, own_cluster)
           == errc::none);
   cursor.note_read(0, log_index{9});
   cursor.note_read(1, log_index{9});
@@ -47,7 +49,8 @@ TEST_CASE("a cursor does not move if the round's first page is missing") {
 
 TEST_CASE(
   "a cursor is bound to one user and one cluster, and corruption is detected") {
-  const auto text = cursor_at(200'000'000).to_text(ann, own_cluster);
+  const auto text
+    = test::make_plain_cursor(cursor_at(200'000'000), ann, own_cluster);
   CHECK(text.size() < 400);
   sync_cursor cursor;
   CHECK(cursor.parse(text, ann, cluster_id{8}) == errc::cursor_expired);

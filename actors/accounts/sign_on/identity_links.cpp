@@ -22,10 +22,6 @@ task<apply_result> commit_linking(const link_context& at, shard_id shard,
   return require_applied(ask_linking(at, make_proposal(shard, change)));
 }
 
-bool has_account_linking(const node_services& services) {
-  return services.settings.cluster_version() >= version_1_1;
-}
-
 /// Returns an empty row if there is none.
 task<storage::credentials_row> read_row_or_empty(link_context at,
                                                  read_credentials query) {
@@ -44,8 +40,6 @@ task<user_id> commit_mapping(link_context at, bind_identity change) {
 }
 
 task<user_id> read_mapping(link_context at, std::string identity) {
-  if (!has_account_linking(*at.services)) // 1.0.0 looks up through the Raft log
-    co_return AWAIT(commit_mapping(at, {identity}));
   const auto row = AWAIT(read_row_or_empty(at, {user_id{identity}, true}));
   co_return row.user;
 }
@@ -159,8 +153,7 @@ task<identity_link> find_link(link_context at, std::string issuer,
 task<user_id> adopt_jwt_account(link_context at, std::string identity,
                                 std::string subject) {
   const auto settings = at.services->settings.issuers.get();
-  if (!has_account_linking(*at.services) || !settings.has_subject_usernames
-      || !valid_user_id(subject))
+  if (!settings.has_subject_usernames || !valid_user_id(subject))
     co_return user_id{};
   const auto row = AWAIT(read_row_or_empty(at, {user_id{subject}}));
   if (row.identity != identity
@@ -173,8 +166,8 @@ task<user_id> adopt_jwt_account(link_context at, std::string identity,
   co_return row.user;
 }
 
-bool needs_resolving(const node_services& services, const auth::claims& who) {
-  return !who.issuer.empty() && has_account_linking(services);
+bool needs_resolving(const auth::claims& who) {
+  return !who.issuer.empty();
 }
 
 task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
@@ -219,8 +212,6 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
 }
 
 task<link_outcome> link_account(link_context at, link_request request) {
-  if (!has_account_linking(*at.services))
-    co_return error_with(errc::upgrade_pending);
   const auto& user = request.user;
   const auto own = AWAIT(ask_linking(at, read_credentials{user}));
   const auto link = AWAIT(find_requested_link(at, request, own.identity));
@@ -258,8 +249,6 @@ task<link_outcome> link_account(link_context at, link_request request) {
 
 task<link_outcome> unlink_account(link_context at, user_id user,
                                   bool removes_password) {
-  if (!has_account_linking(*at.services))
-    co_return error_with(errc::upgrade_pending);
   const auto own = AWAIT(ask_linking(at, read_credentials{user}));
   if (!own.password_hash.empty() && !removes_password)
     co_return error_with(errc::conflict,

@@ -48,8 +48,7 @@ task<user_id> adopt_jwt_account(link_context at, std::string identity,
 
 /// Whether the verified claims must pass through `resolve_jwt` before the
 /// user's shard checks them.
-[[nodiscard]] bool needs_resolving(const node_services& services,
-                                   const auth::claims& who);
+[[nodiscard]] bool needs_resolving(const auth::claims& who);
 
 /// Finds the account of an external JWT, or creates it if the issuer is the SSO
 /// provider. If the account has an SSO identity, the result describes a token

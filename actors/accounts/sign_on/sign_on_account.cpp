@@ -68,8 +68,7 @@ task<user_id> take_free_id(account_steps& steps, sign_on_account person,
                     || services.settings.get().restricts_provider_users,
       .provenance = row.provenance,
       .group_level = services.settings.group_level(),
-      .invited_ms
-      = services.settings.cluster_version() < version_1_1 ? 0 : invited_ms};
+      .invited_ms = invited_ms};
     const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));
     if (!created && code_of(created) != errc::user_exists)
       co_return created.error();

@@ -42,9 +42,6 @@ public:
           renew_lease();
       },
       [this](const node_report& report) { on_report(report); },
-      [this](const read_notices&) {
-        return peer_notices{deps_.services->status.notices()};
-      },
       [this](const cluster::activity_sample& sample) {
         deps_.on_activity(sample);
       },
@@ -249,7 +246,11 @@ private:
                            work_.purging(),
                            deps_.services->settings.program,
                            reported_files_};
-          fit_to_version(mine);
+          mine.options = deps_.options();
+          mine.zone = deps_.address().zone;
+          mine.overdue.assign(absences_.overdue().begin(),
+                              absences_.overdue().end());
+          mine.notices = deps_.services->status.notices();
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -260,24 +261,6 @@ private:
           // The error can be ignored: a request to the rebalancer fails only
           // when the node is shutting down.
         });
-  }
-
-  /// Clears the status report's fields that the cluster version does not
-  /// support. A cluster link to an older node would drop the whole report if it
-  /// had a newer field.
-  void fit_to_version(node_report& report) const {
-    if (deps_.services->settings.cluster_version() < version_1_0) {
-      for (auto& replica : report.replicas)
-        replica.voters.clear();
-      return;
-    }
-    report.options = deps_.options();
-    report.zone = deps_.address().zone;
-    report.overdue.assign(absences_.overdue().begin(),
-                          absences_.overdue().end());
-    report.notices = deps_.services->status.notices();
-    if (deps_.services->settings.cluster_version() < version_1_1)
-      report.notices->problems.clear();
   }
 
   void on_report(const node_report& report) {
@@ -458,7 +441,6 @@ private:
     known.now = deps_.services->now();
     known.program = deps_.services->settings.program;
     known.said[known.self] = deps_.address();
-    known.programs = reported_formats();
     std::map<node_id, setting_rows> options;
     for (const auto& [node, report] : reports_) {
       known.said[node]
@@ -500,13 +482,12 @@ private:
     co_return AWAIT(ask(self_, link, std::move(request)));
   }
 
-  /// The node that the new node has contacted adds the high-water mark, because
-  /// a forwarding node on 1.0.0 could not decode it.
+  /// The node that the new node has contacted adds the high-water mark.
   task<join_answer> admit_or_forward(join_request request) {
     auto admission
       = ready() ? admission_.admit(request) : pass_on<join_answer>(request);
     auto response = AWAIT(std::move(admission));
-    if (!request.forwarded && request.program.highest >= version_1_1)
+    if (!request.forwarded)
       response.horizon_ms = deps_.horizon_ms;
     co_return response;
   }

@@ -41,8 +41,7 @@ task<join_answer> node_admission::admit(join_request request) {
   if (!result) {
     result = AWAIT(core_.write(
       admit_node{request.cluster_address, request.client_url, request.wanted,
-                 core_.services().now(), request.attempt,
-                 cluster::storable_zone(core_.map(), request.zone)}));
+                 core_.services().now(), request.attempt, request.zone}));
     joins_.keep(request.attempt, request.wanted, *result);
   }
   auto outcome = result->error;

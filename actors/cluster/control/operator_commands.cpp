@@ -4,7 +4,7 @@
 #include "cluster/key_rules.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/node_label.hpp"
-#include "model/limits/back_ends.hpp"
+#include "model/limits.hpp"
 
 #include <algorithm>
 
@@ -101,8 +101,6 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
 /// Rotates the token signing key. In the response, a node is `up` only if it
 /// has stored the new signing key.
 task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
-  if (core_.map().format.version < version_1_0)
-    co_return error_with(errc::upgrade_pending);
   const auto holders = AWAIT(token_keys_.rotate(ends_older));
   auto state = AWAIT(answer(errc::none));
   for (auto& node : state.nodes)
@@ -169,17 +167,7 @@ task<admin_answer> operator_commands::finish_upgrade() {
                               core_.services().settings.program.shards};
   const raise_version raise{format, core_.map().version};
   raises_version_ = true;
-  apply_result result;
-  if (core_.map().format.version < version_1_1
-      && format.version >= version_1_1) {
-    const set_setting deadline{
-      std::string{setting_plain_cursors_end},
-      std::to_string(core_.services().now()
-                     + in_ms(limits::plain_cursor_lifetime))};
-    result = AWAIT(core_.write(deadline));
-  }
-  if (result.error == errc::none)
-    result = AWAIT(core_.write(raise));
+  const auto result = AWAIT(core_.write(raise));
   raises_version_ = false;
   co_return AWAIT(answer(result.error));
 }

@@ -455,12 +455,6 @@ private:
       report(why);
       return caf::make_error(errc::incompatible, std::move(why));
     }
-    // This node is quarantined, because its data directory was rolled back. A
-    // 1.0.0 peer needs an explicit error: it treats any link_welcome as
-    // success.
-    if (!hello.disks && deps_.services->status.rollback.is_quarantined())
-      return caf::make_error(errc::forbidden,
-                             std::string{"the peer is quarantined"});
     down("the peer opened a new link");
     // If either node's data directory was rolled back, reject the link but
     // still send link_welcome. The peer needs the report in that message to
@@ -571,9 +565,8 @@ private:
       seek_third_node();
       return;
     }
-    const auto ping = caf::make_message(link_ping{
-      session_->epoch(),
-      peer_format_.highest >= version_1_1 ? deps_.services->now() : 0});
+    const auto ping
+      = caf::make_message(link_ping{session_->epoch(), deps_.services->now()});
     send_to_peer(ping);
     if (pulse_.suspects_peer())
       send_via_all(ping);
@@ -650,8 +643,7 @@ private:
             deps_.boot,
             epoch,
             here.settings.map.format(),
-            row != nullptr && map->format.version >= version_1_0 ? row->since_ms
-                                                                 : 0,
+            row != nullptr ? row->since_ms : 0,
             here.token_keys->encode_if_rotated(),
             rollback_.make_report()};
   }

@@ -23,7 +23,7 @@ public:
   link_rollback_check& operator=(const link_rollback_check&) = delete;
 
   /// Returns the record of synced disk writes that the handshake carries for
-  /// rollback detection. A 1.0.0 peer ignores the record, and sends none.
+  /// rollback detection.
   [[nodiscard]] std::optional<cluster::disk_report> make_report() const {
     if (!detector_.has_started())
       return std::nullopt;

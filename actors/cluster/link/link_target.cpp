@@ -89,7 +89,6 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<leader_report>: return to(actors.router);
     case caf::type_id_v<cluster_map>:
     case caf::type_id_v<node_report>:
-    case caf::type_id_v<read_notices>:
     case caf::type_id_v<cluster::activity_sample>:
     case caf::type_id_v<store_token_keys>:
     case caf::type_id_v<admin_call>:

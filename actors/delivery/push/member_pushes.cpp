@@ -8,8 +8,6 @@
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
 
-#include <set>
-
 namespace caucus {
 
 namespace {
@@ -171,8 +169,6 @@ member_pushes::add_names(std::vector<push_offer> offers) {
 
 /// Sends one request to each node that leads a recipient's shard.
 task<offer_results> member_pushes::offer(std::vector<push_offer> offers) {
-  if (deps_.settings.cluster_version() < version_1_1)
-    co_return AWAIT(queue_inactive(std::move(offers)));
   auto named = AWAIT(add_names(std::move(offers)));
   std::map<node_id, offer_pushes> parts;
   for (auto& one : named)
@@ -197,41 +193,6 @@ merge_offer_results(std::vector<task<offer_results>> requests) {
       all.users.insert(all.users.end(), part->users.begin(), part->users.end());
   }
   co_return all;
-}
-
-/// Used instead of `offer` until an upgrade from 1.0 is finished. If the
-/// presence query fails, active users are queued too, and their shards skip
-/// them.
-task<offer_results>
-member_pushes::queue_inactive(std::vector<push_offer> offers) {
-  presence_query query;
-  for (const auto& one : offers)
-    query.users.push_back(one.notice.user);
-  const auto rows = AWAIT_RESULT(
-    ask(self_, deps_.actors.router, query, limits::command_timeout));
-  std::set<user_id> active;
-  if (rows)
-    for (const auto& row : *rows)
-      if (row.is_active)
-        active.insert(row.user);
-  offer_results results;
-  std::vector<std::pair<user_id, task<apply_result>>> commits;
-  for (const auto& one : offers) {
-    const auto& user = one.notice.user;
-    queue_push push{user, one.notice.conv, one.notice.cause, deps_.now()};
-    if (deps_.settings.cluster_version() < version_1_0)
-      push.authors.push_back(one.author);
-    if (active.contains(user))
-      results.users.push_back({user, offer_outcome::skipped});
-    else
-      commits.emplace_back(user, commit(shard_of(user), push));
-  }
-  for (auto& pending : commits) {
-    const auto queued = AWAIT_RESULT(std::move(pending.second));
-    if (queued)
-      results.users.push_back({pending.first, offer_outcome::queued});
-  }
-  co_return results;
 }
 
 /// Retries until the command is committed, because offering the notifications
@@ -263,8 +224,7 @@ task<std::string> member_pushes::read_name(user_id user) {
 
 task<apply_result> member_pushes::commit(shard_id shard,
                                          const command& change) {
-  return commit_deferred(self_, deps_.actors.router, shard, change,
-                         deps_.settings.cluster_version());
+  return commit_deferred(self_, deps_.actors.router, shard, change);
 }
 
 } // namespace caucus

@@ -52,7 +52,6 @@ private:
   /// if the lookup fails.
   task<std::string> read_name(user_id user);
   task<offer_results> offer(std::vector<push_offer> offers);
-  task<offer_results> queue_inactive(std::vector<push_offer> offers);
   task<> record(note_pushed change);
   task<> wait_to_retry(conv_id conv);
 

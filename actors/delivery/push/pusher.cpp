@@ -190,10 +190,6 @@ private:
                      mono_now(self_) + in_ms(limits::push_delay));
   }
 
-  [[nodiscard]] bool is_upgraded() const {
-    return deps_.settings.cluster_version() >= version_1_0;
-  }
-
   // -- first attempts, from memory --------------------------------------------
 
   /// Passes each offer to the pusher of the recipient's shard.
@@ -462,11 +458,6 @@ private:
   /// Queues a push for each of the user's conversations that has a message the
   /// user has not been notified of. Retries leaderless shards separately.
   task<> check_all(job_key key, job_ptr job) {
-    // The previous leader may have queued this job after a cluster upgrade that
-    // this node has not seen yet.
-    if (!is_upgraded())
-      co_return postpone(key, job,
-                         mono_now(self_) + in_ms(limits::push_recheck));
     std::set<shard_id> skipped;
     for (std::string after; is_current(key, job) && !hold(key, job);) {
       if (awaits_leader(*job))
@@ -566,10 +557,9 @@ private:
   [[nodiscard]] recipient_list
   explain_recipients(const read_recipients& query) const {
     auto list = load_recipients(*deps_.state, query, deps_.now());
-    if (deps_.settings.cluster_version() >= version_1_1)
-      for (auto& facts : list.users)
-        if (const auto user = deps_.state->user(facts.user))
-          facts.lacks_second_factor = !user->disabled && is_locked_out(*user);
+    for (auto& facts : list.users)
+      if (const auto user = deps_.state->user(facts.user))
+        facts.lacks_second_factor = !user->disabled && is_locked_out(*user);
     return list;
   }
 
@@ -579,14 +569,10 @@ private:
     const auto user
       = deps_.state->user(key.user).value_or(user_row{.disabled = true});
     const auto until = paused_until(user, deps_.now());
-    if (!is_upgraded()
-        && (until != 0 || user.status != presence_status::offline))
-      postpone(key, job, mono_now(self_) + in_ms(limits::push_recheck));
-    else if (user.is_active || until != 0 || is_locked_out(user))
+    const bool is_held = user.is_active || until != 0 || is_locked_out(user);
+    if (is_held)
       finish(key, job, until);
-    else
-      return false;
-    return true;
+    return is_held;
   }
 
   /// `badge` counts the earlier messages that are still unread.
@@ -852,7 +838,7 @@ private:
               unix_ms paused_until_ms = 0) {
     finish_push command{key.user,      key.conv,       job->row.seq,
                         job->failures, job->row.round, paused_until_ms};
-    if (is_upgraded() && job->pushed != pushed_row{})
+    if (job->pushed != pushed_row{})
       command.pushed = job->pushed;
     members_.commit(key.shard, command)
       .then([this, key, job](const caf::expected<apply_result>& result) {

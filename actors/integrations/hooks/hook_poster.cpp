@@ -173,8 +173,7 @@ private:
     auto& node = *services_->clients.node_services;
     node.events.add(log_level::warning, "hook_refused", {},
                     "incoming webhook " + hook_.id() + ": " + reason);
-    if (node.settings.cluster_version() < version_1_0
-        || services_->refusals.use(hook_.id(), now()) != 0)
+    if (services_->refusals.use(hook_.id(), now()) != 0)
       co_return;
     AWAIT(ask(self_, services_->router,
               make_proposal(shard_of(hook_.conv),

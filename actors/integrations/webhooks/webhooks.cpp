@@ -229,8 +229,6 @@ private:
   /// Rotates a webhook's signing secret, or retires its previous secrets.
   /// Rotation also replaces a secret that can no longer be decrypted.
   caf::error change_secrets(webhook& stored, const webhook_call& call) const {
-    if (deps_.services->settings.cluster_version() < version_1_0)
-      return refuse(errc::upgrade_pending, {});
     auto secrets = decrypt_secret(stored).secret;
     if (call.op == webhook_op::retire) {
       if (secrets.empty())
@@ -251,8 +249,6 @@ private:
   }
 
   void encrypt_secrets(std::vector<webhook>& all) const {
-    if (deps_.services->settings.cluster_version() < version_1_0)
-      return;
     for (auto& definition : all)
       if (!std::exchange(definition.is_encrypted, true))
         definition.secret = deps_.tokens->encrypt(definition.secret);

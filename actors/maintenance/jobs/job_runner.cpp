@@ -47,8 +47,7 @@ private:
   bool lacks_directory(shard_id shard) {
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);
-    if (applied <= checked
-        || services_.settings.cluster_version() < version_1_0)
+    if (applied <= checked)
       return false;
     const auto has_rows = [&](storage::data_table table, const char* prefix) {
       return !store_.positions(shard, {table, {}, prefix}, {}, 1).empty();

@@ -13,8 +13,6 @@ public:
   using shard_task::shard_task;
 
   task<pause> step(shard_id shard) override {
-    if (services_.settings.cluster_version() < version_1_0)
-      co_return limits::job_poll;
     auto next = checked_[shard.value()];
     const auto hooks = read_ids(shard, storage::data_table::hook, next.hook);
     const auto invites

@@ -70,7 +70,6 @@ using link_actor = caf::typed_actor<
   caf::result<void>(node_fitness),
   // Forwarded to the peer node's cluster controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
-  caf::result<peer_notices>(read_notices),
   caf::result<void>(cluster::activity_sample),
   caf::result<void>(store_token_keys), caf::result<admin_answer>(admin_call),
   caf::result<join_answer>(join_request)>;

@@ -31,8 +31,7 @@ using router_actor = caf::typed_actor<
   // Reads one page of a list from all shards. Fails with errc::unavailable if
   // any has no leader.
   caf::result<frame::reply>(read_list),
-  // These two query every relevant shard and merge the responses.
-  caf::result<std::vector<frame::presence_row>>(presence_query),
+  // Queries every relevant shard and merges the responses.
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   // Routed to a disk reader on the node that leads the conversation's shard.
   caf::result<conv_snapshot>(read_conversation),

@@ -3,7 +3,6 @@
 
 #include "actors/integrations/feed/feed_readers.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "actors/presence/presence_queries.hpp"
 #include "actors/reading/scatter_gather.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/leader_table.hpp"
@@ -84,10 +83,6 @@ public:
       },
       [this](const find_users& query) { return scatter(query); },
       [this](const read_list& query) { return scatter(query); },
-      [this](const presence_query& query) {
-        return respond_with(
-          self_, gather_presence(self_, services_.get(), query.users));
-      },
       [this](const read_summaries& query) { return scatter(query); },
       [this](const read_conversation& query) {
         return forward_to_leader<conv_snapshot>(query, shard_of(query.conv),

@@ -26,10 +26,6 @@ constexpr std::chrono::seconds status_retry_time{7};
 /// the 10 s timeout of monitoring systems.
 constexpr std::chrono::seconds status_answer_time{2};
 
-constexpr const char* undetected_stall
-  = "this node runs 1.0.0, which cannot detect a stalled disk: query an "
-    "upgraded node, or test the disks with `caucus admin purge`";
-
 /// Prints the error to stdout, whose first line monitoring systems display.
 int print_missing_status(const admin_options& options, bool is_critical,
                          const std::string& problem) {
@@ -64,31 +60,6 @@ std::string ask_status(const admin_options& options) {
   }
 }
 
-/// Replaces an `ok` from a node of release 1.0.0 with a warning.
-std::string flag_unverified_status(const std::string& text) {
-  auto status = json::parse(text);
-  if (status.at("health") != "ok" || status.contains("detects_stalls"))
-    return text;
-  status["health"] = "warning";
-  status["problems"].push_back(undetected_stall);
-  return status.dump();
-}
-
-/// Fails the upgrade check if another node is lagging. In release 1.0.0, the
-/// upgrade check makes no test write, and tolerates a lag of 64 Raft log
-/// entries. So also read the cluster status, which lists the nodes that still
-/// lag after 2 s.
-void add_lagging_nodes(const admin_options& options, json& answer) {
-  const auto status = json::parse(ask(options, "GET", "/api/v1/admin/cluster"));
-  auto& obstacles = answer.at("obstacles");
-  if (!status.contains("controller"))
-    obstacles.push_back("the cluster controller does not respond");
-  for (const auto& node : status.at("nodes"))
-    if (node.at("lag") != 0 && node.at("node") != options.node_to_stop)
-      obstacles.push_back("node " + node.at("node").dump() + " is catching up");
-  answer["may_stop"] = obstacles.empty();
-}
-
 /// Asks whether a node can be stopped safely. If the queried node is
 /// unreachable, the answer is no, because it may be restarting.
 json ask_stop_check(const admin_options& options) {
@@ -96,10 +67,7 @@ json ask_stop_check(const admin_options& options) {
   if (options.node_to_stop >= 0)
     path += "?node=" + std::to_string(options.node_to_stop);
   try {
-    auto answer = json::parse(ask(options, "GET", path));
-    if (answer.at("may_stop") == true && !answer.contains("probed"))
-      add_lagging_nodes(options, answer);
-    return answer;
+    return json::parse(ask(options, "GET", path));
   } catch (const unanswered_request& why) {
     return {{"may_stop", false}, {"obstacles", json::array({why.what()})}};
   }
@@ -124,7 +92,7 @@ int print_status(const admin_options& options) {
       // Validate --data first, so that a wrong path is reported as UNKNOWN
       // rather than CRITICAL.
       (void)authority_of(options.data);
-    const auto text = flag_unverified_status(ask_status(options));
+    const auto text = ask_status(options);
     const auto answer = json::parse(text);
     const auto health = answer.at("health").get<std::string>();
     std::cout << (options.json
@@ -149,15 +117,10 @@ int check_upgrade(const admin_options& options) {
                          ? std::string{"the next node"}
                          : "node " + std::to_string(options.node_to_stop);
   for (std::string said;; std::this_thread::sleep_for(limits::admin_poll)) {
-    auto answer = ask_stop_check(options);
-    const bool is_final = answer.at("may_stop") == true;
-    const bool may_stop = is_final && answer.contains("probed");
-    if (is_final && !may_stop) {
-      answer["may_stop"] = false;
-      answer["obstacles"].push_back(undetected_stall);
-    }
+    const auto answer = ask_stop_check(options);
+    const bool may_stop = answer.at("may_stop") == true;
     const auto line = line_of_stop_check(answer, subject);
-    if (is_final || steady_clock::now() >= until) {
+    if (may_stop || steady_clock::now() >= until) {
       std::cout << (options.json ? answer.dump() + '\n' : line);
       return may_stop ? 0 : 1;
     }

@@ -4,7 +4,6 @@
 #include "apps/caucus/chat/line_command.hpp"
 #include "model/frames/frame_ops.hpp"
 #include "model/limits.hpp"
-#include "model/version.hpp"
 #include "net/protocol/close_code.hpp"
 
 #include <nlohmann/json.hpp>
@@ -143,7 +142,6 @@ void client::on_hello(const packet& answer) {
     return give_up("server error: " + code + ' ' + text);
   }
   options_.user = answer.user;
-  has_preconditions_ = answer.cluster_version >= version_1_1;
   shows_names_ = !options_.shows_ids && !answer.directory.empty();
   registry_.names.mark_outdated();
   set_state(client_state::catching_up);
@@ -308,7 +306,7 @@ void client::take_answer(const packet& packet) {
 std::string client::precondition(const std::string& conv, std::uint64_t seq) {
   const auto* known = registry_.at(conv);
   const auto* message = known == nullptr ? nullptr : known->log.find(seq);
-  return has_preconditions_ && message != nullptr ? message->id : std::string{};
+  return message != nullptr ? message->id : std::string{};
 }
 
 void client::tell(const json& command) {

@@ -295,7 +295,6 @@ private:
   /// Conversation events from earlier connections, used to detect server data
   /// loss.
   std::vector<entry_ref> unverified_;
-  bool has_preconditions_ = false;
   std::optional<clock::time_point> catch_up_at_;
   bool is_catching_up_ = false;
   bool shows_names_ = false;

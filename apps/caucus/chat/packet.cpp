@@ -136,7 +136,7 @@ void read_payload(const json& in, packet& into) {
   copy("conversations", into.rows);
   copy("members", into.people);
   copy("presence", into.people);
-  CAUCUS_COPY_FIELDS(offset, text, cursor, partial, cluster_version)
+  CAUCUS_COPY_FIELDS(offset, text, cursor, partial)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,
                      checked, superseded)

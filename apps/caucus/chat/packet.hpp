@@ -167,8 +167,7 @@ struct packet {
   std::string url{};
   std::string name{}; // from the `profile` event
   std::vector<profile> profiles{};
-  std::string directory{};           // from `hello`; empty: no profile support
-  std::uint64_t cluster_version = 0; // from `hello`; 0 before Caucus 1.1
+  std::string directory{}; // from `hello`; empty: no profile support
   // -- the `msg.appended` event
   std::uint64_t offset = 0; // bytes
   std::string text{};

@@ -114,32 +114,13 @@ private:
     if (message["counts"].is_null())
       return {};
     const auto seq = message["seq"].number().value_or(0);
-    try {
-      std::string action;
-      read_all_rows(node_,
-                    make_op("msg.votes").set("conv", conv).set("seq", seq),
-                    "votes", [&](json_view vote) {
-                      if (vote["user"].text() == user_)
-                        action = vote["action"].text();
-                    });
-      return action;
-    } catch (const node_refusal&) {
-      return read_vote_as_user(conv, seq); // `msg.votes` is new in 1.1
-    }
-  }
-
-  std::string read_vote_as_user(const std::string& conv, std::uint64_t seq) {
-    try {
-      const auto answer
-        = call_node(node_, make_op("msg.get")
-                             .set("as", user_)
-                             .set("conv", conv)
-                             .set_list("seqs", {std::to_string(seq)}));
-      const auto found = answer.ok()["messages"];
-      return found.count() == 0 ? "" : (*found.begin())["chosen"].text();
-    } catch (const node_refusal&) {
-      return {}; // the user cannot read the conversation
-    }
+    std::string action;
+    read_all_rows(node_, make_op("msg.votes").set("conv", conv).set("seq", seq),
+                  "votes", [&](json_view vote) {
+                    if (vote["user"].text() == user_)
+                      action = vote["action"].text();
+                  });
+    return action;
   }
 
   static void add_own_details(json_object& row, json_view message) {

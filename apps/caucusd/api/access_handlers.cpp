@@ -26,13 +26,6 @@ task<admin_answer> serve(const api_context& at, const key_list&) {
 }
 
 task<new_key> serve(api_context at, key_add op) {
-  // A 1.0.0 node would mistake a member key for a user's token. The controller
-  // cannot make this check, because it may run on such a node.
-  if (op.role == user_role::member
-      && at.services().settings.cluster_version() < version_1_1)
-    co_return error_with(
-      errc::upgrade_pending,
-      "the role `member` is available after `caucus admin upgrade finish`");
   auto made = make_service_key(op.name, op.expires_s, at.services().now());
   made.key.role = op.role;
   AWAIT(at.ask_controller({admin_op::add_key, {}, false, made.key}));

@@ -121,8 +121,7 @@ struct cluster_state : admin_answer {
                "`critical` means that some users cannot send messages, or may "
                "be connected to a second cluster with the same name.");
     d.optional("detects_stalls", true,
-               "Whether `health` accounts for stalled disks. Absent if the "
-               "responding node runs 1.0.0.");
+               "Whether `health` accounts for stalled disks.");
     d.required("survives", fault_tolerance{health.survives});
     d.required("summary", health.summary,
                "A human-readable summary of the cluster's fault tolerance.");
@@ -162,8 +161,7 @@ struct stop_check {
                "Human-readable reasons why stopping the node is unsafe.");
     d.optional("probed", true,
                "Whether the check counted only replicas that synced a test "
-               "write to disk. Absent "
-               "if the node runs 1.0.0.");
+               "write to disk.");
   }
 };
 
@@ -235,7 +233,7 @@ struct shown_setting {
                "ignored. Lists all nodes if the setting is `undecided`.");
     d.optional("problem", problem,
                "Why this node cannot use the setting's value.");
-    d.optional("form", api::when(true, form), "Absent if the node runs 1.0.0.");
+    d.optional("form", api::when(true, form));
     d.optional("upgrade_pending", needs_upgrade,
                "True if the setting cannot be changed until the cluster "
                "upgrade is finished.");

@@ -11,8 +11,6 @@ task<net::account_answer> serve(const api_context& at,
 }
 
 task<second_factor_page> serve(api_context at, second_factor_list op) {
-  if (at.services().settings.cluster_version() < version_1_1)
-    co_return error_with(errc::upgrade_pending);
   const read_list request{all_users_query{.with_second_factor = true},
                           op.after.value()};
   const auto reply = AWAIT(at.ask_router(request));

@@ -16,7 +16,7 @@ namespace {
 
 constexpr const char* no_settings_text
   = "the cluster has no settings yet, so message retention is paused: start "
-    "every node and upgrade it to this release";
+    "every node";
 
 /// The cluster-wide settings from the cluster controller's response, which may
 /// be newer than this node's cached copy.
@@ -83,7 +83,6 @@ struct checked_change {
   setting_row row;
   std::string text_before;
   std::optional<count_expired> removal;
-  version_number required_version;
 };
 
 caf::expected<checked_change> check_change(const node_settings& settings,
@@ -107,7 +106,7 @@ caf::expected<checked_change> check_change(const node_settings& settings,
     declared.type.read({old.text}, before);
   return checked_change{
     row, is_undecided(stored, row.name) ? "undecided" : quote_setting(old.text),
-    find_removal(before, after), after.required_version};
+    find_removal(before, after)};
 } catch (const bad_setting& why) {
   return error_with(errc::bad_request, op.name + ": " + why.what());
 }
@@ -177,7 +176,7 @@ task<shown_settings> serve(api_context at, setting_put op) {
   const auto cluster = AWAIT(at.ask_controller({}));
   const auto here = at.parts->settings->get();
   const auto stored = newest_settings(here, cluster);
-  if (!stored || cluster.format.version < version_1_0)
+  if (!stored)
     co_return error_with(errc::upgrade_pending, no_settings_text);
   if (cluster.format.version < find_setting(op.name)->added_in)
     co_return error_with(errc::upgrade_pending);
@@ -193,8 +192,6 @@ task<shown_settings> serve(api_context at, setting_put op) {
     at.audit("op=setting.put name=" + op.name);
     co_return change.error();
   }
-  if (cluster.format.version < change->required_version)
-    co_return error_with(errc::upgrade_pending);
   if (change->removal && !op.is_confirmed) {
     const auto found
       = AWAIT(count_expired_everywhere(at.self, at.actors(), *change->removal));

@@ -84,28 +84,6 @@ cluster::health_facts gather_health_facts(const node_services& services,
   return facts;
 }
 
-/// Until `upgrade finish`, status reports omit the problems that release 1.0.0
-/// cannot decode. Fetches those problems from each upgraded peer instead.
-task<admin_answer> add_unreported_problems(caf::scheduled_actor* self,
-                                           services_ptr services,
-                                           admin_answer answer) {
-  std::vector<std::pair<admin_node*, task<peer_notices>>> requests;
-  for (auto& seen : answer.nodes)
-    if (const auto link = services->actors.links.find(seen.row.node);
-        link && seen.notices && seen.program.highest >= version_1_1)
-      requests.emplace_back(
-        &seen, ask(self, link, read_notices{}, limits::replica_lag_max));
-  for (auto& request : requests) {
-    const auto found = AWAIT_RESULT(std::move(request.second));
-    auto& problems = request.first->notices->problems;
-    if (found)
-      problems = found->notices.problems;
-    else
-      problems.emplace_back().text = "no response to a status request";
-  }
-  co_return answer;
-}
-
 void report_stalled_log(node_problems& problems) {
   if (is_log_stalled())
     problems.set("log",
@@ -177,10 +155,6 @@ check_health(caf::scheduled_actor* self, services_ptr services,
   checked.has_controller = static_cast<bool>(answer);
   checked.answer
     = answer ? *answer : answer_without_controller(*services, *map, survey);
-  if (checked.answer.format.version < version_1_1) {
-    checked.answer
-      = AWAIT(add_unreported_problems(self, services, checked.answer));
-  }
   for (auto& seen : checked.answer.nodes)
     if (seen.row.node == services->actors.node) // use fresh local data
       seen.notices = services->status.notices();

@@ -322,8 +322,6 @@ void read_issuers(const setting_input& input, parsed_settings& into) {
     if (std::ranges::count(into.issuers, options.issuer, &auth::issuer::name))
       throw bad_setting{options.issuer + " is listed twice"};
     const bool has_url = !options.jwks_url.empty();
-    if (has_url)
-      into.required_version = version_1_1;
     into.issuers.push_back(value_or_refuse(
       auth::load_issuer(options, has_url ? "" : input.files.at(next_file++))));
   }
@@ -461,7 +459,7 @@ const std::vector<setting> setting_table = {
    = time_type(&server_settings::session_lifetime, limits::session_lifetime_min,
                limits::session_lifetime_max),
    .usage = "Examples: 12h, 90d",
-   .added_in = version_1_1},
+   .added_in = 4},
   {"invites", section::permissions, tr("Invite links"),
    tr("Who can create invite links that allow new users to register"),
    choice_type(&invite_policy::members_invite, {"admins", "members"},
@@ -503,7 +501,7 @@ const std::vector<setting> setting_table = {
                        limits::issuer_moves_max),
    .usage = "Format of each: from=OLD_URL,to=NEW_URL. See "
             "docs/guides/single_sign_on.md",
-   .added_in = version_1_1},
+   .added_in = 4},
   {"provider-users", section::sso, tr("Access for new users"),
    tr("Access level for new users who log in through an identity provider. "
       "Restricted users can access only the conversations that they are added "
@@ -550,7 +548,7 @@ const std::vector<setting> setting_table = {
    .type = choice_type(&server_settings::group_level, {"all", "mentions"},
                        {tr("All messages"), tr("Mentions and threads")},
                        strictest::first),
-   .added_in = version_1_1},
+   .added_in = 4},
   {"push-text", section::notifications, tr("Show message text"),
    tr("Include the start of the message in Web Push notifications, which are "
       "encrypted"),
@@ -562,7 +560,7 @@ const std::vector<setting> setting_table = {
                      "notifications, which Google and Apple can read"),
    .type
    = switch_type(&server_settings::has_mobile_push_text, setting_form::word),
-   .added_in = version_1_1},
+   .added_in = 4},
   {"max-file", section::messages, tr("Maximum file size"),
    tr("Maximum size of an uploaded file"),
    size_type(&server_settings::max_file, tr("No uploads"))},

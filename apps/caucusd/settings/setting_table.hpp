@@ -24,8 +24,6 @@ struct parsed_settings : server_settings {
   std::optional<auth::oidc::options> oidc{};
   outbound::accounts push_accounts{}; // `secret` is not set
   issuer_moves moves{};
-  /// The cluster version from which all nodes can parse these values.
-  version_number required_version = first_version;
 
   [[nodiscard]] issuer_settings make_issuer_settings() const;
 };

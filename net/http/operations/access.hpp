@@ -51,8 +51,6 @@ struct key_add {
                "not expire.");
     d.error(errc::conflict, "An API key with this name already exists.");
     d.error(errc::user_exists, "A user with this name already exists.");
-    d.error(errc::upgrade_pending,
-            "The role is `member`, and the upgrade from 1.0 is not finished.");
   }
 
   void audit(audit_line& line) const {

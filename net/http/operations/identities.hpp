@@ -23,7 +23,6 @@ void describe_linked_user(auto& d, user_id& user) {
   d.required("user", user);
   d.error(errc::user_not_found, "The user does not exist, or was deleted.");
   d.error(errc::forbidden, "The user is an operator or a bot.");
-  d.error(errc::upgrade_pending, "The upgrade to 1.1 is not finished.");
 }
 
 struct sso_link {

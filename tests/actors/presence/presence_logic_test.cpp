@@ -127,10 +127,10 @@ TEST_CASE("a postponed status is stored and announced before the actor stops") {
   CHECK(logic.postpone());
   CHECK(!logic.may_stop());
   CHECK(logic.flush(1000));
-  CHECK(logic.begin_save(true).value().status == status::offline);
+  CHECK(logic.begin_save().value().status == status::offline);
   logic.end_save(false);
   CHECK(!logic.may_stop());
-  CHECK(logic.begin_save(true));
+  CHECK(logic.begin_save());
   CHECK(logic.begin_announcement());
   logic.end_save(true);
   CHECK(!logic.may_stop());

@@ -1,6 +1,7 @@
 // Tests which presence changes are published and stored.
 #include "actors/presence/presence.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
+#include "tests/fixtures/actors/presence_gatherer.hpp"
 
 #include <doctest/doctest.h>
 
@@ -282,7 +283,7 @@ TEST_CASE_FIXTURE(with_friends,
   disk->apply(set_last_seen{user_id{"bob"}, 42});
   up("ann", 1);
   const auto rows = ask<std::vector<frame::presence_row>>(
-    services->actors.router,
+    spawn<presence_gatherer>(services),
     presence_query{{user_id{"ann"}, user_id{"bob"}, user_id{"nobody"}}});
   REQUIRE(rows);
   REQUIRE(rows->size() == 2);
@@ -436,7 +437,7 @@ TEST_CASE_FIXTURE(with_friends,
     CHECK(names(*one.users) == list{"ann"});
   CHECK(heard_by("ann", "ann") == list{"invisible"});
   const auto rows = ask<std::vector<frame::presence_row>>(
-    services->actors.router, presence_query{{user_id{"ann"}}});
+    spawn<presence_gatherer>(services), presence_query{{user_id{"ann"}}});
   REQUIRE(rows);
   CHECK(rows->front().status == presence_status::offline);
   CHECK(rows->front().last_seen_ms == hidden_at);

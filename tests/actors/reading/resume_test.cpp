@@ -327,8 +327,7 @@ TEST_CASE_FIXTURE(world, "a cursor that is ahead of a log has expired") {
   SUBCASE("after a round") {
     forged.end_round();
   }
-  const auth::cursor_codec codec{*services[0]->token_keys, users[0], own_id,
-                                 newest_version};
+  const auth::cursor_codec codec{*services[0]->token_keys, users[0], own_id};
   call("", user_call{users[0], {}, frame::sync{{}, "", codec.to_text(forged)}});
   advance(1s);
   CHECK(answers->at(0).error == errc::cursor_expired);

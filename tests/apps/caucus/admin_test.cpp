@@ -68,10 +68,9 @@ scripted_answer state(const char* state, int leaders, int replicas) {
                   {"up", true},         {"connections", 1},
                   {"leaders", leaders}, {"replicas", replicas},
                   {"placed", replicas}, {"lag", 0}};
-  const json all{{"cluster", "c0ffee"},   {"health", "ok"},
-                 {"cluster_version", 3},  {"controller", 0},
-                 {"unsettled", 0},        {"nodes", {node}},
-                 {"detects_stalls", true}};
+  const json all{{"cluster", "c0ffee"},  {"health", "ok"},
+                 {"cluster_version", 3}, {"controller", 0},
+                 {"unsettled", 0},       {"nodes", {node}}};
   return {errc::none, {}, all.dump()};
 }
 

@@ -403,4 +403,26 @@ TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
   CHECK_FALSE(has_object(uploaded_later));
 }
 
+TEST_CASE_FIXTURE(
+  backups,
+  "a restore keeps the previous cluster version, and rejects older ones") {
+  const auto copy = make(1, all_groups(), 1, "1000");
+  const auto restore_at = [&](version_number version) {
+    REQUIRE(
+      storage::save_format(open(copy)->node(), {version, limits::shard_count})
+        .ok());
+    return run({copy.parent_path()});
+  };
+  SUBCASE("the previous version") {
+    REQUIRE(restore_at(oldest_served_version) == "");
+    CHECK(storage::load_cluster_version(open(fresh)->node())
+          == oldest_served_version);
+  }
+  SUBCASE("an older version") {
+    CHECK(restore_at(oldest_served_version - 1)
+            .ends_with("`caucus admin upgrade finish`"));
+    check_nothing();
+  }
+}
+
 } // namespace restore_test

@@ -135,7 +135,7 @@ TEST_CASE("each issuer is accepted once") {
     bad_setting);
 }
 
-TEST_CASE("an issuer with a JWKS URL needs no file, but cluster version 4") {
+TEST_CASE("an issuer with a JWKS URL needs no file") {
   const auto read = [](const setting_input& input) {
     parsed_settings values;
     read_setting_value(*find_setting("jwt-issuer"), input, true, values);
@@ -145,9 +145,6 @@ TEST_CASE("an issuer with a JWKS URL needs no file, but cluster version 4") {
     {"issuer=a,jwks_url=https://a/k@b?c=d\nissuer=b,secret=x", {secret}});
   CHECK(mixed.issuers.at(0).jwks_url == "https://a/k@b?c=d");
   CHECK(mixed.issuers.at(1).keys.size() == 1);
-  CHECK(mixed.required_version == version_1_1);
-  CHECK(read({"issuer=b,secret=x", {secret}}).required_version
-        == first_version);
   for (const std::string bad : {"jwks=https://a", "jwks_url=http://a",
                                 "jwks_url=https://u:p@a", "jwks_url=/file"})
     CHECK_THROWS_AS(read({"issuer=a," + bad}), bad_setting);

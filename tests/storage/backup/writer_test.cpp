@@ -276,19 +276,23 @@ TEST_CASE_FIXTURE(rig,
   CHECK(restores_same_rows());
 }
 
-TEST_CASE_FIXTURE(rig, "objects are compressed once the upgrade is finished") {
+TEST_CASE_FIXTURE(rig, "a backup builds on the uncompressed objects of 1.0.0") {
   version = version_1_0;
   say(std::string(10'000, 'x'));
   back_up();
-  for (const auto& object : store->objects)
-    CHECK(cipher{}.open(object.first, object.second));
+  const auto directory = folder_of(shard_of(group));
+  for (const auto& name : target.list(directory)) {
+    const auto bytes = target.read(directory + name);
+    target.remove(directory + name);
+    target.write(directory + name, bytes);
+  }
   const auto before = newest_index();
-  CHECK(before.full_due_ms == 0);
-  version = version_1_1;
+  version = oldest_served_version;
   back_up();
   say(std::string(10'000, 'y'));
   CHECK(back_up() < 4000);
   CHECK(newest_index().rows == before.rows);
+  CHECK(newest().format.version == oldest_served_version);
   CHECK(restores_same_rows());
 }
 
@@ -303,16 +307,12 @@ TEST_CASE("decompression rejects oversized and truncated objects") {
     CHECK(!decompress(frame.substr(0, i), 1000));
 }
 
-TEST_CASE_FIXTURE(rig, "a purge forces a full backup only before the upgrade") {
-  SUBCASE("before") {
-    version = version_1_0;
-  }
-  SUBCASE("after") {}
+TEST_CASE_FIXTURE(rig, "a purge does not force a full backup") {
   say("text");
   back_up();
   delete_group_and_purge();
   back_up();
-  CHECK(newest_index().log.empty() == (version == version_1_0));
+  CHECK_FALSE(newest_index().log.empty());
   CHECK(restores_same_rows());
 }
 

@@ -4,6 +4,7 @@
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/rocks/database.hpp"
+#include "support/file.hpp"
 #include "tests/storage/folder_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -14,6 +15,7 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
 #include <thread>
 
@@ -110,9 +112,50 @@ TEST_CASE_FIXTURE(folder,
     refuses("but the cluster is at version 99");
   }
   SUBCASE("other shards") {
-    REQUIRE(save_format(open_good()->node(), {first_version, 7}).ok());
+    REQUIRE(save_format(open_good()->node(), {newest_version, 7}).ok());
     refuses("shards, but the cluster has 7");
   }
+}
+
+TEST_CASE_FIXTURE(
+  folder, "a data directory that skipped a release is rejected unchanged") {
+  const auto read_files = [this] {
+    std::map<std::filesystem::path, std::string> files;
+    for (const auto& entry :
+         std::filesystem::recursive_directory_iterator{dir.path()})
+      files[entry.path()]
+        = entry.is_regular_file() ? read_whole_file(entry.path().string()) : "";
+    return files;
+  };
+  constexpr version_number too_old = oldest_served_version - 1;
+  REQUIRE(
+    save_format(open_good()->node(), {too_old, limits::shard_count}).ok());
+  const auto before = read_files();
+  refuses("cluster version " + std::to_string(too_old));
+  refuses(previous_release);
+  refuses("caucus admin upgrade finish");
+  CHECK(read_files() == before);
+}
+
+TEST_CASE_FIXTURE(
+  folder, "replaying old entries keeps the directory's cluster version") {
+  {
+    const auto db = open_good();
+    REQUIRE(
+      save_format(db->node(), {oldest_served_version, limits::shard_count})
+        .ok());
+    const std::vector commands{
+      encode_command(raise_version{{first_version, limits::shard_count}, 0})};
+    const auto payload = std::make_shared<const std::string>(
+      encode_batch(commands, first_version));
+    const apply_request request{
+      control_shard,
+      {{log_index{1}, log_term{1}, entry_kind::command, payload}}};
+    std::vector<std::vector<applied_entry>> out;
+    REQUIRE(db->writer().apply({&request, 1}, out).ok());
+    REQUIRE(db->state().cluster().format.version == first_version);
+  }
+  CHECK(load_cluster_version(open_good()->node()) == oldest_served_version);
 }
 
 TEST_CASE_FIXTURE(folder, "an entry of a newer version is not applied") {

@@ -1,7 +1,6 @@
 // Simulates one user's web client in the `day` scenario.
 #include "apps/caucus/load/day/web_page.hpp"
 
-#include "model/version.hpp"
 #include "support/text.hpp"
 
 #include <fmt/format.h>
@@ -164,7 +163,7 @@ void web_page::open(std::size_t index) {
     return;
   was_watched_ = false;
   const bool was_group = before && !before->room->is_direct();
-  const bool moves = was_group && is_upgraded_ && !current_->room->is_direct();
+  const bool moves = was_group && !current_->room->is_direct();
   if (was_group && !moves)
     ask("presence.unwatch", conv_field_of(*before));
   watch_current(moves ? R"(,"replaces":")" + before->room->conv + '"' : "");
@@ -234,8 +233,7 @@ void web_page::on_open() {
   const auto fields = fmt::format(
     R"(,"token":"{}","device":"load","agent":"caucus load","active":{})",
     run_.accounts[session_.number].token, is_looking_);
-  ask("hello", fields, [this](std::string_view hello) {
-    is_upgraded_ = number_after(hello, R"("cluster_version")") >= version_1_1;
+  ask("hello", fields, [this](std::string_view) {
     if (cursor_.empty())
       names_since_ = loop::clock::now();
     verify_newest();
@@ -388,8 +386,7 @@ void web_page::take_row(std::string_view row) {
   begin_chat_at(shown, head);
   if (value_after(row, R"("marks_changed")").starts_with("true"))
     shown.has_members = false;
-  shown.may_have_pins
-    |= !is_upgraded_ || !value_after(row, R"("has_pins")").empty();
+  shown.may_have_pins |= !value_after(row, R"("has_pins")").empty();
   shown.head = std::max(shown.head, head);
   shown.read.seq = std::max(shown.read.seq, read);
   shown.delivered.seq = std::max({shown.delivered.seq, delivered, read});
@@ -628,8 +625,6 @@ void web_page::load_members(chat& shown) {
           presence_.take(firm_, row);
         });
         names_.want(shown.members);
-        if (!std::exchange(shown.has_rights, true) && !is_upgraded_)
-          ask("conv.info", conv_field_of(shown));
       });
 }
 

@@ -52,7 +52,6 @@ public:
     bool is_loading = false;
     bool is_filling = false;
     bool has_members = false;
-    bool has_rights = false;
     bool may_have_pins = false;
     bool has_pins = false;
   };
@@ -160,7 +159,6 @@ private:
   loop::clock::time_point names_expire_;
   known_presence presence_;
   loop::clock::time_point settings_expire_{};
-  bool is_upgraded_ = false; // the cluster version is that of 1.1 or later
   bool is_looking_ = true;
   bool is_online_ = false;
   bool is_catching_up_ = false;

@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(controller_node,
   forwarded.forwarded = true;
   const auto other = ask<join_answer>(controller, forwarded);
   REQUIRE(other);
-  CHECK(other->horizon_ms == 0); // the forwarding node may run 1.0.0
+  CHECK(other->horizon_ms == 0); // the forwarding node adds its own
   CHECK(other->node == node_id{2});
   auto taken = wish(13);
   taken.wanted = node_id{1};

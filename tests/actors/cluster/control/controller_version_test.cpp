@@ -7,8 +7,10 @@
 namespace caucus::test::controller_version_test {
 namespace {
 
-constexpr program_format older{2, 2, limits::shard_count};
-constexpr program_format newer{2, 3, limits::shard_count};
+constexpr program_format older{oldest_served_version - 1, oldest_served_version,
+                               limits::shard_count};
+constexpr program_format newer{oldest_served_version, newest_version,
+                               limits::shard_count};
 
 /// Node 0 has bootstrapped a cluster with an older release.
 struct older_node : controller_node {
@@ -57,21 +59,22 @@ TEST_CASE_FIXTURE(older_node,
   upgrade();
   report_from(other, older);
   CHECK(error_in(finish()) == errc::conflict);
-  CHECK(services->settings.cluster_version() == first_version);
+  CHECK(services->settings.cluster_version() == oldest_served_version);
   report_from(other, newer);
   advance(2 * limits::control_interval);
   const auto answer = finish();
   REQUIRE(answer);
-  CHECK(answer->format.version == 3);
+  CHECK(answer->format.version == newest_version);
   CHECK(answer->nodes.at(1).program == newer);
-  CHECK(services->settings.cluster_version() == 3);
-  CHECK(maps.back().format.version == 3);
+  CHECK(services->settings.cluster_version() == newest_version);
+  CHECK(maps.back().format.version == newest_version);
 }
 
 TEST_CASE_FIXTURE(
   older_node,
   "a replica rejects a command that needs a higher cluster version") {
-  const auto proposal = make_proposal(control_shard, reserve_names{});
+  auto proposal = make_proposal(control_shard, reserve_names{});
+  proposal.needs = newest_version;
   CHECK(error_in(ask<apply_result>(control, proposal))
         == errc::upgrade_pending);
   upgrade();
@@ -80,31 +83,29 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(older_node,
-                  "unencrypted cursors expire a week after the upgrade") {
+                  "an upgrade does not revive unencrypted cursors") {
   upgrade();
   REQUIRE(finish());
-  services->settings.program.highest = version_1_1;
-  advance(2 * limits::control_interval);
   CHECK(written().plain_cursors_end_ms == 0);
-  const auto end_ms = services->now() + in_ms(std::chrono::days{7});
-  REQUIRE(finish());
-  CHECK(maps.back().plain_cursors_end_ms == end_ms);
-  services->now = [end_ms] { return end_ms; };
-  REQUIRE(finish());
-  CHECK(written().plain_cursors_end_ms == end_ms);
+}
+
+TEST_CASE_FIXTURE(older_node, "only the operator raises the cluster version") {
+  upgrade();
+  advance(4 * limits::control_interval);
+  CHECK(written().format.version == oldest_served_version);
 }
 
 TEST_CASE_FIXTURE(older_node, "an upgrade is not finished while a node hangs") {
   const auto other = admit(11);
   link(other);
-  services->settings.program.highest = version_1_1;
+  services->settings.program = newer;
   report_from(other, services->settings.program);
   advance(2 * limits::control_interval);
   CHECK(error_in(finish(caf::make_message(caf::make_error(errc::timeout))))
         == errc::conflict);
-  CHECK(written().format.version < version_1_1);
+  CHECK(written().format.version == oldest_served_version);
   REQUIRE(finish());
-  CHECK(written().format.version == version_1_1);
+  CHECK(written().format.version == newest_version);
 }
 
 TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node id") {
@@ -112,7 +113,8 @@ TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node id") {
   REQUIRE(finish());
   const auto before = written();
   auto request = wish(11);
-  for (const auto program : {older, program_format{2, 3, 32}}) {
+  for (const auto program :
+       {older, program_format{newer.lowest, newer.highest, 32}}) {
     request.program = program;
     CHECK(error_in(ask<join_answer>(controller, request))
           == errc::incompatible);
@@ -128,6 +130,31 @@ TEST_CASE_FIXTURE(outer_node,
   run();
   CHECK(incompatibility.ends_with("run a newer Caucus"));
   CHECK(maps.empty());
+}
+
+TEST_CASE_FIXTURE(
+  outer_node,
+  "a node never adopts a cluster version that it no longer serves") {
+  const auto receive
+    = [this](std::uint64_t map_version, version_number version) {
+        tell(controller, cluster_map{.version = map_version,
+                                     .cluster = cluster,
+                                     .format = {version, limits::shard_count}});
+        run();
+      };
+  SUBCASE(
+    "it ignores a map from before the upgrade, as in a partly replayed log") {
+    receive(9, oldest_served_version);
+    receive(8, oldest_served_version - 1);
+    CHECK(incompatibility.empty());
+    CHECK(maps.size() == 1);
+    CHECK(services->settings.cluster_version() == oldest_served_version);
+  }
+  SUBCASE("it stops if the cluster was never upgraded") {
+    receive(9, oldest_served_version - 1);
+    CHECK(incompatibility.ends_with("`caucus admin upgrade finish`"));
+    CHECK(maps.empty());
+  }
 }
 
 } // namespace

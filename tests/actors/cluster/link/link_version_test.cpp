@@ -58,7 +58,10 @@ TEST_CASE(
 
 TEST_CASE_FIXTURE(two_nodes,
                   "a link carries only messages that the older node supports") {
-  a.services->settings.program.highest = 2;
+  // The newest version may have no messages of its own yet, so use old
+  // versions.
+  a.services->settings.program = {2, 2, limits::shard_count};
+  b.services->settings.program = {2, 3, limits::shard_count};
   a.got->answer = b.got->answer = answer_done;
   connect();
   for (const auto& link : {to_a(), to_b()}) {
@@ -87,13 +90,13 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(
   two_nodes,
   "a peer loses its link when it no longer supports the cluster version") {
-  b.services->settings.program.highest = 2;
+  b.services->settings.program.highest = oldest_served_version;
   connect();
   const auto link = to_b();
   REQUIRE(link);
   a.services->settings.map.put(
-    {.version = 2, .format = {3, limits::shard_count}});
-  tell(link, raft_mail{shard_id{1}, {}, {}, "an entry of version 3"});
+    {.version = 2, .format = {newest_version, limits::shard_count}});
+  tell(link, raft_mail{shard_id{1}, {}, {}, "a newer entry"});
   advance(2 * limits::link_retry_max);
   CHECK(b.got->all<raft_mail>().empty());
   CHECK_FALSE(to_b());

@@ -67,7 +67,6 @@ TEST_CASE_FIXTURE(pusher_fixture, "an active user causes no Raft command, and "
     settle();
   };
   set_active(true);
-  present->push_back({.user = bob, .is_active = true});
   const auto applied = disk.db->state().applied(shard_of(bob));
   say();
   settle();

@@ -48,7 +48,6 @@ public:
       },
       [](const find_users&) { return std::vector<user_id>{}; },
       test::no_lists,
-      [](const presence_query&) { return std::vector<frame::presence_row>{}; },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       test::no_conversation,
       [this](const list_events& query) { return events(query.request); },

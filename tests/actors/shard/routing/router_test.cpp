@@ -2,6 +2,7 @@
 #include "actors/services/requests.hpp"
 #include "actors/shard/routing/client_routes.hpp"
 #include "tests/fixtures/actors/fake_node.hpp"
+#include "tests/fixtures/actors/presence_gatherer.hpp"
 #include "tests/fixtures/cluster/link_nodes.hpp"
 
 #include <doctest/doctest.h>
@@ -115,19 +116,13 @@ TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
     other->status.presence.update({user, presence_status::online}, 1);
   }
   const auto rows = ask<std::vector<frame::presence_row>>(
-    router, presence_query{people(300)});
+    spawn<presence_gatherer>(other), presence_query{people(300)});
   REQUIRE(rows);
   CHECK(rows->size() == 300);
   CHECK(shard_log->calls == 0);
 }
 
 TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
-  std::size_t requests = 1;
-  SUBCASE("after the upgrade") {}
-  SUBCASE("but each shard while the node may run 1.0.0") {
-    other->settings.folder_version = version_1_0;
-    requests = 10;
-  }
   const auto link = std::make_shared<record>();
   link->answer = [](const caf::message&) {
     return caf::make_message(std::vector<frame::presence_row>(1));
@@ -137,15 +132,15 @@ TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
   for (std::uint16_t i = 0; i < 10; ++i)
     tell(router, leader_change{shard_id{i}, log_term{2}, node_id{5}, true});
   const auto rows = ask<std::vector<frame::presence_row>>(
-    router, presence_query{people(300)});
+    spawn<presence_gatherer>(other), presence_query{people(300)});
   REQUIRE(rows);
-  CHECK(rows->size() == requests);
-  CHECK(link->all<presence_query>().size() == requests);
+  CHECK(rows->size() == 1);
+  CHECK(link->all<presence_query>().size() == 1);
 }
 
 TEST_CASE_FIXTURE(with_router, "a presence query without users has no rows") {
-  const auto rows
-    = ask<std::vector<frame::presence_row>>(router, presence_query{});
+  const auto rows = ask<std::vector<frame::presence_row>>(
+    spawn<presence_gatherer>(other), presence_query{});
   REQUIRE(rows);
   CHECK(rows->empty());
 }
@@ -153,8 +148,8 @@ TEST_CASE_FIXTURE(with_router, "a presence query without users has no rows") {
 TEST_CASE_FIXTURE(with_router,
                   "a presence query fails if one shard has stopped serving") {
   other->status.presence.set_serving(shard_of(user_id{"user3"}), false);
-  const auto rows
-    = ask<std::vector<frame::presence_row>>(router, presence_query{people(10)});
+  const auto rows = ask<std::vector<frame::presence_row>>(
+    spawn<presence_gatherer>(other), presence_query{people(10)});
   REQUIRE(!rows);
   CHECK(to_errc(rows.error()) == errc::unavailable);
 }

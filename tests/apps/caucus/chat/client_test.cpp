@@ -133,7 +133,7 @@ TEST_CASE("a reconnect compares the id of the newest entry") {
   rig.wait(20s);
   rig.sent.clear();
   rig.user.client().on_open(rig.now);
-  rig.answer(rig.next("hello"), {{"user", "ann"}, {"cluster_version", 4}});
+  rig.answer(rig.next("hello"), {{"user", "ann"}});
   const auto check = rig.next("msg.history");
   rig.user.take_line("/delete 1");
   CHECK(rig.sent.empty());

@@ -36,11 +36,6 @@ struct fake_controller_state {
     return {
       [](const cluster_map&) {},
       [](const node_report&) {},
-      [](const read_notices&) {
-        node_notices notices;
-        notices.problems.emplace_back().text = "pushes are rejected";
-        return peer_notices{notices};
-      },
       [](const cluster::activity_sample&) {},
       [](const store_token_keys&) {},
       [this](const admin_call& call) -> caf::result<admin_answer> {
@@ -168,21 +163,13 @@ admin_answer two_nodes() {
 
 } // namespace
 
-TEST_CASE_FIXTURE(frontend_node,
-                  "the status shows a peer's problems during an upgrade") {
+TEST_CASE_FIXTURE(frontend_node, "the status shows a peer's problems") {
   script->answer = two_nodes();
   auto& peer = script->answer.nodes[1];
   peer.row.cluster_address = "b:1";
-  peer.notices.emplace();
-  services->actors.links.put(
-    peer.row.node, caf::actor_cast<link_actor>(services->actors.controller));
-  for (const auto version : {version_1_0, version_1_1}) {
-    peer.program.highest = version;
-    const auto status = administrate("cluster").value().json;
-    CHECK((status.find("pushes are rejected") != std::string::npos)
-          == (version == version_1_1));
-  }
-  services->actors.links.clear();
+  peer.notices.emplace().problems.emplace_back().text = "pushes are rejected";
+  const auto status = administrate("cluster").value().json;
+  CHECK(status.find("pushes are rejected") != std::string::npos);
 }
 
 TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
