@@ -123,6 +123,10 @@ DETERMINISTIC = {"model", "cluster", "cluster/raft", "storage"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
+# No running cluster is below these versions, so only the state machine and its rules may compare with them.
+OLD_VERSIONS = re.compile(r"\bversion_1_[01]\b")
+REPLAY_CODE = ("model/version.hpp", "model/conversations/", "storage/apply/", "storage/format/")
+
 
 def includes(path):
     """Yields (line number, included path)."""
@@ -202,6 +206,9 @@ def problems(root):
                         f"{path.relative_to(root)}: only actors/runtime/ may "
                         f"use CAF's internals, such as {found.group()}"
                     )
+            if not str(path.relative_to(root)).startswith(REPLAY_CODE):
+                for found in OLD_VERSIONS.finditer(path.read_text()):
+                    yield f"{path.relative_to(root)}: only code that replays the Raft log may use {found.group()}"
 
 
 def main():
