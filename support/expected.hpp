@@ -4,6 +4,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 
@@ -31,7 +32,12 @@ public:
   expected(T&& value) : value_(std::move(value)) {}
 
   template <class Error>
-  expected(unexpected<Error> failure) : error_(std::move(failure).error()) {}
+  expected(unexpected<Error> failure) : error_(std::move(failure).error()) {
+    static_assert(
+      !(std::is_same_v<E,
+                       std::string_view> && std::is_same_v<Error, std::string>),
+      "the error would point into a destroyed string");
+  }
 
   [[nodiscard]] bool has_value() const noexcept { return value_.has_value(); }
   explicit operator bool() const noexcept { return has_value(); }
@@ -80,6 +86,34 @@ private:
   // to compile.
   std::optional<T> value_;
   E error_{};
+};
+
+/// The result of a function that has no value to return: `return {};` reports
+/// success. Like every `expected`, it converts to true on success.
+template <class E>
+class [[nodiscard]] expected<void, E> {
+public:
+  expected() = default;
+
+  template <class Error>
+  expected(unexpected<Error> failure) : result_(std::move(failure)) {}
+
+  [[nodiscard]] bool has_value() const noexcept { return result_.has_value(); }
+  explicit operator bool() const noexcept { return has_value(); }
+
+  /// After a failure, throws std::runtime_error with the error message.
+  void value() const { result_.value(); }
+
+  [[nodiscard]] const E& error() const { return result_.error(); }
+
+  [[nodiscard]] E error_or(const E& fallback) const {
+    return result_.error_or(fallback);
+  }
+
+private:
+  struct success {};
+
+  expected<success, E> result_;
 };
 
 } // namespace caucus

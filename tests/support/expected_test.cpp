@@ -28,4 +28,31 @@ TEST_CASE("a result can hold a move-only value and a custom error") {
   CHECK_FALSE(result{unexpected{3}}.value_or(nullptr));
 }
 
+TEST_CASE("a result without a value is true on success") {
+  const expected<void> result;
+  CHECK(result);
+  CHECK_NOTHROW(result.value());
+  CHECK(result.error_or("none") == "none");
+  CHECK_THROWS((void)result.error());
+}
+
+TEST_CASE("a result without a value is false after any error") {
+  expected<void> result = unexpected{"disk full"};
+  CHECK_FALSE(result);
+  CHECK(result.error() == "disk full");
+  CHECK(result.error_or("none") == "disk full");
+  CHECK_THROWS_WITH(result.value(), "disk full");
+  result = unexpected{""};
+  CHECK_FALSE(result);
+  result = {};
+  CHECK(result);
+}
+
+TEST_CASE("a result without a value can hold a custom error") {
+  const expected<void, int> result = unexpected{0};
+  CHECK_FALSE(result.has_value());
+  CHECK(result.error() == 0);
+  CHECK_THROWS(result.value());
+}
+
 } // namespace caucus::expected_test
