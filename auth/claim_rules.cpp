@@ -7,29 +7,28 @@ namespace caucus::auth {
 
 namespace {
 
-std::string refusal_of_domain(const claim_rules& rules,
-                              const claim_set& claims) {
+expected<void> check_domain(const claim_rules& rules, const claim_set& claims) {
   const auto& name = rules.domain_claim;
   const auto value = ascii_lowercase(claims.text(name));
   if (value.empty())
-    return describe_missing_claim(claims, name);
+    return unexpected{describe_missing_claim(claims, name)};
   std::string_view domain = value;
   if (name != "hd") { // `hd` is Google's claim for the account's domain
-    if (auto why = refusal_of_address(rules, claims, name); !why.empty())
-      return why;
+    if (auto verified = check_email_verified(rules, claims, name); !verified)
+      return verified;
     (void)take_part(domain, '@');
   }
   for (std::string_view rest = rules.domains; !rest.empty();)
     if (take_part(rest, ' ') == domain && !domain.empty())
       return {};
-  return "The claim `" + name
-         + "` has a domain that is not allowed on this server.";
+  return unexpected{"The claim `" + name
+                    + "` has a domain that is not allowed on this server."};
 }
 
 } // namespace
 
-std::string read_option_fields(std::string_view text, option_fields fields,
-                               claim_rules& rules) {
+expected<void> read_option_fields(std::string_view text, option_fields fields,
+                                  claim_rules& rules) {
   fields.insert({{"trust_email", &rules.trusts_email},
                  {"domain", &rules.domains},
                  {"domain_claim", &rules.domain_claim},
@@ -42,23 +41,24 @@ std::string read_option_fields(std::string_view text, option_fields fields,
     auto value = take_part(text, ',');
     const std::string name{take_part(value, '=')};
     if (!fields.contains(name) || value.empty())
-      return name + " must be NAME=VALUE, where NAME is one of " + names;
+      return unexpected{name + " must be NAME=VALUE, where NAME is one of "
+                        + names};
     if (unused.erase(name) == 0)
-      return name + "= is specified twice";
+      return unexpected{name + "= is specified twice"};
     if (auto* const* target = std::get_if<std::string*>(&fields.at(name)))
       **target = value;
     else if (value == "true" || value == "false")
       *std::get<bool*>(fields.at(name)) = value == "true";
     else
-      return name + "= must be true or false";
+      return unexpected{name + "= must be true or false"};
   }
   rules.domains = ascii_lowercase(rules.domains);
   // Without `domain=` or `group=`, the rule would silently admit every user.
   const claim_rules defaults;
   if (rules.domains.empty() && rules.domain_claim != defaults.domain_claim)
-    return "domain_claim= requires domain=";
+    return unexpected{"domain_claim= requires domain="};
   if (rules.group.empty() && rules.group_claim != defaults.group_claim)
-    return "group_claim= requires group=";
+    return unexpected{"group_claim= requires group="};
   return {};
 }
 
@@ -79,30 +79,33 @@ std::string describe_missing_claim(const claim_set& claims,
   return "The identity provider did not send the claim `" + name + "`.";
 }
 
-std::string refusal_of_address(const claim_rules& rules,
-                               const claim_set& claims,
-                               const std::string& name) {
+expected<void> check_email_verified(const claim_rules& rules,
+                                    const claim_set& claims,
+                                    const std::string& name) {
   const bool has_verdict = claims.has("email_verified")
                            && ascii_lowercase(claims.text(name))
                                 == ascii_lowercase(claims.text("email"));
   if (has_verdict ? claims.has_value("email_verified", "true")
                   : rules.trusts_email)
     return {};
-  return "The identity provider has not verified the email address in `" + name
-         + (has_verdict
-              ? "`: `email_verified` is false."
-              : "`: `email_verified` is missing. The operator can trust this "
-                "provider's email addresses with trust_email=true.");
+  return unexpected{
+    "The identity provider has not verified the email address in `" + name
+    + (has_verdict
+         ? "`: `email_verified` is false."
+         : "`: `email_verified` is missing. The operator can trust this "
+           "provider's email addresses with trust_email=true.")};
 }
 
-std::string refusal_of_claims(const claim_rules& rules,
-                              const claim_set& claims) {
+expected<void> check_claims(const claim_rules& rules, const claim_set& claims) {
   if (!rules.group.empty() && !claims.has_value(rules.group_claim, rules.group))
-    return !claims.has(rules.group_claim)
-             ? describe_missing_claim(claims, rules.group_claim)
-             : "The claim `" + rules.group_claim
-                 + "` does not contain the group that this server requires.";
-  return rules.domains.empty() ? "" : refusal_of_domain(rules, claims);
+    return unexpected{
+      !claims.has(rules.group_claim)
+        ? describe_missing_claim(claims, rules.group_claim)
+        : "The claim `" + rules.group_claim
+            + "` does not contain the group that this server requires."};
+  if (rules.domains.empty())
+    return {};
+  return check_domain(rules, claims);
 }
 
 } // namespace caucus::auth

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "auth/claim_set.hpp"
+#include "support/expected.hpp"
 
 #include <map>
 #include <string>
@@ -25,11 +26,9 @@ struct claim_rules {
   std::string group_claim = "groups";
 };
 
-/// Parses `NAME=VALUE,...` into `fields` and `rules`. Returns an error message,
-/// or an empty string on success.
-[[nodiscard]] std::string read_option_fields(std::string_view text,
-                                             option_fields fields,
-                                             claim_rules& rules);
+/// Parses `NAME=VALUE,...` into `fields` and `rules`.
+expected<void> read_option_fields(std::string_view text, option_fields fields,
+                                  claim_rules& rules);
 
 /// Whether the provider replaced the claim `name` with a reference to another
 /// service, as Entra ID does for users with many groups. Caucus does not follow
@@ -37,20 +36,19 @@ struct claim_rules {
 [[nodiscard]] bool has_overage(const claim_set& claims,
                                const std::string& name);
 
-// The functions below return a rejection reason, or an empty string if the
-// claims are accepted. Reasons are logged, so they never quote a claim's value.
+// The rejection reasons of the functions below are logged, so they never quote
+// a claim's value.
 
 [[nodiscard]] std::string describe_missing_claim(const claim_set& claims,
                                                  const std::string& name);
 
 /// Rejects the email address in the claim `name` if it is unverified.
-[[nodiscard]] std::string refusal_of_address(const claim_rules& rules,
-                                             const claim_set& claims,
-                                             const std::string& name);
+expected<void> check_email_verified(const claim_rules& rules,
+                                    const claim_set& claims,
+                                    const std::string& name);
 
 /// Rejects a user who is outside the allowed domains or lacks the required
 /// group.
-[[nodiscard]] std::string refusal_of_claims(const claim_rules& rules,
-                                            const claim_set& claims);
+expected<void> check_claims(const claim_rules& rules, const claim_set& claims);
 
 } // namespace caucus::auth

@@ -132,9 +132,9 @@ opened_token open_external(std::span<const issuer> issuers,
   const auto unchecked = decode_jwt(token, {}, bytes_max);
   if (!unchecked)
     return refuse(token_fault::malformed, "the token is not a JWT");
-  if (const auto claim = find_mistyped(unchecked); !claim.empty())
-    return refuse(token_fault::malformed,
-                  "the token's `" + claim + "` claim has the wrong type");
+  if (const auto typed = check_claim_types(unchecked); !typed)
+    return refuse(token_fault::malformed, "the token's `" + typed.error()
+                                            + "` claim has the wrong type");
   const auto name = text_in(unchecked, "iss");
   if (name == own_issuer)
     return refuse(
@@ -274,31 +274,35 @@ std::optional<issuer_key> read_jwk(const nlohmann::json& jwk) {
 // The functions below parse a key file into `keys`. They return an error
 // message, or an empty string on success.
 
-std::string read_public(const std::string& text,
-                        std::vector<issuer_key>& keys) {
+expected<void> read_public(const std::string& text,
+                           std::vector<issuer_key>& keys) {
   const bio_ptr in{BIO_new_mem_buf(text.data(), static_cast<int>(text.size()))};
   // Without this callback, OpenSSL could prompt for a passphrase.
   const auto never = [](char*, int, int, void*) { return -1; };
   const pkey_ptr key{PEM_read_bio_PUBKEY(in.get(), nullptr, never, nullptr)};
   auto made = key_of(key.get(), {});
   if (!made)
-    return "is not an RSA (at least 2048 bits) or EC P-256 public key";
+    return unexpected{
+      "is not an RSA (at least 2048 bits) or EC P-256 public key"};
   keys.push_back(std::move(*made));
   return {};
 }
 
-std::string read_set(const std::string& text, std::vector<issuer_key>& keys) {
+expected<void> read_set(const std::string& text,
+                        std::vector<issuer_key>& keys) {
   keys = read_jwks(text);
   if (keys.empty())
-    return "is not a JWK set with a key for RS256, ES256 or HS256";
-  return keys.size() > limits::jwt_keys_max ? "has too many keys" : "";
+    return unexpected{"is not a JWK set with a key for RS256, ES256 or HS256"};
+  if (keys.size() > limits::jwt_keys_max)
+    return unexpected{"has too many keys"};
+  return {};
 }
 
-std::string read_secret(std::string text, bool base64,
-                        std::vector<issuer_key>& keys) {
+expected<void> read_secret(std::string text, bool base64,
+                           std::vector<issuer_key>& keys) {
   // A public key used as an HMAC secret would let anyone forge tokens.
   if (text.starts_with("-----BEGIN"))
-    return "is a PEM key, not a shared secret";
+    return unexpected{"is a PEM key, not a shared secret"};
   if (text.ends_with('\n'))
     text.pop_back();
   if (base64) { // base64 tools wrap long lines
@@ -308,13 +312,13 @@ std::string read_secret(std::string text, bool base64,
     text = from_base64(text).value_or("");
   }
   if (text.size() < secret_bytes_min)
-    return "must contain a secret of at least 32 bytes";
+    return unexpected{"must contain a secret of at least 32 bytes"};
   keys.push_back({{}, signature_kind::hs256, std::move(text)});
   return {};
 }
 
-std::string read_keys(const issuer_options& options, const std::string& text,
-                      std::vector<issuer_key>& keys) {
+expected<void> read_keys(const issuer_options& options, const std::string& text,
+                         std::vector<issuer_key>& keys) {
   if (!options.key.empty())
     return read_public(text, keys);
   return !options.jwks.empty()
@@ -327,21 +331,23 @@ std::string read_keys(const issuer_options& options, const std::string& text,
 // -- tokens -------------------------------------------------------------------
 
 /// The expected types come from section 4.1 of RFC 7519 and of RFC 7515.
-std::string find_mistyped(const jwt_ptr& token) {
+expected<void> check_claim_types(const jwt_ptr& token) {
   const auto is_text = [](const nlohmann::json& x) { return x.is_string(); };
   const auto claims = json_in(&jwt_get_grants_json, token, nullptr);
   for (const auto* name : {"exp", "nbf", "iat"})
     if (claims.contains(name) && !claims[name].is_number())
-      return name;
+      return unexpected{name};
   for (const auto* name : {"iss", "sub", "jti"})
     if (claims.contains(name) && !is_text(claims[name]))
-      return name;
+      return unexpected{name};
   if (const auto aud = claims.find("aud");
       aud != claims.end() && !is_text(*aud)
       && !(aud->is_array() && std::all_of(aud->begin(), aud->end(), is_text)))
-    return "aud";
+    return unexpected{"aud"};
   const auto header = json_in(&jwt_get_headers_json, token, nullptr);
-  return header.contains("kid") && !is_text(header["kid"]) ? "kid" : "";
+  if (header.contains("kid") && !is_text(header["kid"]))
+    return unexpected{"kid"};
+  return {};
 }
 
 errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
@@ -360,11 +366,12 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
     return errc::bad_token;
   }
   const claim_set fields{json_in(&jwt_get_grants_json, found, nullptr).dump()};
-  auto why = refusal_of_claims(who->rules, fields);
-  if (why.empty() && who->user_claim == "email")
-    why = refusal_of_address(who->rules, fields, who->user_claim);
-  if (!why.empty()) {
-    refusal = {token_fault::user, "a token from " + who->name + ": " + why};
+  auto allowed = check_claims(who->rules, fields);
+  if (allowed && who->user_claim == "email")
+    allowed = check_email_verified(who->rules, fields, who->user_claim);
+  if (!allowed) {
+    refusal = {token_fault::user,
+               "a token from " + who->name + ": " + allowed.error()};
     return errc::bad_token;
   }
   out = {user_id{user},
@@ -405,8 +412,9 @@ expected<issuer> load_issuer(const issuer_options& options,
              options.rules,  options.jwks_url};
   if (!out.jwks_url.empty())
     return out;
-  if (auto error = read_keys(options, file, out.keys); !error.empty())
-    return unexpected{"the key file for " + options.issuer + ' ' + error};
+  if (const auto loaded = read_keys(options, file, out.keys); !loaded)
+    return unexpected{"the key file for " + options.issuer + ' '
+                      + loaded.error()};
   return out;
 }
 
@@ -445,18 +453,18 @@ std::set<std::string> issuer_registry::jwks_urls() const {
 
 expected<issuer_options> parse_issuer(std::string_view text) {
   issuer_options to;
-  auto error = read_option_fields(text,
-                                  {{"issuer", &to.issuer},
-                                   {"audience", &to.audience},
-                                   {"user", &to.user_claim},
-                                   {"key", &to.key},
-                                   {"jwks", &to.jwks},
-                                   {"jwks_url", &to.jwks_url},
-                                   {"secret", &to.secret},
-                                   {"secret64", &to.secret64}},
-                                  to.rules);
-  if (!error.empty())
-    return unexpected{std::move(error)};
+  const auto parsed = read_option_fields(text,
+                                         {{"issuer", &to.issuer},
+                                          {"audience", &to.audience},
+                                          {"user", &to.user_claim},
+                                          {"key", &to.key},
+                                          {"jwks", &to.jwks},
+                                          {"jwks_url", &to.jwks_url},
+                                          {"secret", &to.secret},
+                                          {"secret64", &to.secret64}},
+                                         to.rules);
+  if (!parsed)
+    return unexpected{parsed.error()};
   const auto sources = !to.key.empty() + !to.jwks.empty() + !to.secret.empty()
                        + !to.secret64.empty() + !to.jwks_url.empty();
   if (to.issuer.empty() || to.issuer == own_issuer)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/limits/commands.hpp"
+#include "support/expected.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -27,9 +28,9 @@ using jwt_ptr = std::unique_ptr<jwt, free_jwt>;
 /// Returns a string claim. Empty if the claim is absent or is not a string.
 [[nodiscard]] std::string text_in(const jwt_ptr& token, const char* name);
 
-/// Returns the name of a standard claim or header that has the wrong JSON type,
-/// or an empty string. Treating it as absent would bypass its validation.
-[[nodiscard]] std::string find_mistyped(const jwt_ptr& token);
+/// Fails with the name of a standard claim or header that has the wrong JSON
+/// type. Treating it as absent would bypass its validation.
+expected<void> check_claim_types(const jwt_ptr& token);
 
 /// Hashes a token, excluding the signature: its encoding has unused bits, so
 /// the same token has several valid spellings. Never returns 0.

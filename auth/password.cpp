@@ -142,15 +142,15 @@ std::string normalise(std::string_view password) {
   return {reinterpret_cast<const char*>(found.get()), size};
 }
 
-std::string_view find_password_problem(std::string_view password,
-                                       std::string_view user,
-                                       std::string_view display_name) {
+expected<void> validate_password(std::string_view password,
+                                 std::string_view user,
+                                 std::string_view display_name) {
   const auto normal = password.size() > limits::password_typed_bytes_max
                         ? ""
                         : normalise(password);
   if (normal.size() < limits::password_bytes_min
       || normal.size() > limits::password_bytes_max)
-    return "The password must be 8 to 256 bytes long.";
+    return unexpected{"The password must be 8 to 256 bytes long."};
   auto names = fold_words(std::string{user} + ' ' + std::string{display_name});
   names.push_back(fold_password(user));
   names.push_back(fold_password(user.substr(0, user.find('@'))));
@@ -163,12 +163,15 @@ std::string_view find_password_problem(std::string_view password,
     const auto matches
       = [&](std::string_view word) { return is_variation_of(word, folded); };
     if (std::ranges::any_of(names, matches))
-      return "This password is too similar to your name. Choose another one.";
+      return unexpected{
+        "This password is too similar to your name. Choose another one."};
     is_common |= std::ranges::any_of(common_password_words, matches)
                  || is_key_sequence(folded);
   }
-  return is_common ? "This password is too easy to guess. Choose another one."
-                   : "";
+  if (is_common)
+    return unexpected{
+      "This password is too easy to guess. Choose another one."};
+  return {};
 }
 
 std::string hash_password(std::string_view password) {

@@ -1,6 +1,8 @@
 // Hashes and verifies passwords with argon2id (RFC 9106), using libsodium.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <string>
 #include <string_view>
 
@@ -15,13 +17,13 @@ namespace caucus::auth {
 /// depending on the system. Returns text that is not UTF-8 unchanged.
 [[nodiscard]] std::string normalise(std::string_view password);
 
-/// Validates a new password. Returns a user-facing error message, or an empty
-/// string. A password must be 8 to 256 bytes after normalisation, and must not
-/// be a common word, a simple pattern or the user's name (NIST SP 800-63B,
-/// section 5.1.1.2). Do not call at login: existing passwords stay valid.
-[[nodiscard]] std::string_view
-find_password_problem(std::string_view password, std::string_view user,
-                      std::string_view display_name = {});
+/// Validates a new password. The error is user-facing. A password must be 8 to
+/// 256 bytes after normalisation, and must not be a common word, a simple
+/// pattern or the user's name (NIST SP 800-63B, section 5.1.1.2). Do not call
+/// at login: existing passwords stay valid.
+expected<void> validate_password(std::string_view password,
+                                 std::string_view user,
+                                 std::string_view display_name = {});
 
 /// Returns a salted hash in libsodium's string format, or an empty string if
 /// memory runs out. Deliberately takes 64 MiB and about 50 ms, so never call it

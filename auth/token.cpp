@@ -426,7 +426,7 @@ errc token_authority::open(std::string_view token, unix_ms now,
   }
   // Accept only our algorithm, whatever the header names (RFC 8725, 3.1).
   if (jwt_get_alg(found.get()) != JWT_ALG_HS256
-      || text_in(found, "iss") != own_issuer || !find_mistyped(found).empty())
+      || text_in(found, "iss") != own_issuer || !check_claim_types(found))
     return errc::bad_token;
   // libjwt returns -1 for an absent claim, which becomes 0. The upper bound
   // (the year 33658) keeps times from overflowing as milliseconds.
@@ -466,13 +466,14 @@ bool replace_private_file(const std::filesystem::path& file,
   return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
 }
 
-std::string store_secret(const std::filesystem::path& file,
-                         std::string_view bytes) {
+expected<void> store_secret(const std::filesystem::path& file,
+                            std::string_view bytes) {
   if (!key_ring::has_valid_size(bytes.size()))
-    return failure(file, "the new signing key data has an invalid size");
-  return replace_private_file(file, bytes)
-           ? std::string{}
-           : failure(file, std::strerror(errno));
+    return unexpected{
+      failure(file, "the new signing key data has an invalid size")};
+  if (!replace_private_file(file, bytes))
+    return unexpected{failure(file, std::strerror(errno))};
+  return {};
 }
 
 expected<std::string> load_secret(const std::filesystem::path& file) {
@@ -501,8 +502,8 @@ expected<std::string> load_or_create_secret(const std::filesystem::path& file) {
     return load_secret(file);
   std::string fresh(key_ring::key_bytes, '\0');
   randombytes_buf(fresh.data(), fresh.size());
-  if (auto error = store_secret(file, fresh); !error.empty())
-    return unexpected{std::move(error)};
+  if (const auto stored = store_secret(file, fresh); !stored)
+    return unexpected{stored.error()};
   return fresh;
 }
 

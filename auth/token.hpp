@@ -30,9 +30,9 @@ load_or_create_secret(const std::filesystem::path& file);
 load_secret(const std::filesystem::path& file);
 
 /// Replaces the signing key file with `bytes` received from the cluster (mode
-/// 0600, synced). Returns an error message, or an empty string on success.
-[[nodiscard]] std::string store_secret(const std::filesystem::path& file,
-                                       std::string_view bytes);
+/// 0600, synced).
+expected<void> store_secret(const std::filesystem::path& file,
+                            std::string_view bytes);
 
 /// Atomically replaces `file`: writes a temporary file with mode 0600, then
 /// syncs and renames it. On failure, returns false and sets errno.

@@ -108,11 +108,8 @@ private:
       load_scheduler(*this);
       set("caf.scheduler.max-threads", 1);
       set("caf.scheduler.max-throughput", 64);
-      problem = configure_remoting(*this, options);
-      if (!problem.empty())
-        throw std::runtime_error{problem};
+      configure_remoting(*this, options).value();
     }
-    std::string problem;
   };
 
   frame_counter others_;

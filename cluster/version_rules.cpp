@@ -11,24 +11,25 @@ namespace caucus::cluster {
 
 namespace {} // namespace
 
-std::string find_link_refusal(link_end one, link_end other) {
+expected<void> check_link_versions(link_end one, link_end other) {
   if (other.node < one.node)
     std::swap(one, other);
   const auto& cluster
     = one.cluster.version < other.cluster.version ? other.cluster : one.cluster;
   for (const auto& end : {one, other})
     if (auto why = find_incompatibility(end.program, cluster); !why.empty())
-      return node_label(end.node) + ' ' + why;
+      return unexpected{node_label(end.node) + ' ' + why};
   if (one.program.shards != other.program.shards)
-    return node_label(one.node) + " has " + std::to_string(one.program.shards)
-           + " shards, but " + node_label(other.node) + " has "
-           + std::to_string(other.program.shards);
+    return unexpected{node_label(one.node) + " has "
+                      + std::to_string(one.program.shards) + " shards, but "
+                      + node_label(other.node) + " has "
+                      + std::to_string(other.program.shards)};
   if (std::max(one.program.lowest, other.program.lowest)
       > std::min(one.program.highest, other.program.highest))
-    return node_label(one.node) + " supports " + describe_versions(one.program)
-           + ", but " + node_label(other.node) + " supports "
-           + describe_versions(other.program)
-           + ": they have no version in common";
+    return unexpected{
+      node_label(one.node) + " supports " + describe_versions(one.program)
+      + ", but " + node_label(other.node) + " supports "
+      + describe_versions(other.program) + ": they have no version in common"};
   return {};
 }
 

@@ -4,6 +4,7 @@
 
 #include "cluster/operator_rules.hpp"
 #include "model/version.hpp"
+#include "support/expected.hpp"
 
 #include <functional>
 #include <map>
@@ -17,9 +18,9 @@ struct link_end {
   cluster_format cluster{}; // the latest cluster format known to the node
 };
 
-/// Returns a human-readable reason why the two nodes are incompatible, or an
-/// empty string if they may connect. Both ends compute the same text.
-[[nodiscard]] std::string find_link_refusal(link_end one, link_end other);
+/// Fails with a human-readable reason if the two nodes are incompatible. Both
+/// ends compute the same text.
+expected<void> check_link_versions(link_end one, link_end other);
 
 /// The formats that each node's binary supports. Contains only the nodes that
 /// have reported since they last connected.

@@ -1,6 +1,8 @@
 // Helpers that throw an error message as an exception.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <stdexcept>
 #include <string>
 
@@ -12,7 +14,13 @@ namespace caucus {
   throw std::runtime_error{why};
 }
 
-/// Calls `stop_with` unless `error` is empty. `where` prefixes the message.
+/// Calls `stop_with` if `result` is an error. `where` prefixes the message.
+inline void stop_if(const expected<void>& result,
+                    const std::string& where = {}) {
+  if (!result)
+    stop_with(where + result.error());
+}
+
 inline void stop_if(const std::string& error, const std::string& where = {}) {
   if (!error.empty())
     stop_with(where + error);

@@ -15,6 +15,7 @@
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "storage/apply/access_rules.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -23,17 +24,18 @@ namespace caucus {
 
 namespace {
 
-/// Validates a registration. Returns a user-facing error message, or an empty
-/// string. With an account activation link (`is_invited`), the username may be
-/// any valid user id, such as that of an imported user.
-std::string_view credentials_fault(const net::credentials& who,
-                                   bool is_invited) {
+/// Validates a registration. The error is user-facing. With an account
+/// activation link (`is_invited`), the username may be any valid user id, such
+/// as that of an imported user.
+expected<void> validate_registration(const net::credentials& who,
+                                     bool is_invited) {
   if (!(is_invited ? valid_user_id(who.user) : valid_own_name(who.user)))
-    return "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
-           "with a letter or digit";
+    return unexpected{
+      "`user` must be 1 to 64 characters from a-z 0-9 _ . - and start "
+      "with a letter or digit"};
   if (who.name.size() > limits::name_bytes_max)
-    return "`name` must be at most 64 characters";
-  return auth::find_password_problem(who.password, who.user, who.name);
+    return unexpected{"`name` must be at most 64 characters"};
+  return auth::validate_password(who.password, who.user, who.name);
 }
 
 class hasher_state {
@@ -106,8 +108,8 @@ private:
       if (who.invite.empty())
         co_return AWAIT(register_without_link(who));
     }
-    if (const auto fault = credentials_fault(who, false); !fault.empty())
-      co_return error_with(errc::bad_request, fault);
+    if (const auto valid = validate_registration(who, false); !valid)
+      co_return error_with(errc::bad_request, valid.error());
     co_return AWAIT(who.setup.empty() ? register_by_invite(steps_, who)
                                       : register_first_operator(steps_, who));
   }
@@ -119,8 +121,8 @@ private:
                  && steps_.tokens().verify_activation(
                       who.activation, user, services_->now(), &row.invited_ms)
                       == errc::none;
-    if (const auto fault = credentials_fault(who, row.claims); !fault.empty())
-      co_return error_with(errc::bad_request, fault);
+    if (const auto valid = validate_registration(who, row.claims); !valid)
+      co_return error_with(errc::bad_request, valid.error());
     if (services_->settings.get().invites.mode == registration::invite
         && !row.claims)
       co_return error_with(
@@ -320,10 +322,10 @@ private:
     if (!checked.is_right)
       co_return refuse_password(checked);
     const auto profile = AWAIT(steps_.read_user(who.user));
-    if (const auto problem = auth::find_password_problem(
+    if (const auto valid = auth::validate_password(
           request.new_password, who.user.value(), profile.name);
-        !problem.empty())
-      co_return error_with(errc::bad_request, problem);
+        !valid)
+      co_return error_with(errc::bad_request, valid.error());
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
     // Retry only if the command was certainly not applied. After an

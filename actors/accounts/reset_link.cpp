@@ -84,17 +84,17 @@ account_task follow_reset_link(account_steps& steps,
   const auto credentials = AWAIT(steps.require_credentials(link.user));
   const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));
-  if (!storage::refusal_of_reset(row, credentials, by_operator).empty())
+  if (!storage::check_may_reset(row, credentials, by_operator))
     co_return reset_is_gone();
   if (!request.password) {
     auto answer = account_success(link.user);
     answer.reset_by = link.by;
     co_return answer;
   }
-  if (const auto problem = auth::find_password_problem(
-        *request.password, link.user.value(), row.name);
-      !problem.empty())
-    co_return error_with(errc::bad_request, problem);
+  if (const auto valid
+      = auth::validate_password(*request.password, link.user.value(), row.name);
+      !valid)
+    co_return error_with(errc::bad_request, valid.error());
   const auto check = AWAIT(second_factor_check::of_code(
     steps, credentials, request.otp, first_factor::reset_link));
   if (!check.has_passed())

@@ -36,10 +36,12 @@ task<apply_result> commit_deferred(caf::scheduled_actor* self,
 template <class T>
 void respond_to(caf::typed_response_promise<T> to, task<T> work) {
   std::move(work).then([to](caf::expected<T> result) mutable {
-    if (result)
-      to.deliver(std::move(*result));
-    else
+    if (!result)
       to.deliver(error_with(code_of(result), text_of(result.error())));
+    else if constexpr (std::is_void_v<T>)
+      to.deliver();
+    else
+      to.deliver(std::move(*result));
   });
 }
 

@@ -125,10 +125,10 @@ task<frame::reply> user_commands::on(caller call,
     co_return error_with(errc::forbidden,
                          "this push service is not configured on the server");
   if (kind == push_kind::webhook || kind == push_kind::webpush)
-    if (const auto fault = outbound::find_url_error(request.device.target,
-                                                    settings.push_private);
-        !fault.empty())
-      co_return error_with(errc::bad_request, "`url` " + fault);
+    if (const auto valid
+        = outbound::validate_url(request.device.target, settings.push_private);
+        !valid)
+      co_return error_with(errc::bad_request, "`url` " + valid.error());
   co_return AWAIT(commit_and_confirm(
     call, register_device{call.user, request.device, call.provenance,
                           services_->now(), request.by_token}));

@@ -66,10 +66,9 @@ private:
       return done(account_failure(
         errc::bad_request, "user: must be 1 to 64 characters from a-z 0-9 _ . "
                            "- and start with a letter or a digit"));
-    if (const auto problem
-        = auth::find_password_problem(who.password, who.user);
-        !problem.empty())
-      return done(account_failure(errc::bad_request, std::string{problem}));
+    if (const auto valid = auth::validate_password(who.password, who.user);
+        !valid)
+      return done(account_failure(errc::bad_request, valid.error()));
     take_turn(from, std::move(done), [this, who] {
       const auto hash = auth::hash_password(who.password);
       if (hash.empty()) // out of memory

@@ -65,8 +65,8 @@ int refuse_to_start(std::string_view why) {
 
 /// Returns the exit code of --check-config.
 int report_dry_run(const config& settings) {
-  if (const auto error = dry_run(settings); !error.empty())
-    return refuse_to_start(error);
+  if (const auto valid = dry_run(settings); !valid)
+    return refuse_to_start(valid.error());
   std::cout << "The configuration is valid. Not checked: the database, port "
                "availability, file and backup storage, and remote services.\n"
             << "Resources: "
@@ -91,9 +91,9 @@ int await_signal(const node& self, bool& has_announced) {
 /// notifies systemd that the client port is open. Call only once.
 void announce_port(const node& self, const config& settings) {
   const auto here = join_address({reachable_host(settings.host), self.port()});
-  if (const auto why = leave_address(settings.data, self.scheme() + here);
-      !why.empty())
-    spdlog::warn("msg=address_not_left reason=\"{}\"", why);
+  if (const auto written = leave_address(settings.data, self.scheme() + here);
+      !written)
+    spdlog::warn("msg=address_not_left reason=\"{}\"", written.error());
   notify_service_ready();
 }
 
@@ -149,10 +149,10 @@ int run_node(node& self, const config& settings) {
     has_waited = true;
     announce_port(self, settings);
   };
-  if (auto error = self.start({on_waiting, stopped}); !error.empty()) {
+  if (const auto started = self.start({on_waiting, stopped}); !started) {
     if (!asked)
-      return refuse_to_start(error);
-    spdlog::info("msg=stopped reason=\"{}\"", error);
+      return refuse_to_start(started.error());
+    spdlog::info("msg=stopped reason=\"{}\"", started.error());
     return 0;
   }
   log_limits(settings);

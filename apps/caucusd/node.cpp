@@ -82,10 +82,7 @@ constexpr std::uint32_t come_back_ms = 1000;
 /// How long clients have to respond to the close frame.
 constexpr auto close_grace = 2s;
 
-caf::actor_system_config& configure(caf::actor_system_config& cfg,
-                                    const config& settings,
-                                    const remoting_options& remoting,
-                                    std::string& problem) {
+void configure_actors(caf::actor_system_config& cfg, const config& settings) {
   load_scheduler(cfg);
   cfg.set("caf.scheduler.max-threads", settings.sizes.worker_threads);
   cfg.set("caf.scheduler.max-throughput", limits::actor_messages_per_turn);
@@ -98,9 +95,6 @@ caf::actor_system_config& configure(caf::actor_system_config& cfg,
             "replica", "log_writer", "applier", "reader", "relay", "broker",
             "link", "accounts", "outbox_worker", "pusher", "webhooks",
             "checker", "relying_party", "transfers"});
-  if (settings.cluster.listen)
-    problem = configure_remoting(cfg, remoting);
-  return cfg;
 }
 
 /// Logs failed cluster port handshakes. Rate-limited, because unauthenticated
@@ -230,13 +224,16 @@ remoting_options remoting_of(const cluster_config& cluster) {
 
 node::node(config options, std::unique_ptr<storage::database> db)
   : options_(std::move(options)), remoting_(remoting_of(options_.cluster)),
-    db_(std::move(db)), server_(std::make_unique<net::server>(
-                          make_server_options(), frontend_,
-                          [this](std::string_view path) {
-                            return find_asset(path, services_->settings);
-                          })),
-    system_(std::make_unique<caf::actor_system>(
-      configure(caf_config_, options_, remoting_, remoting_problem_))) {}
+    db_(std::move(db)),
+    server_(std::make_unique<net::server>(
+      make_server_options(), frontend_, [this](std::string_view path) {
+        return find_asset(path, services_->settings);
+      })) {
+  configure_actors(caf_config_, options_);
+  if (options_.cluster.listen)
+    remoting_configured_ = configure_remoting(caf_config_, remoting_);
+  system_ = std::make_unique<caf::actor_system>(caf_config_);
+}
 
 net::server_options node::make_server_options() const {
   return {options_.host,
@@ -265,7 +262,7 @@ struct node::found_on_disk {
   std::vector<shard_log> logs{}; // by shard
 };
 
-std::string node::start(const wait_hooks& hooks) {
+expected<void> node::start(const wait_hooks& hooks) {
   found_on_disk found;
   try {
     port_ = server_->bind().value();
@@ -275,7 +272,7 @@ std::string node::start(const wait_hooks& hooks) {
     start_rollback_detector();
   } catch (const std::exception& why) {
     close_cluster_port();
-    return why.what();
+    return unexpected{why.what()};
   }
   start_all(std::move(found));
   for (const auto& replica : services_->actors.replicas)

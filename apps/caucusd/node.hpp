@@ -29,6 +29,7 @@
 #include "net/socket/server.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/search/node_index.hpp"
+#include "support/expected.hpp"
 
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
@@ -64,9 +65,9 @@ public:
   node& operator=(const node&) = delete;
 
   /// Joins or bootstraps a cluster if the data directory is new, starts the
-  /// actors, and then serves clients. On failure, returns an error message, and
-  /// `stop` must not be called.
-  [[nodiscard]] std::string start(const wait_hooks& hooks);
+  /// actors, and then serves clients. After a failure, `stop` must not be
+  /// called.
+  expected<void> start(const wait_hooks& hooks);
 
   /// Transfers shard leadership, disconnects clients and stops the actors.
   /// Takes a few seconds at most. The destructor closes the database.
@@ -107,7 +108,7 @@ private:
 
   // Defined in node_join.cpp.
   void find_identity(const wait_hooks& hooks);
-  std::string check_folder();
+  expected<void> check_folder();
   void start_discovery();
   void open_cluster_port();
   void close_cluster_port();
@@ -175,7 +176,7 @@ private:
   config options_;
   identity identity_;
   remoting_options remoting_;
-  std::string remoting_problem_; // error message, or empty
+  expected<void> remoting_configured_; // `start` reports the error
   std::unique_ptr<storage::database> db_;
   std::unique_ptr<search::node_index> index_;
   std::optional<refreshed_text> store_sizes_; // set by `start`

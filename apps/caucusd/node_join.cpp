@@ -14,6 +14,7 @@
 #include "auth/signed_codes.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
+#include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
 #include <caf/scoped_actor.hpp>
@@ -89,28 +90,29 @@ std::string node::data_folder() const {
 }
 
 /// Loads the stored identity. Returns an error if the options conflict with it.
-std::string node::check_folder() {
-  if (auto error = load_identity(db_->node(), identity_); !error.empty())
-    return error;
+expected<void> node::check_folder() {
+  if (auto loaded = load_identity(db_->node(), identity_); !loaded)
+    return loaded;
   if (!identity_.node) {
-    const auto error = problem_of_fresh(options_.cluster);
-    return error.empty() ? forget_groups(db_->log()) : error;
+    if (auto valid = validate_new_node(options_.cluster); !valid)
+      return valid;
+    return forget_groups(db_->log());
   }
   const auto self = *identity_.node;
   const auto name = "node " + std::to_string(self.value());
   if (!options_.cluster.listen
       && options_.node.value_or(self.value()) != self.value())
-    return "belongs to " + name + ", not to node "
-           + std::to_string(*options_.node);
+    return unexpected{"belongs to " + name + ", not to node "
+                      + std::to_string(*options_.node)};
   const auto* row = cluster::find_node(identity_.map, self);
   if (row != nullptr && row->state == node_state::removed)
-    return name
-           + " was removed from its cluster: start with an empty data "
-             "directory";
+    return unexpected{
+      name
+      + " was removed from its cluster: start with an empty data directory"};
   if (!options_.cluster.listen && knows_others(identity_.map, self))
-    return name
-           + " belongs to a cluster with other nodes: set "
-             "--cluster-secret-file";
+    return unexpected{name
+                      + " belongs to a cluster with other nodes: set "
+                        "--cluster-secret-file"};
   if (identity_.cluster != cluster_id{})
     return {};
   identity_.cluster = cluster_id{random_number()}; // id was lost in a repair
@@ -139,8 +141,8 @@ void node::start_discovery() {
 /// gains an unreachable member. Until `open_cluster`, the port serves only the
 /// bootstrap handshake.
 void node::open_cluster_port() {
-  stop_if(problem_of(remoting_));
-  stop_if(remoting_problem_);
+  stop_if(validate_remoting(remoting_));
+  stop_if(remoting_configured_);
   lock_down(*system_);
   const auto folder = join_attempt(db_->node());
   if (folder == 0)
@@ -303,18 +305,19 @@ node::make_settings(std::shared_ptr<const auth::token_authority> tokens,
 
 bool node::reload() {
   bool has_files = false;
-  const auto tell = [&has_files](const char* part, const std::string& error) {
-    has_files = true;
-    if (error.empty())
-      spdlog::info("msg={}_reloaded", part);
-    else
-      spdlog::error("msg={}_kept reason=\"{}\"", part, error);
-  };
+  const auto tell
+    = [&has_files](const char* part, const expected<void>& reloaded) {
+        has_files = true;
+        if (reloaded)
+          spdlog::info("msg={}_reloaded", part);
+        else
+          spdlog::error("msg={}_kept reason=\"{}\"", part, reloaded.error());
+      };
   if (options_.access.tls()) {
-    const auto error = server_->reload_tls();
-    if (error.empty())
+    const auto reloaded = server_->reload_tls();
+    if (reloaded)
       certificates_.read("client", options_.access.tls_cert);
-    tell("certificate", error);
+    tell("certificate", reloaded);
   }
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     tell("metrics_token", frontend_.load_metrics_token(file));
@@ -326,12 +329,14 @@ bool node::reload() {
          }))
     try {
       settings_->reload();
-      tell("key_files",
-           settings_->get().is_single
-             ? ""
-             : "in a cluster, update key files with `caucus admin settings`");
+      if (settings_->get().is_single)
+        tell("key_files", {});
+      else
+        tell("key_files",
+             unexpected{
+               "in a cluster, update key files with `caucus admin settings`"});
     } catch (const bad_setting& why) {
-      tell("key_files", why.what());
+      tell("key_files", unexpected{why.what()});
     }
   return has_files;
 }

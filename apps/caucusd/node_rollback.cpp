@@ -49,8 +49,9 @@ void node::write_disk_reports(std::stop_token stop) {
             || status.space_level == disk_space_level::exhausted))
       continue;
     saved = std::move(report);
-    if (auto why = save_disk_report(db_->node(), saved, is_last); !why.empty())
-      die("msg=disk_report_not_saved error=\"" + why + '"', false);
+    if (const auto written = save_disk_report(db_->node(), saved, is_last);
+        !written)
+      die("msg=disk_report_not_saved error=\"" + written.error() + '"', false);
   }
   if (saved.quarantine == cluster::quarantine_cause::none)
     return;

@@ -44,19 +44,20 @@ std::set<user_id> find_spellings(const user_id& id,
 /// Rejects a new account if a disabled account, or one that was created in
 /// advance and is still unclaimed, has a similar id. The message omits that id,
 /// which may be a colleague's email address.
-std::string refusal_of_new_account(const newcomer& person,
-                                   const std::vector<user_row>& found) {
+expected<void> check_new_account(const newcomer& person,
+                                 const std::vector<user_row>& found) {
   for (const auto& row : found)
     for (const auto& alias : person.aliases)
       if ((row.unclaimed || row.disabled) && !row.removal
           && resembles(row.user.value(), alias))
-        return "An account with a username similar to " + local_part(alias)
-               + (row.disabled
-                    ? " is disabled. If it is not yours, ask the operator for "
-                      "an activation link."
-                    : " exists, but this login does not prove that it is "
-                      "yours. The operator can send you an activation link, or "
-                      "correct user= and trust_user=.");
+        return unexpected{
+          "An account with a username similar to " + local_part(alias)
+          + (row.disabled
+               ? " is disabled. If it is not yours, ask the operator for "
+                 "an activation link."
+               : " exists, but this login does not prove that it is "
+                 "yours. The operator can send you an activation link, or "
+                 "correct user= and trust_user=.")};
   return {};
 }
 
@@ -78,21 +79,21 @@ bool may_belong_to(const newcomer& person, const user_id& account) {
 }
 
 newcomer choose_account(newcomer person, const std::vector<user_row>& found) {
-  if (!person.refusal.empty())
+  if (!person.admission)
     return person;
   auto& id = person.ids.front();
   const auto spellings = find_spellings(id, found);
   if (!person.is_vouched || spellings.empty()) {
-    person.refusal = refusal_of_new_account(person, found);
+    person.admission = check_new_account(person, found);
     return person;
   }
   person.needs_invite = false; // an existing account counts as an invitation
   if (spellings.size() == 1)
     id = *spellings.begin();
   else if (!spellings.contains(id))
-    person.refusal
-      = "Several accounts differ from " + id.value()
-        + " only in case. Ask the operator for an activation link.";
+    person.admission
+      = unexpected{"Several accounts differ from " + id.value()
+                   + " only in case. Ask the operator for an activation link."};
   return person;
 }
 

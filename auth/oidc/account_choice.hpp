@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/conversations/message.hpp"
+#include "support/expected.hpp"
 
 #include <string>
 #include <vector>
@@ -18,8 +19,9 @@ struct newcomer {
   /// Usernames under which the user may have been imported. They do not prove
   /// ownership of an account, and may be empty strings.
   std::vector<std::string> aliases{};
-  // A user-facing rejection reason. If empty, `ids` has at least one entry.
-  std::string refusal{};
+  /// The error is a user-facing rejection reason. Without an error, `ids` has
+  /// at least one entry.
+  expected<void> admission{};
 };
 
 /// Returns the terms to search for in the user directory. Pass the results to

@@ -48,7 +48,7 @@ void add_claims(const options& settings, const claim_set& more, person& known) {
   if (claims.has(settings.admin_claim))
     known.is_admin
       = claims.has_value(settings.admin_claim, settings.admin_value);
-  known.refusal = refusal_of_claims(settings.rules, claims);
+  known.admission = check_claims(settings.rules, claims);
 }
 
 /// Reads the user id from the provider's claims. Used with `trust_user=true`.
@@ -59,9 +59,10 @@ expected<std::string> read_trusted_id(const options& settings,
   if (id.empty())
     return unexpected{describe_missing_claim(claims, name)};
   if (const auto at = id.find('@'); at != id.npos || name == "email") {
-    if (auto why = refusal_of_address(settings.rules, claims, name);
-        !why.empty())
-      return unexpected{std::move(why)};
+    if (const auto verified
+        = check_email_verified(settings.rules, claims, name);
+        !verified)
+      return unexpected{verified.error()};
     id = ascii_lowercase(id);
     if (settings.strips_domain && at != id.npos
         && id.substr(at + 1) == settings.rules.domains)
@@ -216,8 +217,7 @@ check_id_token(const options& settings, const std::vector<issuer_key>& keys,
 
 bool lacks_claims(const options& settings, const person& known) {
   return make_plain_id(known.user).empty() || known.name.empty()
-         || !known.refusal.empty()
-         || !describe_newcomer(settings, known).refusal.empty()
+         || !known.admission || !describe_newcomer(settings, known).admission
          || (!settings.admin_value.empty() && !known.is_admin.has_value());
 }
 
@@ -250,7 +250,7 @@ newcomer describe_newcomer(const options& settings, const person& known) {
     if (const auto id = read_trusted_id(settings, claims))
       result.ids = {user_id{*id}};
     else
-      result.refusal = id.error();
+      result.admission = unexpected{id.error()};
     return result;
   }
   std::string plain;

@@ -47,7 +47,7 @@ struct person {
   std::string user{};
   std::string name{};
   std::optional<bool> is_admin{};
-  std::string refusal{}; // why the login is denied; empty if it is allowed
+  expected<void> admission{}; // the error says why the login is denied
   claim_set claims{};
 };
 

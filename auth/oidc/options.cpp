@@ -23,9 +23,9 @@ expected<options> parse_options(std::string_view text) {
                              {"trust_user", &settings.trusts_user},
                              {"strip_domain", &settings.strips_domain},
                              {"invite", &settings.needs_invite}};
-  if (auto error = read_option_fields(text, fields, settings.rules);
-      !error.empty())
-    return unexpected{std::move(error)};
+  if (const auto parsed = read_option_fields(text, fields, settings.rules);
+      !parsed)
+    return unexpected{parsed.error()};
   if (settings.issuer.empty() || settings.client_id.empty())
     return unexpected{"requires issuer=URL and client_id="};
   // Credentials in the issuer URL would leak into logs and the settings list.

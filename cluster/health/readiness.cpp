@@ -3,6 +3,7 @@
 
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 
@@ -21,22 +22,23 @@ bool is_cut_off(const readiness_facts& facts) {
          && 2 * facts.shards_led <= limits::shard_count;
 }
 
-/// Returns why the node is not ready, or an empty string if it is ready.
-std::string find_readiness_obstacle(const readiness_facts& facts) {
+/// The error says why the node is not ready.
+expected<void> check_can_serve(const readiness_facts& facts) {
   if (facts.is_draining)
-    return "draining";
+    return unexpected{"draining"};
   if (is_cut_off(facts))
-    return "partitioned from most nodes";
+    return unexpected{"partitioned from most nodes"};
   // A single-node cluster has no peers to catch up with, so it is ready as soon
   // as it leads every shard.
   const bool leads_all = facts.nodes == 1 && facts.has_heard_controller
                          && facts.shards_led == limits::shard_count;
   if (facts.has_caught_up || leads_all)
     return {};
-  return facts.nodes_reached == facts.nodes
-           ? "catching up"
-           : "catching up; a node that started with an empty data directory "
-             "also waits until the nodes that are down return or are replaced";
+  return unexpected{
+    facts.nodes_reached == facts.nodes
+      ? "catching up"
+      : "catching up; a node that started with an empty data directory "
+        "also waits until the nodes that are down return or are replaced"};
 }
 
 /// Whether a node that started with an empty disk must wait until a dead voter
@@ -58,13 +60,14 @@ bool awaits_dead_voter(const group_condition& group, const cluster_map& map,
 readiness evaluate_readiness(const readiness_facts& facts) {
   if (!facts.quarantine.empty())
     return {false, facts.quarantine};
-  auto text = find_readiness_obstacle(facts);
+  const auto serving = check_can_serve(facts);
   // A stalled disk counts only if a peer is healthy, or there are no peers.
   // Overload can stall all disks at once, which must not take every node out of
   // the load balancer.
   const bool is_stalled_alone
     = facts.has_stalled_disk && (facts.nodes == 1 || facts.has_healthy_peer);
-  const bool is_ready = text.empty() && !is_stalled_alone;
+  const bool is_ready = serving && !is_stalled_alone;
+  auto text = serving.error_or("");
   const auto add = [&text](const std::string& phrase) {
     text += (text.empty() ? "" : "; ") + phrase;
   };

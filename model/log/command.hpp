@@ -637,7 +637,7 @@ struct log_out_user {
 };
 
 /// Stores a password reset link in the user's shard, replacing any earlier
-/// link. See `refusal_of_reset` for when this fails with `forbidden`.
+/// link. See `check_may_reset` for when this fails with `forbidden`.
 struct start_reset {
   static constexpr unsigned wire_id = 46;
 

@@ -107,7 +107,7 @@ struct discovery::impl {
     return interfaces;
   }
 
-  [[nodiscard]] std::string open_multicast() {
+  expected<void> open_multicast() {
     namespace mc = asio::ip::multicast;
     const auto& [group_text, port] = *options.multicast;
     try {
@@ -123,8 +123,8 @@ struct discovery::impl {
       socket.non_blocking(true);
       return {};
     } catch (const boost::system::system_error& error) {
-      return "multicast " + group_text + ':' + std::to_string(port) + ": "
-             + error.code().message();
+      return unexpected{"multicast " + group_text + ':' + std::to_string(port)
+                        + ": " + error.code().message()};
     }
   }
 
@@ -240,10 +240,10 @@ discovery::~discovery() {
     impl_->thread.join();
 }
 
-std::string discovery::start() {
+expected<void> discovery::start() {
   if (impl_->options.multicast) {
-    if (auto error = impl_->open_multicast(); !error.empty())
-      return error;
+    if (auto opened = impl_->open_multicast(); !opened)
+      return opened;
     impl_->receive();
   }
   impl_->watch_interfaces();

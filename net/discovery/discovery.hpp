@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "support/expected.hpp"
 #include "support/host_port.hpp"
 
 #include <chrono>
@@ -53,9 +54,8 @@ public:
   discovery(const discovery&) = delete;
   discovery& operator=(const discovery&) = delete;
 
-  /// Returns an error message if the multicast socket cannot be opened,
-  /// otherwise an empty string.
-  [[nodiscard]] std::string start();
+  /// Fails if the multicast socket cannot be opened.
+  expected<void> start();
 
   /// This node's advertised HOST:PORT, which `found` filters out. It may change
   /// when the first peer is discovered, or when the machine's addresses change.

@@ -25,8 +25,7 @@ void write_route_field(const route_field& field, std::string_view value,
                        json_fields& put) {
   if (field.is_list)
     put.entry(field.name, std::vector{value});
-  else if (!field.is_text
-           && find_json_error(value, limits::json_depth_max - 1).empty())
+  else if (!field.is_text && validate_json(value, limits::json_depth_max - 1))
     put.entry(field.name, raw_json{value});
   else
     put.entry(field.name, value);
@@ -100,29 +99,29 @@ void route_collector::finish_command(std::string_view op) {
   ++index_;
 }
 
-std::string_view read_route_fields(const http_request& request,
-                                   const command_route& route,
-                                   std::string& json, bool reads_query) {
+expected<std::string> read_route_fields(const http_request& request,
+                                        const command_route& route,
+                                        bool reads_query) {
   constexpr auto no_object = "the body must be a JSON object";
-  json = "{";
+  std::string json = "{";
   json_fields put{json};
   if (reads_query && !write_query(route, request.target, put))
-    return "the query is malformed";
+    return unexpected{"the query is malformed"};
   if (request.method != http_method::get && !request.body.empty()) {
-    if (!find_json_error(request.body, limits::json_depth_max).empty())
-      return no_object;
+    if (!validate_json(request.body, limits::json_depth_max))
+      return unexpected{no_object};
     const auto body = json_root(request.body);
     if (body.kind != json_kind::object)
-      return no_object;
+      return unexpected{no_object};
     if (json_walk{body}.next())
       put.inner(body.raw);
   }
   // If a JSON key occurs twice, the last value wins. Path parameters are
   // written last, so that the body cannot override them.
   if (!write_path(route, path_of(request.target), put))
-    return "the path is malformed";
+    return unexpected{"the path is malformed"};
   json.push_back('}');
-  return {};
+  return json;
 }
 
 } // namespace caucus::net

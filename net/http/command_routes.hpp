@@ -4,6 +4,7 @@
 
 #include "model/contract/visitor.hpp"
 #include "net/http/http_message.hpp"
+#include "support/expected.hpp"
 #include "support/type_list.hpp"
 
 namespace caucus::net {
@@ -72,11 +73,9 @@ template <class List>
 }
 
 /// Merges the query parameters, the body (except for GET) and the path
-/// parameters into the object `json`, without validating the fields. Returns an
-/// error message, or an empty string on success.
-[[nodiscard]] std::string_view read_route_fields(const http_request& request,
-                                                 const command_route& route,
-                                                 std::string& json,
-                                                 bool reads_query);
+/// parameters into one JSON object, without validating the fields.
+expected<std::string> read_route_fields(const http_request& request,
+                                        const command_route& route,
+                                        bool reads_query);
 
 } // namespace caucus::net

@@ -113,7 +113,7 @@ expected<hook_payload> read_hook_payload(std::string_view body) {
   const auto message = json_view::parse(json);
   if (!message.is(json_kind::object))
     return unexpected{"send a JSON object, or a form with one in `payload`"};
-  if (!find_json_error(message.raw(), limits::hook_json_depth_max).empty())
+  if (!validate_json(message.raw(), limits::hook_json_depth_max))
     return unexpected{"the JSON is nested too deeply"};
   const slack_names names{.user = [](const std::string& id) {
     return valid_own_name(id) ? id : std::string{};

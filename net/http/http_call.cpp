@@ -68,19 +68,17 @@ bool read_wait(std::string_view seconds, std::chrono::milliseconds& out) {
 }
 
 /// Converts the request's fields into a JSON command, which `decode_frame`
-/// validates later. Returns an error message, or an empty string on success.
-std::string_view read_fields(const http_request& request,
-                             const command_route& wanted,
-                             http_command& command) {
-  std::string fields;
-  if (const auto why = read_route_fields(request, wanted, fields,
-                                         request.method == http_method::get);
-      !why.empty())
-    return why;
-  if (contradicts(json_root(fields), request.as))
-    return two_users;
+/// validates later.
+expected<void> read_fields(const http_request& request,
+                           const command_route& wanted, http_command& command) {
+  const auto fields
+    = read_route_fields(request, wanted, request.method == http_method::get);
+  if (!fields)
+    return unexpected{fields.error()};
+  if (contradicts(json_root(*fields), request.as))
+    return unexpected{two_users};
   auto& text = command.text;
-  text = begin_command(request.as, json_root(fields));
+  text = begin_command(request.as, json_root(*fields));
   // If a JSON key occurs twice, the last value wins. So the request's own
   // fields cannot override the ones below.
   json_fields put{text};
@@ -91,7 +89,7 @@ std::string_view read_fields(const http_request& request,
     for (json_walk walk{json_root(text)}; walk.next();)
       if (json_key_is(walk.key(), "wait_s")
           && !read_wait(walk.value().raw, command.wait))
-        return "`wait_s` must be a non-negative integer";
+        return unexpected{"`wait_s` must be a non-negative integer"};
   return {};
 }
 
@@ -158,11 +156,11 @@ parsed_http_command read_http_command(const http_request& request) {
               "put `as` in the request body, or use the `Caucus-User` header")};
   http_command command{
     std::string{bearer_token(request.authorization)}, {}, {}};
-  const auto why = found->op.empty()
-                     ? command.batch.emplace().read(request.body, request.as)
-                     : read_fields(request, *found, command);
-  if (!why.empty())
-    return {.refusal = http_error(errc::bad_request, why)};
+  const auto parsed = found->op.empty()
+                        ? command.batch.emplace().read(request.body, request.as)
+                        : read_fields(request, *found, command);
+  if (!parsed)
+    return {.refusal = http_error(errc::bad_request, parsed.error())};
   if (command.token.empty())
     return {.refusal = http_error(errc::bad_token, {})};
   command.reads_feed
@@ -201,13 +199,12 @@ reply_view read_reply(std::string_view frame) noexcept {
 
 // -- command batches ----------------------------------------------------------
 
-std::string_view command_batch::read(std::string_view body,
-                                     std::string_view as) {
+expected<void> command_batch::read(std::string_view body, std::string_view as) {
   // Ignore excessive nesting and out-of-range numbers (`flaws`) here:
   // `decode_frame` reports them for the individual command.
   json_flaws flaws;
-  if (!find_json_error(body, limits::json_depth_max + 1, flaws).empty())
-    return "the body must be a JSON object or an array of objects";
+  if (!validate_json(body, limits::json_depth_max + 1, flaws))
+    return unexpected{"the body must be a JSON object or an array of objects"};
   const auto root = json_root(body);
   is_list_ = root.kind == json_kind::array;
   if (!is_list_) {
@@ -216,10 +213,12 @@ std::string_view command_batch::read(std::string_view body,
   }
   for (json_walk walk{root}; walk.next();) {
     if (items_.size() == limits::frame_commands_max)
-      return "too many commands in one request";
+      return unexpected{"too many commands in one request"};
     add(walk.value(), as);
   }
-  return items_.empty() ? "the command array is empty" : "";
+  if (items_.empty())
+    return unexpected{"the command array is empty"};
+  return {};
 }
 
 void command_batch::add(json_value command, std::string_view as) {

@@ -6,6 +6,7 @@
 #include "net/session/frame_sink.hpp"
 #include "net/session/session_events.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "support/expected.hpp"
 
 #include <chrono>
 #include <cstddef>
@@ -34,8 +35,8 @@ struct reply_view {
 /// unique internal one.
 class command_batch {
 public:
-  /// Returns an error message for the whole request, or an empty string.
-  std::string_view read(std::string_view body, std::string_view as);
+  /// An error rejects the whole request.
+  expected<void> read(std::string_view body, std::string_view as);
 
   /// Returns the next commands to run, as one frame. Empty if none remain, or
   /// if the next command must wait for an in-flight paginated command.

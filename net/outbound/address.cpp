@@ -1,6 +1,7 @@
 // Validates the destinations of outbound requests, to prevent server-side
 // request forgery (SSRF).
 #include "net/outbound/sender.hpp"
+#include "support/expected.hpp"
 #include "support/ip_ranges.hpp"
 #include "support/parsed_url.hpp"
 
@@ -76,21 +77,21 @@ std::string find_push_service(const std::string& url) {
   return {};
 }
 
-std::string find_url_error(const std::string& url, bool private_addresses) {
+expected<void> validate_url(const std::string& url, bool private_addresses) {
   const bool plain = private_addresses && url.starts_with("http://");
   if (!plain && !url.starts_with("https://"))
-    return "must begin with https://";
+    return unexpected{"must begin with https://"};
   const auto parsed = parse_url(url);
   if (!parsed)
-    return "is malformed: " + parsed.error();
+    return unexpected{"is malformed: " + parsed.error()};
   if (parsed->has_credentials || url.find(' ') != std::string::npos)
-    return "must not contain credentials or spaces";
+    return unexpected{"must not contain credentials or spaces"};
   if (parsed->port == "0")
-    return "must not use port 0";
+    return unexpected{"must not use port 0"};
   if (url.find('#') != std::string::npos)
-    return "must not have a fragment";
+    return unexpected{"must not have a fragment"};
   if (!private_addresses && is_private_host(*parsed))
-    return "points to a private network address";
+    return unexpected{"points to a private network address"};
   return {};
 }
 
@@ -112,7 +113,7 @@ std::optional<web_address> resolve_link(const std::string& link,
 bool uses_proxy(const sender_options& options, const std::string& url,
                 bool is_operator_url) {
   if (options.proxy.url.empty()
-      || !find_url_error(url, options.private_addresses()).empty())
+      || !validate_url(url, options.private_addresses()))
     return false;
   const auto host = parse_url(url)->bracketed_host();
   if (!options.proxy.is_used_for(host))

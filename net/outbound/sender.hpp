@@ -3,6 +3,7 @@
 #pragma once
 
 #include "model/limits/push.hpp"
+#include "support/expected.hpp"
 #include "support/outbound_proxy.hpp"
 
 #include <chrono>
@@ -96,11 +97,9 @@ struct sender_options {
 /// domain. Otherwise returns an empty string.
 [[nodiscard]] std::string find_push_service(const std::string& url);
 
-/// Validates an outbound URL. Returns an error message, or an empty string if
-/// the URL is allowed. Checks only literal IP addresses: the sender checks host
-/// names after resolving them.
-[[nodiscard]] std::string find_url_error(const std::string& url,
-                                         bool private_addresses);
+/// Validates an outbound URL. Checks only literal IP addresses: the sender
+/// checks host names after resolving them.
+expected<void> validate_url(const std::string& url, bool private_addresses);
 
 struct web_address {
   std::string url{};

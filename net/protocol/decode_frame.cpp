@@ -4,6 +4,7 @@
 #include "net/protocol/field_decoder.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <array>
@@ -109,14 +110,15 @@ bool is_list(std::string_view frame) noexcept {
   return start != std::string_view::npos && frame[start] == '[';
 }
 
-/// Returns the first encoding error within `command`, or an empty string.
-std::string_view flaw_of(json_value command, std::string_view json,
-                         const json_flaws& flaws) {
+/// Fails with the first encoding error within `command`.
+expected<void, std::string_view> check_encoding(json_value command,
+                                                std::string_view json,
+                                                const json_flaws& flaws) {
   const auto start = static_cast<std::size_t>(command.raw.data() - json.data());
   const auto found = std::ranges::lower_bound(flaws, start, {}, &json_flaw::at);
-  return found != flaws.end() && found->at < start + command.raw.size()
-           ? found->why
-           : std::string_view{};
+  if (found != flaws.end() && found->at < start + command.raw.size())
+    return unexpected{found->why};
+  return {};
 }
 
 /// Rejects a command beyond the limit on commands per WebSocket message. There
@@ -137,21 +139,21 @@ frame::incoming decode_frame(std::string_view text) {
   const auto depth_max = limits::json_depth_max + (is_list(text) ? 1 : 0);
   std::string json;
   json_flaws flaws;
-  std::string_view fault;
+  expected<void, std::string_view> parsed;
   if (is_cbor_frame(text)) {
-    fault = cbor_to_json(text, depth_max, json, flaws);
+    parsed = cbor_to_json(text, depth_max, json, flaws);
     text = json;
   } else {
-    fault = find_json_error(text, depth_max, flaws);
+    parsed = validate_json(text, depth_max, flaws);
   }
-  if (!fault.empty())
-    return {
-      frame::bad_command{{}, errc::bad_request, std::string{fault}, true}};
+  if (!parsed)
+    return {frame::bad_command{
+      {}, errc::bad_request, std::string{parsed.error()}, true}};
   const auto read = [&](json_value command) {
-    const auto flaw = flaw_of(command, text, flaws);
-    return flaw.empty()
-             ? read_command(command)
-             : bad(rid_of(command), errc::bad_request, std::string{flaw});
+    const auto valid = check_encoding(command, text, flaws);
+    return valid ? read_command(command)
+                 : bad(rid_of(command), errc::bad_request,
+                       std::string{valid.error()});
   };
   const auto root = json_root(text);
   if (root.kind != json_kind::array)

@@ -46,7 +46,7 @@ field_reader::field_reader(json_value object) noexcept {
 }
 
 field_reader field_reader::of_body(std::string_view body) {
-  if (find_json_error(body, limits::json_depth_max).empty())
+  if (validate_json(body, limits::json_depth_max))
     if (const auto root = json_root(body); root.kind == json_kind::object)
       return field_reader{root};
   field_reader in{json_value{}};

@@ -234,10 +234,10 @@ struct server::impl {
         });
   }
 
-  std::string listen(server* owner) {
+  expected<void> listen(server* owner) {
     if (uses_tls())
-      if (auto error = keys.load(options.tls); !error.empty())
-        return error;
+      if (auto loaded = keys.load(options.tls); !loaded)
+        return loaded;
     auto host = options.host;
     if (host.size() > 2 && host.starts_with('[') && host.ends_with(']'))
       host = host.substr(1, host.size() - 2);
@@ -245,11 +245,14 @@ struct server::impl {
     const auto found = tcp::resolver{io(0).context()}.resolve(
       host, std::to_string(options.port), tcp::resolver::passive, error);
     if (error)
-      return "cannot resolve " + options.host + ": " + error.message();
+      return unexpected{"cannot resolve " + options.host + ": "
+                        + error.message()};
     client_port.emplace(threads, gauge, guard, options.connections_max);
     error = owner != nullptr ? client_port->share(*owner->impl_->client_port)
                              : client_port->open(found.begin()->endpoint());
-    return error ? text_of(options, error) : std::string{};
+    if (error)
+      return unexpected{text_of(options, error)};
+    return {};
   }
 
   void launch(std::size_t index) {
@@ -293,15 +296,14 @@ server::~server() {
 expected<std::uint16_t> server::bind(server* owner) {
   auto& in = *impl_;
   in.is_temporary = owner != nullptr;
-  auto error = in.listen(owner);
-  if (!error.empty()) {
+  if (const auto listening = in.listen(owner); !listening) {
     in.client_port.reset();
-    return unexpected{std::move(error)};
+    return unexpected{listening.error()};
   }
   return in.client_port->port();
 }
 
-std::string server::reload_tls() {
+expected<void> server::reload_tls() {
   return impl_->keys.load(impl_->options.tls);
 }
 

@@ -69,9 +69,9 @@ public:
   /// after one response, and `stop` waits for requests that have yet to arrive.
   [[nodiscard]] expected<std::uint16_t> bind(server* owner = nullptr);
 
-  /// Reloads the certificate and key for new connections. On failure, returns
-  /// an error message and keeps the current certificate.
-  [[nodiscard]] std::string reload_tls();
+  /// Reloads the certificate and key for new connections. On failure, keeps the
+  /// current certificate.
+  expected<void> reload_tls();
 
   /// Updates the limits and allowed origins for future requests. Thread safe.
   void set_rules(const client_limits& limits, allowed_origins origins);

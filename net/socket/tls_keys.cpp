@@ -46,23 +46,23 @@ std::string openssl_failure(const std::string& problem) {
   return text;
 }
 
-std::string tls_keys::load(const tls_files& files) {
+expected<void> tls_keys::load(const tls_files& files) {
   ERR_clear_error();
   std::shared_ptr<SSL_CTX> context{SSL_CTX_new(TLS_server_method()),
                                    &SSL_CTX_free};
   if (!context || !configure_tls(context.get()))
-    return openssl_failure("cannot set up TLS");
+    return unexpected{openssl_failure("cannot set up TLS")};
   if (SSL_CTX_use_certificate_chain_file(context.get(),
                                          files.certificate.c_str())
       != 1)
-    return openssl_failure("cannot use the certificate in "
-                           + files.certificate);
+    return unexpected{
+      openssl_failure("cannot use the certificate in " + files.certificate)};
   // This also fails if the key does not belong to the certificate.
   if (SSL_CTX_use_PrivateKey_file(context.get(), files.key.c_str(),
                                   SSL_FILETYPE_PEM)
       != 1)
-    return openssl_failure("cannot use the key in " + files.key + " with "
-                           + files.certificate);
+    return unexpected{openssl_failure("cannot use the key in " + files.key
+                                      + " with " + files.certificate)};
   std::lock_guard guard{mutex_};
   context_ = std::move(context);
   return {};

@@ -1,6 +1,8 @@
 // Loads the TLS certificate for the client port.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <memory>
 #include <mutex>
 #include <string>
@@ -23,9 +25,8 @@ struct tls_files {
 class tls_keys {
 public:
   /// Loads the certificate and key for new connections, which require TLS 1.2
-  /// or later with forward secrecy. On failure, returns an error message and
-  /// keeps the previous certificate.
-  [[nodiscard]] std::string load(const tls_files& files);
+  /// or later with forward secrecy. On failure, keeps the previous certificate.
+  expected<void> load(const tls_files& files);
 
   /// Null until `load` has succeeded once.
   [[nodiscard]] std::shared_ptr<ssl_ctx_st> get() const;

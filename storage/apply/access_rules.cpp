@@ -4,66 +4,72 @@
 
 namespace caucus::storage {
 
-std::string_view refusal_of_reset(const user_row& row,
-                                  const credentials_row& credentials,
-                                  bool by_operator) {
+expected<void> check_may_reset(const user_row& row,
+                               const credentials_row& credentials,
+                               bool by_operator) {
   // If an account was never activated or has lost its login method, its owner
   // cannot log in and would not notice a takeover. So only operators may reset
   // its password.
   const bool awaits_owner = row.unclaimed || credentials.reset_ms != 0;
   if (awaits_owner && !by_operator)
-    return "only operators may grant access to an account that has no login "
-           "method";
+    return unexpected{
+      "only operators may grant access to an account that has no login "
+      "method"};
   // API key users, SSO users and backend-managed users have no password.
   if (!awaits_owner && credentials.password_hash.empty())
-    return "this user does not log in with a password";
+    return unexpected{"this user does not log in with a password"};
   if (row.disabled)
-    return "this user is disabled";
+    return unexpected{"this user is disabled"};
   if (!by_operator && (row.role != user_role::member || credentials.was_admin))
-    return "only operators may reset the password of an admin, or of a former "
-           "admin";
+    return unexpected{
+      "only operators may reset the password of an admin, or of a former "
+      "admin"};
   return {};
 }
 
-std::string_view refusal_of_logout(const user_row& row,
-                                   const credentials_row& credentials,
-                                   bool by_operator) {
+expected<void> check_may_log_out(const user_row& row,
+                                 const credentials_row& credentials,
+                                 bool by_operator) {
   if (credentials.tokens.issuer == key_issuer())
-    return "an API key cannot be logged out: an operator must remove the key";
+    return unexpected{
+      "an API key cannot be logged out: an operator must remove the key"};
   if (row.is_operator && !by_operator)
-    return "only operators may log out an operator";
+    return unexpected{"only operators may log out an operator"};
   return {};
 }
 
-std::string_view refusal_of_put(const user_row& row,
+expected<void> check_may_update(const user_row& row,
                                 const credentials_row& credentials,
                                 const put_user& command, bool sets_password) {
   const bool promotes
     = command.role == user_role::admin || command.is_operator == true;
   if (promotes && credentials.reset_by_admin)
-    return "the admin who reset this password may know it: an operator must "
-           "first send this user a reset link";
+    return unexpected{
+      "the admin who reset this password may know it: an operator must "
+      "first send this user a reset link"};
   if (!command.by_operator) {
     if (command.is_operator)
-      return "only operators may set `operator`";
+      return unexpected{"only operators may set `operator`"};
     const bool changes_access
       = sets_password || command.role.value_or(row.role) != row.role
         || command.disabled.value_or(row.disabled) != row.disabled;
-    return row.is_operator && changes_access
-             ? "only operators may change an operator's access"
-             : "";
+    if (row.is_operator && changes_access)
+      return unexpected{"only operators may change an operator's access"};
+    return {};
   }
   if (command.is_operator != true)
     return {};
   if (command.role.value_or(user_role::admin) != user_role::admin)
-    return "an operator is always an admin";
+    return unexpected{"an operator is always an admin"};
   // An operator's account must have a password. Otherwise a backend or an
   // identity provider could log in as that operator.
   if (credentials.password_hash.empty())
-    return "only a user who logs in with a password can be an operator";
+    return unexpected{
+      "only a user who logs in with a password can be an operator"};
   if (!keys_behind_login(row.grants, command.now_ms).empty())
-    return "this password was set through an API key: send this user a reset "
-           "link first";
+    return unexpected{
+      "this password was set through an API key: send this user a reset "
+      "link first"};
   return {};
 }
 

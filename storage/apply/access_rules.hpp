@@ -5,6 +5,7 @@
 
 #include "model/log/command.hpp"
 #include "storage/format/records.hpp"
+#include "support/expected.hpp"
 
 #include <string_view>
 
@@ -13,24 +14,23 @@ namespace caucus::storage {
 inline constexpr std::string_view reset_link_is_gone
   = "This link has been used, or is no longer valid. Ask for a new one.";
 
-// Each `refusal_of_*` function returns the message for a `forbidden` error, or
-// an empty string if the action is allowed.
+// Each `check_may_*` function fails with the message for a `forbidden` error.
 
 /// Checks whether this user's password may be reset. Runs when a password reset
 /// link is created, and again when it is used.
-[[nodiscard]] std::string_view
-refusal_of_reset(const user_row& row, const credentials_row& credentials,
-                 bool by_operator);
+expected<void> check_may_reset(const user_row& row,
+                               const credentials_row& credentials,
+                               bool by_operator);
 
-[[nodiscard]] std::string_view
-refusal_of_logout(const user_row& row, const credentials_row& credentials,
-                  bool by_operator);
+expected<void> check_may_log_out(const user_row& row,
+                                 const credentials_row& credentials,
+                                 bool by_operator);
 
 /// Checks whether an account update is allowed. Only promotions, and changes to
 /// an operator's account, can be rejected here.
-[[nodiscard]] std::string_view
-refusal_of_put(const user_row& row, const credentials_row& credentials,
-               const put_user& command, bool sets_password);
+expected<void> check_may_update(const user_row& row,
+                                const credentials_row& credentials,
+                                const put_user& command, bool sets_password);
 
 // -- two-factor authentication (2FA) ------------------------------------------
 

@@ -367,10 +367,10 @@ struct account_commands : state_machine {
     if (row.removal)
       return refused(errc::conflict,
                      "this user was deleted, and the id cannot be reused");
-    if (const auto why
-        = refusal_of_put(row, account.credentials, command, sets_password);
-        !why.empty())
-      return refused(errc::forbidden, std::string{why});
+    if (const auto allowed
+        = check_may_update(row, account.credentials, command, sets_password);
+        !allowed)
+      return refused(errc::forbidden, allowed.error());
     // A bot account must not become a human's account, or vice versa.
     if (is_service != (row.role == user_role::service))
       return refused(
@@ -585,10 +585,10 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    if (const auto why = refusal_of_logout(account.row, account.credentials,
-                                           command.by_operator);
-        !why.empty())
-      return refused(errc::forbidden, std::string{why});
+    if (const auto allowed = check_may_log_out(account.row, account.credentials,
+                                               command.by_operator);
+        !allowed)
+      return refused(errc::forbidden, allowed.error());
     auto result = on(end_all_tokens{command.user, command.now_ms});
     result.units = result.outbox_rows * account.row.conversations.all;
     return result;
@@ -600,10 +600,10 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
-    if (const auto why = refusal_of_reset(account.row, account.credentials,
-                                          command.by_operator);
-        !why.empty())
-      return refused(errc::forbidden, std::string{why});
+    if (const auto allowed = check_may_reset(account.row, account.credentials,
+                                             command.by_operator);
+        !allowed)
+      return refused(errc::forbidden, allowed.error());
     account.drop_reset_link();
     account.credentials.reset = command.reset;
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
@@ -622,9 +622,8 @@ struct account_commands : state_machine {
       return {}; // hashes are salted, so an equal hash means a retry
     const auto reset = account.credentials.reset;
     if (!reset || reset->link != link || is_fenced(reset->provenance)
-        || !refusal_of_reset(account.row, account.credentials,
-                             command.by_operator)
-              .empty())
+        || !check_may_reset(account.row, account.credentials,
+                            command.by_operator))
       return refused(errc::forbidden, std::string{reset_link_is_gone});
     if (!account.row.unclaimed) // setting the first password is not a reset
       account.row.last_reset = password_reset{link.by, command.now_ms,

@@ -8,6 +8,7 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/apply/state_machine.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -376,34 +377,35 @@ struct conversation_commands : state_machine {
         if (at.is_admin())
           return {};
       }
-      if (const auto why = explain_exclusion(at.conv->row, command, user);
-          !why.empty())
+      if (const auto allowed = check_may_rejoin(at.conv->row, command, user);
+          !allowed)
         return refused(errc::forbidden,
                        "Only an admin can add "
                          + (user == command.from ? "you" : user.value())
-                         + " to this group" + why);
+                         + " to this group" + allowed.error());
     }
     return {};
   }
 
-  /// Returns why only an admin may add the user, as the end of an error
-  /// message. Returns an empty string if no ban, moderation timeout or rejoin
-  /// limit applies.
-  std::string explain_exclusion(const conversation_row& group,
-                                const add_people& command,
-                                const user_id& user) {
+  /// Fails if a ban, moderation timeout or rejoin limit applies, so that only
+  /// an admin may add the user. The error is the end of an error message.
+  expected<void> check_may_rejoin(const conversation_row& group,
+                                  const add_people& command,
+                                  const user_id& user) {
     const auto now_ms = time_of_entry(command);
     mute_row former;
     if (!view_.read(keys_.mute(group.conv, user), former))
       return {};
     if (former.was_removed)
-      return ": removed members are banned.";
+      return unexpected{": removed members are banned."};
     if (now_ms < former.until_ms)
-      return ": timed-out users cannot rejoin until the timeout ends.";
+      return unexpected{
+        ": timed-out users cannot rejoin until the timeout ends."};
     const std::chrono::hours wait(limits::read_only_return_hours.in(version_));
     if (is_silenced(group, command, user)
         && now_ms - former.returned_ms < in_ms(wait))
-      return ": users with read-only access can rejoin only once a day.";
+      return unexpected{
+        ": users with read-only access can rejoin only once a day."};
     return {};
   }
 

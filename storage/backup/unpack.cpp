@@ -6,6 +6,7 @@
 #include "storage/files/marker.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/rocks/database.hpp"
+#include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
 #include <filesystem>
@@ -60,9 +61,10 @@ bool is_deleted_upload(storage::state_store& tables, const stored_file& file) {
   return !row || row->is_released();
 }
 
-/// Restores one uploaded file. Returns an error message if it is corrupt.
-std::string unpack_file(repository& from, shard_id shard,
-                        const stored_file& file, const std::string& uploads) {
+/// Restores one uploaded file. Fails if it is corrupt.
+expected<void> unpack_file(repository& from, shard_id shard,
+                           const stored_file& file,
+                           const std::string& uploads) {
   // Prevent path traversal: an unencrypted backup can be forged.
   if (file.name.find('/') != file.name.npos)
     throw damage{"a file name in the backup", false};
@@ -73,7 +75,7 @@ std::string unpack_file(repository& from, shard_id shard,
       out << from.read(path_of(shard, piece));
   } catch (const damage& found) {
     std::filesystem::remove(path);
-    return std::string{"an uploaded file is lost: "} + found.what();
+    return unexpected{std::string{"an uploaded file is lost: "} + found.what()};
   }
   if (!out.flush())
     throw std::runtime_error{"cannot write " + path};
@@ -99,9 +101,9 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
       const auto restore_file = [&](const stored_file& file) {
         if (is_deleted_upload(db.state(), file))
           return;
-        if (const auto line = unpack_file(from, shard, file, uploads);
-            !line.empty())
-          on_damage.file(line);
+        if (const auto unpacked = unpack_file(from, shard, file, uploads);
+            !unpacked)
+          on_damage.file(unpacked.error());
       };
       from.for_each_file(shard, index.files, restore_file);
       for (const auto& file : index.new_files)

@@ -113,11 +113,12 @@ public:
       const auto page = perform(call);
       if (!page.ok())
         return failure(page.problem);
-      std::vector<std::string> listed;
-      if (!read_s3_listing(page.bytes, path, listed, next))
-        return failure(url() + ": the server's object listing is malformed");
+      auto listing = read_s3_listing(page.bytes, path);
+      if (!listing)
+        return failure(url() + ": " + listing.error());
+      next = listing->next;
       try {
-        for (auto& name : listed)
+        for (auto& name : listing->names)
           push_checked(names, std::move(name));
       } catch (const memory_shortage& error) {
         return failure(url() + ": " + error.what());

@@ -43,20 +43,25 @@ std::string make_list_query(std::string_view prefix, std::string_view next) {
          + "delimiter=%2F&list-type=2&prefix=" + url_encoded(prefix);
 }
 
-bool read_s3_listing(std::string_view body, std::string_view folder,
-                     std::vector<std::string>& names, std::string& next) {
+expected<s3_listing> read_s3_listing(std::string_view body,
+                                     std::string_view folder) {
   auto paths = find_elements(body, "Key");
   for (const auto subfolder : find_elements(body, "CommonPrefixes"))
     for (const auto path : find_elements(subfolder, "Prefix"))
       paths.push_back(path.substr(0, path.size() - 1));
+  s3_listing listing;
   for (const auto path : paths)
     if (path.starts_with(folder) && path != folder)
-      names.emplace_back(path.substr(folder.size()));
+      listing.names.emplace_back(path.substr(folder.size()));
   const auto truncated = find_elements(body, "IsTruncated");
   const auto tokens = find_elements(body, "NextContinuationToken");
   const bool is_last = !truncated.empty() && truncated.front() == "false";
-  next = is_last || tokens.empty() ? std::string_view{} : tokens.front();
-  return is_last || !next.empty();
+  if (is_last)
+    return listing;
+  if (tokens.empty() || tokens.front().empty())
+    return unexpected{"the server's object listing is malformed"};
+  listing.next = tokens.front();
+  return listing;
 }
 
 result read_s3_answer(long status, std::string body) {

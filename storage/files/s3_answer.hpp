@@ -2,6 +2,7 @@
 #pragma once
 
 #include "storage/files/file_store.hpp"
+#include "support/expected.hpp"
 
 #include <string_view>
 #include <vector>
@@ -19,12 +20,14 @@ result read_s3_answer(long status, std::string body);
 [[nodiscard]] std::string make_list_query(std::string_view prefix,
                                           std::string_view next);
 
-/// Appends the listed names, relative to `folder`, and sets `next` to the
-/// continuation token (empty after the last page). Returns false if the body is
-/// not a listing, or is truncated without a token.
-[[nodiscard]] bool read_s3_listing(std::string_view body,
-                                   std::string_view folder,
-                                   std::vector<std::string>& names,
-                                   std::string& next);
+/// One page of a bucket listing.
+struct s3_listing {
+  std::vector<std::string> names; // relative to the listed directory
+  std::string next; // the continuation token; empty on the last page
+};
+
+/// Fails if the body is not a listing, or is truncated without a token.
+expected<s3_listing> read_s3_listing(std::string_view body,
+                                     std::string_view folder);
 
 } // namespace caucus::files

@@ -6,6 +6,7 @@
 #include "storage/files/digest.hpp"
 #include "storage/files/folder.hpp"
 #include "storage/files/store_url.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -37,31 +38,34 @@ bool has_seen(const store_report& report, const std::string& id) {
   return std::ranges::count(report.seen, id) > 0;
 }
 
-/// Returns why the cluster cannot migrate its uploads to the file store whose
-/// ownership marker is `found`, or an empty string if it can.
-std::string validate_move(const move_files& request, const store_layout& layout,
-                          const marker& found, const std::string& owner) {
+/// Fails if the cluster cannot migrate its uploads to the file store whose
+/// ownership marker is `found`.
+expected<void> validate_move(const move_files& request,
+                             const store_layout& layout, const marker& found,
+                             const std::string& owner) {
   const auto& url = request.to.url;
   const auto known = std::ranges::find(layout, found.id, &store_row::id);
   const bool is_last = !layout.empty() && known == layout.end() - 1;
   if (found.owner == no_owner || (known != layout.end() && !is_last))
-    return url
-           + " is a backup or a previous file store: choose an empty location";
+    return unexpected{
+      url + " is a backup or a previous file store: choose an empty location"};
   if (found.owner != owner && !request.takes_over)
-    return foreign_problem(url);
+    return unexpected{foreign_problem(url)};
   if (is_last && known->access.url != url && !request.takes_over)
-    return url
-           + " is the current file store under another URL, or a copy of it. "
-             "If it contains all files, add --take-over";
+    return unexpected{
+      url
+      + " is the current file store under another URL, or a copy of it. "
+        "If it contains all files, add --take-over"};
   if (is_last || layout.empty())
     return {};
   if (is_bucket(layout.back().access.url))
-    return "files can be migrated only from a directory, but the current file "
-           "store is a bucket";
-  return layout.size() < limits::stores_max
-           ? ""
-           : "too many file migrations are in progress; wait for them to "
-             "finish";
+    return unexpected{
+      "files can be migrated only from a directory, but the current file "
+      "store is a bucket"};
+  if (layout.size() >= limits::stores_max)
+    return unexpected{
+      "too many file migrations are in progress; wait for them to finish"};
+  return {};
 }
 
 } // namespace
@@ -305,9 +309,9 @@ result store_manager::prepare_move(const move_files& request,
                        + marker_name);
     found = {random_hex(), view_.owner};
   }
-  if (auto why = validate_move(request, layout, found, view_.owner);
-      !why.empty())
-    return failure(std::move(why));
+  if (const auto valid = validate_move(request, layout, found, view_.owner);
+      !valid)
+    return failure(valid.error());
   if (auto written = write_marker(*target, {found.id, view_.owner});
       !written.ok())
     return written;

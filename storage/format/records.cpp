@@ -78,10 +78,12 @@ std::string encode_fact(std::string_view bytes) {
               fact_version);
 }
 
-bool decode_fact(std::string_view value, std::string& bytes) {
+std::optional<std::string> decode_fact(std::string_view value) {
   byte_reader from{unseal(value, fact_version).value_or("")};
-  bytes = from.bytes();
-  return from.done();
+  std::string bytes{from.bytes()};
+  if (!from.done())
+    return std::nullopt;
+  return bytes;
 }
 
 std::uint64_t message_hash(std::string_view body,

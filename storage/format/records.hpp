@@ -544,6 +544,7 @@ template <class Row>
 
 /// Encodes a value for the `node` column family, such as the schema version.
 [[nodiscard]] std::string encode_fact(std::string_view bytes);
-[[nodiscard]] bool decode_fact(std::string_view value, std::string& bytes);
+/// Returns nullopt if the value is corrupt.
+[[nodiscard]] std::optional<std::string> decode_fact(std::string_view value);
 
 } // namespace caucus::storage

@@ -308,15 +308,16 @@ private:
   /// Writes the schema version again if it was damaged.
   static void repair_schema(const rocks_handles& fresh) {
     std::string value;
-    std::string version;
-    if (!fresh.db->Get({}, fresh.node, schema_key(), &value).ok()
-        || !decode_fact(value, version))
+    const bool is_stored
+      = fresh.db->Get({}, fresh.node, schema_key(), &value).ok();
+    const auto version = is_stored ? decode_fact(value) : std::nullopt;
+    if (!version)
       stop_if(status_of(fresh.db->Put({}, fresh.node, schema_key(),
                                       encode_fact(schema_version))));
-    else if (version != schema_version)
-      stop_if({"the database was written by another version of Caucus (schema "
-               + version + ", this binary requires "
-               + std::string{schema_version} + ")"});
+    else if (*version != schema_version)
+      stop_with("the database was written by another version of Caucus (schema "
+                + *version + ", this binary requires "
+                + std::string{schema_version} + ")");
   }
 
   /// An unreadable range of rows, which affects the shards `first` to `last`.
@@ -336,12 +337,12 @@ private:
 
 } // namespace
 
-repair_report repair(const fs::path& from, const fs::path& to) {
+expected<repair_report> repair(const fs::path& from, const fs::path& to) {
   repair_report report;
   try {
     repairer{from, to}.run(report);
   } catch (const std::exception& e) { // from std::filesystem, or out of memory
-    report.error = e.what();
+    return unexpected{e.what()};
   }
   return report;
 }

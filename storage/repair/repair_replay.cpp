@@ -279,7 +279,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
   for (const auto& one : log.entries) {
     auto entry = read_entry(handles, shard, one.index);
     if (!entry)
-      stop_if({"a Raft log entry can no longer be read"});
+      stop_with("a Raft log entry can no longer be read");
     const apply_request work{shard, {std::move(*entry)}};
     stop_if(writer.apply({&work, 1}, done));
   }

@@ -67,6 +67,16 @@ struct wrong_version : refusal {
   throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
 
+void lock_or_throw(folder_lock& lock, const std::filesystem::path& dir) {
+  const auto locked = lock.take(dir);
+  if (locked)
+    return;
+  const auto& [is_held, detail] = locked.error();
+  if (is_held)
+    throw refusal{"is in use by another node (process " + detail + ")"};
+  throw refusal{"cannot be written: " + detail};
+}
+
 /// Throws if `status` is an error. Call this only once the data directory is
 /// locked and known to be writable, so that most errors indicate corruption.
 void refuse_if(const rocksdb::Status& status) {
@@ -111,8 +121,8 @@ std::optional<std::string> read_fact(const rocks_handles& handles,
   if (status.IsNotFound())
     return std::nullopt;
   refuse_if(status);
-  std::string fact;
-  if (!decode_fact(value, fact))
+  auto fact = decode_fact(value);
+  if (!fact)
     throw refusal{"is damaged: its " + name + " cannot be read"};
   return fact;
 }
@@ -229,8 +239,8 @@ public:
     auto status = handles_.db->Get({}, handles_.node, fact_key(key), &value);
     if (status.IsNotFound())
       return std::nullopt;
-    std::string bytes;
-    if (!status.ok() || !decode_fact(value, bytes))
+    auto bytes = status.ok() ? decode_fact(value) : std::nullopt;
+    if (!bytes)
       fatal("the node's metadata cannot be read");
     return bytes;
   }
@@ -368,14 +378,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     auto why = find_version_problem(dir);
     if (!why.empty())
       throw refusal{why};
-    const bool needs_lock = !options.read_only || folder_lock::was_taken(dir);
-    switch (needs_lock ? lock.take(dir, why) : folder_lock::outcome::taken) {
-      case folder_lock::outcome::taken: break;
-      case folder_lock::outcome::held_by_another:
-        throw refusal{"is in use by another node (process " + why + ")"};
-      case folder_lock::outcome::unwritable:
-        throw refusal{"cannot be written: " + why};
-    }
+    if (!options.read_only || folder_lock::was_taken(dir))
+      lock_or_throw(lock, dir);
   } else if (env == nullptr) {
     memory.reset(rocksdb::NewMemEnv(rocksdb::Env::Default()));
     env = memory.get();

@@ -25,17 +25,15 @@ std::string holder_of(int file) {
 
 } // namespace
 
-folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
-                                       std::string& text) {
+expected<void, folder_lock::failure>
+folder_lock::take(const std::filesystem::path& dir) {
   std::error_code error;
   std::filesystem::create_directories(dir, error);
-  if (error && !std::filesystem::is_directory(dir)) {
-    text = error.message();
-    return outcome::unwritable;
-  }
-  const auto fail = [&text] {
-    text = std::generic_category().message(errno);
-    return outcome::unwritable;
+  if (error && !std::filesystem::is_directory(dir))
+    return unexpected{failure{.detail = error.message()}};
+  const auto fail = [] {
+    return unexpected{
+      failure{.detail = std::generic_category().message(errno)}};
   };
   const auto name = dir / lock_file_name;
   // O_NOFOLLOW prevents a symlink attack: this file is overwritten, possibly by
@@ -47,15 +45,15 @@ folder_lock::outcome folder_lock::take(const std::filesystem::path& dir,
   if (::flock(file_.raw(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK)
       return fail();
-    text = holder_of(file_.raw());
-    return outcome::held_by_another;
+    return unexpected{
+      failure{.is_held = true, .detail = holder_of(file_.raw())}};
   }
   const auto pid = std::to_string(::getpid());
   if (::ftruncate(file_.raw(), 0) != 0
       || ::pwrite(file_.raw(), pid.data(), pid.size(), 0)
            != static_cast<ssize_t>(pid.size()))
     return fail();
-  return outcome::taken;
+  return {};
 }
 
 bool folder_lock::was_taken(const std::filesystem::path& dir) {

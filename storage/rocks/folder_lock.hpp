@@ -1,6 +1,7 @@
 // Prevents two nodes from using the same data directory, even in one process.
 #pragma once
 
+#include "support/expected.hpp"
 #include "support/file.hpp"
 
 #include <filesystem>
@@ -13,11 +14,16 @@ namespace caucus::storage {
 /// locking failed, and proves that the directory is writable.
 class folder_lock {
 public:
-  enum class outcome { taken, held_by_another, unwritable };
+  struct failure {
+    /// Whether the lock has another holder. If not, the directory is
+    /// unwritable.
+    bool is_held = false;
+    /// The holder's process id, or the OS error without the directory's name.
+    std::string detail;
+  };
 
-  /// Takes the lock, creating the directory if necessary. On failure, `text`
-  /// holds the reason, without the directory's name. Call this only once.
-  outcome take(const std::filesystem::path& dir, std::string& text);
+  /// Takes the lock, creating the directory if necessary. Call this only once.
+  expected<void, failure> take(const std::filesystem::path& dir);
 
   /// Whether `dir` has ever been opened for writing. False for a backup.
   [[nodiscard]] static bool was_taken(const std::filesystem::path& dir);

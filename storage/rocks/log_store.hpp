@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/log/log.hpp"
+#include "support/expected.hpp"
 
 #include <cstddef>
 #include <span>
@@ -24,6 +25,13 @@ struct [[nodiscard]] io_status {
   bool damaged = false;
   [[nodiscard]] bool ok() const noexcept { return error.empty(); }
 };
+
+/// For callers that treat corrupt data like any other error.
+inline expected<void> to_expected(const io_status& status) {
+  if (!status.ok())
+    return unexpected{status.error};
+  return {};
+}
 
 /// Advice for the operator of a node whose data is damaged.
 inline constexpr std::string_view damage_advice

@@ -27,10 +27,10 @@ std::string encode_stale_rows(const stale_rows& rows) {
 
 /// Adds a stored record to `rows`. Returns false if the record is corrupt.
 bool merge_stale_record(std::string_view value, stale_rows& rows) {
-  std::string bytes;
-  if (!decode_fact(value, bytes))
+  const auto bytes = decode_fact(value);
+  if (!bytes)
     return false;
-  byte_reader from{bytes};
+  byte_reader from{*bytes};
   for (auto* set : {&rows.keys, &rows.values}) {
     for (auto count = from.u32(); count > 0 && from.ok(); --count) {
       const std::string first{from.bytes()};

@@ -48,13 +48,14 @@ public:
          json_flaws& flaws) noexcept
     : in_(in), depth_max_(depth_max), out_(out), flaws_(flaws) {}
 
-  std::string_view run() {
+  expected<void, std::string_view> run() {
     do {
       if (!value())
-        return "invalid CBOR";
+        return unexpected{"invalid CBOR"};
     } while (!open_.empty());
-    return in_.empty() ? std::string_view{}
-                       : "trailing bytes after the CBOR value";
+    if (!in_.empty())
+      return unexpected{"trailing bytes after the CBOR value"};
+    return {};
   }
 
 private:
@@ -397,8 +398,10 @@ private:
 
 } // namespace
 
-std::string_view cbor_to_json(std::string_view bytes, std::size_t depth_max,
-                              std::string& json, json_flaws& flaws) {
+expected<void, std::string_view> cbor_to_json(std::string_view bytes,
+                                              std::size_t depth_max,
+                                              std::string& json,
+                                              json_flaws& flaws) {
   return reader{bytes, depth_max, json, flaws}.run();
 }
 

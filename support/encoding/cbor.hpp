@@ -4,6 +4,7 @@
 
 #include "support/bytes.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "support/expected.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -20,21 +21,21 @@ namespace caucus {
   return !frame.empty() && (static_cast<unsigned char>(frame[0]) >> 6) == 2;
 }
 
-/// Converts the CBOR value in `bytes` and appends it to `json`. Returns an
-/// error message for invalid CBOR, or an empty string on success.
+/// Converts the CBOR value in `bytes` and appends it to `json`. Fails if the
+/// CBOR is invalid.
 ///
 /// Unsupported values are replaced with null, or "" for keys, and reported in
 /// `flaws`: byte strings, tags, integers beyond 64 bits, NaN, non-string keys,
 /// and values nested deeper than `depth_max`. `undefined` silently becomes
-/// null. As in `find_json_error`, strings are not checked for invalid Unicode.
+/// null. As in `validate_json`, strings are not checked for invalid Unicode.
 /// The output is at most 8 times the size of the input.
-[[nodiscard]] std::string_view cbor_to_json(std::string_view bytes,
-                                            std::size_t depth_max,
-                                            std::string& json,
-                                            json_flaws& flaws);
+expected<void, std::string_view> cbor_to_json(std::string_view bytes,
+                                              std::size_t depth_max,
+                                              std::string& json,
+                                              json_flaws& flaws);
 
 /// Converts JSON to definite-length CBOR. `json` must be server-generated or
-/// validated by `find_json_error`. Integers that fit neither int64 nor uint64
+/// validated by `validate_json`. Integers that fit neither int64 nor uint64
 /// become doubles.
 [[nodiscard]] std::string json_to_cbor(std::string_view json);
 

@@ -29,9 +29,11 @@ public:
           json_flaws& flaws) noexcept
     : text_(text), depth_max_(depth_max), flaws_(flaws) {}
 
-  std::string_view run() {
+  expected<void, std::string_view> run() {
     space();
-    return value() && at_ == text_.size() ? "" : "invalid JSON";
+    if (value() && at_ == text_.size())
+      return {};
+    return unexpected{"invalid JSON"};
   }
 
 private:
@@ -282,15 +284,18 @@ escape read_escape(std::string_view raw) noexcept {
 
 } // namespace
 
-std::string_view find_json_error(std::string_view text, std::size_t depth_max,
-                                 json_flaws& flaws) {
+expected<void, std::string_view>
+validate_json(std::string_view text, std::size_t depth_max, json_flaws& flaws) {
   return checker{text, depth_max, flaws}.run();
 }
 
-std::string_view find_json_error(std::string_view text, std::size_t depth_max) {
+expected<void, std::string_view> validate_json(std::string_view text,
+                                               std::size_t depth_max) {
   json_flaws flaws;
-  const auto fault = find_json_error(text, depth_max, flaws);
-  return fault.empty() && !flaws.empty() ? flaws.front().why : fault;
+  const auto valid = validate_json(text, depth_max, flaws);
+  if (valid && !flaws.empty())
+    return unexpected{flaws.front().why};
+  return valid;
 }
 
 json_value json_root(std::string_view text) noexcept {

@@ -3,6 +3,8 @@
 // surrogates, and do not keep the original bytes.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -22,7 +24,7 @@ enum class json_kind : std::uint8_t {
 };
 
 /// A value's raw JSON, without surrounding whitespace. Create it only from
-/// input that `find_json_error` has accepted: the functions below do not
+/// input that `validate_json` has accepted: the functions below do not
 /// validate it again.
 struct json_value {
   json_kind kind = json_kind::null;
@@ -38,17 +40,15 @@ struct json_flaw {
 
 using json_flaws = std::vector<json_flaw>; // sorted by `at`
 
-/// Validates that `text` is one JSON value. Returns an error message, or an
-/// empty string on success. Does not check strings for invalid Unicode: see
-/// `json_whole`. Values nested deeper than `depth_max`, and numbers outside the
-/// range of a double, are reported in `flaws`.
-[[nodiscard]] std::string_view find_json_error(std::string_view text,
-                                               std::size_t depth_max,
-                                               json_flaws& flaws);
+/// Validates that `text` is one JSON value. Does not check strings for invalid
+/// Unicode: see `json_whole`. Values nested deeper than `depth_max`, and
+/// numbers outside the range of a double, are reported in `flaws`.
+expected<void, std::string_view>
+validate_json(std::string_view text, std::size_t depth_max, json_flaws& flaws);
 
 /// Like the overload above, but also returns an error for excessive nesting or
 /// an out-of-range number.
-[[nodiscard]] std::string_view find_json_error(std::string_view text,
+expected<void, std::string_view> validate_json(std::string_view text,
                                                std::size_t depth_max);
 
 /// The top-level value in `text`, without surrounding whitespace.

@@ -3,14 +3,18 @@
 
 namespace caucus {
 
-json_view json_view::parse(std::string_view text, std::string_view* fault) {
+expected<json_view, std::string_view>
+json_view::try_parse(std::string_view text) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
   if (text.starts_with(byte_order_mark))
     text.remove_prefix(byte_order_mark.size());
-  const auto reason = find_json_error(text, foreign_json_depth_max);
-  if (fault != nullptr)
-    *fault = reason;
-  return reason.empty() ? json_view{json_root(text)} : json_view{};
+  if (const auto valid = validate_json(text, foreign_json_depth_max); !valid)
+    return unexpected{valid.error()};
+  return json_view{json_root(text)};
+}
+
+json_view json_view::parse(std::string_view text) {
+  return try_parse(text).value_or({});
 }
 
 json_view json_view::operator[](std::string_view name) const {

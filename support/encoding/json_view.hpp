@@ -4,6 +4,7 @@
 #pragma once
 
 #include "support/encoding/json_reader.hpp"
+#include "support/expected.hpp"
 
 #include <cstdint>
 #include <iterator>
@@ -25,10 +26,13 @@ public:
   /// Constructs a JSON null.
   json_view() = default;
 
-  /// On a parse error, returns a JSON null and stores the reason in `fault`.
-  [[nodiscard]] static json_view parse(std::string_view text,
-                                       std::string_view* fault = nullptr);
-  static json_view parse(std::string&&, std::string_view* = nullptr) = delete;
+  /// On a parse error, returns a JSON null.
+  [[nodiscard]] static json_view parse(std::string_view text);
+  static json_view parse(std::string&&) = delete;
+
+  /// Like `parse`, but reports a parse error.
+  static expected<json_view, std::string_view> try_parse(std::string_view text);
+  static void try_parse(std::string&&) = delete;
 
   /// Returns an object's field, or a JSON null. Each call scans the object.
   [[nodiscard]] json_view operator[](std::string_view name) const;

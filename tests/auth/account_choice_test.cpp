@@ -67,13 +67,13 @@ void check_login(const options& settings, const expectation& expected) {
   INFO(expected.option, " ", expected.claims);
   const auto known
     = add_userinfo(settings, {"7"}, expected.claims + '}').value();
-  REQUIRE(known.refusal.empty() == expected.is_admitted());
+  REQUIRE(known.admission.has_value() == expected.is_admitted());
   const auto wanted = describe_newcomer(settings, known);
   for (const std::string id : {"ida", "ida@acme.example", "IDA@acme.example"}) {
     CAPTURE(id);
     const auto chosen
       = choose_account(wanted, {{.user = user_id{id}, .unclaimed = true}});
-    const bool gets_in = chosen.refusal.empty();
+    const bool gets_in = chosen.admission.has_value();
     const bool gets_hers
       = gets_in && chosen.is_vouched && chosen.ids.at(0).value() == id;
     REQUIRE(gets_hers == expected.opens(id));

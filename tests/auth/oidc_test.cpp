@@ -57,12 +57,14 @@ TEST_CASE("--oidc refuses mistakes, and a provider without TLS") {
 TEST_CASE_FIXTURE(with_provider, "a rejection names a group overage") {
   settings.rules.group = "chat";
   const auto names_overage = [this](const std::string& fields) {
-    return userinfo(fields).refusal.find("overage") != std::string::npos;
+    return userinfo(fields).admission.error_or("").find("overage")
+           != std::string::npos;
   };
   CHECK(names_overage(R"("_claim_names":{"groups":"src1"})"));
   CHECK(names_overage(R"("hasgroups":true)"));
   CHECK(!names_overage(R"("_claim_names":{"address":"src1"})"));
-  CHECK(userinfo(R"("hasgroups":true,"groups":["chat"])").refusal.empty());
+  CHECK(
+    userinfo(R"("hasgroups":true,"groups":["chat"])").admission.has_value());
 }
 
 TEST_CASE_FIXTURE(with_provider, "the login URL has RFC 7636's challenge") {
@@ -134,7 +136,7 @@ TEST_CASE_FIXTURE(
     = [this](const std::string& first, const std::string& second) {
         return add_userinfo(settings, userinfo(first),
                             R"({"sub":"7",)" + second + '}')
-          ->refusal.empty();
+          ->admission.has_value();
       };
   const std::string verified = R"("email_verified":true)";
   CHECK(is_admitted(R"("email":"x@a")", R"("email":"x@a",)" + verified));

@@ -86,9 +86,9 @@ TEST_CASE("an imported hash of a password that was not normalised works") {
 }
 
 TEST_CASE("a new password is neither common nor the user's name") {
-  const auto problem_of = [](const std::string& password) {
-    return find_password_problem(password, "z.miller@example.org",
-                                 "Zoë Weißmüller");
+  const auto validate = [](const std::string& password) {
+    return validate_password(password, "z.miller@example.org",
+                             "Zoë Weißmüller");
   };
   for (const std::string weak :
        {"password", "Password1!", "P@ssw0rd", "ｐａｓｓｗｏｒｄ",
@@ -96,17 +96,17 @@ TEST_CASE("a new password is neither common nor the user's name") {
         "        ", "123123123", "z.miller@example.org", "Z.Miller2027",
         "liverpool", "Michael1990", "starwars1", "zoe weissmuller",
         "Weißmüller"})
-    CHECK_MESSAGE(!problem_of(weak).empty(), weak);
+    CHECK_MESSAGE(!validate(weak), weak);
   for (const std::string good :
        {"correct horse", "a new password", "zoe rides at dawn", "83920174650",
         "!#%&(*;?+", "正しい馬の電池"})
-    CHECK_MESSAGE(problem_of(good).empty(), good);
+    CHECK_MESSAGE(validate(good), good);
 }
 
 TEST_CASE("the length of a password is checked in its normalised form") {
   const auto is_acceptable = [](const std::string& password) {
-    return find_password_problem(password, "ann").find("bytes")
-           == std::string_view::npos;
+    return validate_password(password, "ann").error_or("").find("bytes")
+           == std::string::npos;
   };
   CHECK(is_acceptable("12345678"));
   CHECK_FALSE(is_acceptable("1234567"));

@@ -19,8 +19,9 @@ std::string refusal_between(program_format one, program_format other,
                             cluster_format heard_by_other = {}) {
   const link_end a{node_id{0}, one, {}};
   const link_end b{node_id{1}, other, heard_by_other};
-  CHECK(find_link_refusal(a, b) == find_link_refusal(b, a));
-  return find_link_refusal(a, b);
+  const auto reason = check_link_versions(a, b).error_or("");
+  CHECK(reason == check_link_versions(b, a).error_or(""));
+  return reason;
 }
 
 struct three_nodes {

@@ -44,7 +44,7 @@ bool may_be_malformed(std::string_view bytes) {
 void compare(std::string_view bytes) {
   std::string json;
   json_flaws flaws;
-  const bool is_cbor = cbor_to_json(bytes, depth_max, json, flaws).empty();
+  const bool is_cbor = cbor_to_json(bytes, depth_max, json, flaws).has_value();
   if (!is_cbor && may_be_malformed(bytes))
     return;
   const auto theirs = read_reference(std::string{bytes});
@@ -53,7 +53,7 @@ void compare(std::string_view bytes) {
           bytes);
   if (!is_good)
     return;
-  require(find_json_error(json, depth_max).empty(), "we make JSON of it",
+  require(validate_json(json, depth_max).has_value(), "we make JSON of it",
           bytes);
   require(read_events(json) == theirs.found, "both read the same values",
           bytes);

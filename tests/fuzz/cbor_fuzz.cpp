@@ -21,23 +21,23 @@ constexpr auto depth = caucus::limits::json_depth_max;
 void check_cbor(std::string_view bytes) {
   std::string json;
   json_flaws flaws;
-  const auto taken = cbor_to_json(bytes, depth, json, flaws).empty();
+  const auto taken = cbor_to_json(bytes, depth, json, flaws).has_value();
   if (json.size() > bytes.size() * 8 + 2)
     std::abort();
   if (!taken)
     return;
   flaws.clear();
   std::string again;
-  if (!find_json_error(json, depth).empty()
-      || !cbor_to_json(json_to_cbor(json), depth, again, flaws).empty()
-      || again != json || !flaws.empty())
+  if (!validate_json(json, depth)
+      || !cbor_to_json(json_to_cbor(json), depth, again, flaws) || again != json
+      || !flaws.empty())
     std::abort();
 }
 
 /// Any valid JSON must convert to CBOR, so that a JSON client's message can
 /// reach a CBOR client.
 void check_json(std::string_view text) {
-  if (find_json_error(text, depth).empty() && json_to_cbor(text).empty())
+  if (validate_json(text, depth) && json_to_cbor(text).empty())
     std::abort();
 }
 

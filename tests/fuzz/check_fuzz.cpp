@@ -15,7 +15,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (verdict && verdict->action == check_action::replace
       && (!verdict->body.starts_with('{')
           || verdict->body.size() > limits::body_bytes_max
-          || !find_json_error(verdict->body, limits::json_depth_max).empty()))
+          || !validate_json(verdict->body, limits::json_depth_max)))
     std::abort();
   return 0;
 }

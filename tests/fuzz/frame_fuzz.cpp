@@ -32,12 +32,12 @@ void check_frame(std::string_view text) {
     if (const auto* good = std::get_if<frame::command>(&one))
       if (const auto* sent = get_if<frame::msg_send>(&good->op))
         if (!json_whole(sent->body)
-            || !find_json_error(sent->body, limits::json_depth_max).empty())
+            || !validate_json(sent->body, limits::json_depth_max))
           std::abort();
   json_flaws deep;
   const auto root = json_root(text);
   if (text.empty() || (text.front() & 0x80) != 0
-      || !find_json_error(text, text.size(), deep).empty()
+      || !validate_json(text, text.size(), deep)
       || root.kind != json_kind::array)
     return;
   std::size_t at = 0;

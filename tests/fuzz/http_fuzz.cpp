@@ -70,7 +70,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)query_field(target, "since");
   (void)accepts_gzip(text);
   (void)bearer_token(text);
-  if (find_json_error(text, limits::json_depth_max).empty())
+  if (validate_json(text, limits::json_depth_max))
     (void)is_empty_page(read_reply(text).ok);
   (void)parse_network(text);
   static const address_rules rules{{*parse_network("10.0.0.0/8")}, {}};

@@ -72,14 +72,13 @@ void import_as_own(const std::string& text) {
   std::istringstream in{text};
   for (const auto* name : {"users.jsonl", "conversations.jsonl", "m"})
     std::getline(in, files[name], '\f');
-  const node_api node{
-    [](const std::string& commands) {
-      caucus::json_flaws flaws;
-      if (!caucus::find_json_error(commands, 100, flaws).empty())
-        std::abort();
-      return "[{}]";
-    },
-    [](const upload_details&, std::istream&) { return "1"; }};
+  const node_api node{[](const std::string& commands) {
+                        caucus::json_flaws flaws;
+                        if (!caucus::validate_json(commands, 100, flaws))
+                          std::abort();
+                        return "[{}]";
+                      },
+                      [](const upload_details&, std::istream&) { return "1"; }};
   const auto open = [&](const std::string& path) {
     return std::make_unique<std::istringstream>(files[path]);
   };

@@ -34,7 +34,7 @@ void compare_writers(std::string_view text, const events& expected) {
 
 void compare(std::string_view text) {
   json_flaws flaws;
-  const bool is_json = find_json_error(text, depth_max, flaws).empty();
+  const bool is_json = validate_json(text, depth_max, flaws).has_value();
   if (is_only_for_reference(text))
     return require(!is_json, "we refuse a byte order mark or null byte", text);
   const reference theirs{text, format::json};
@@ -43,7 +43,7 @@ void compare(std::string_view text) {
   if (!json_whole(text)) {
     require(!theirs.is_accepted, "they refuse a broken character", text);
     const auto recovered = json_sanitized(text);
-    require(find_json_error(recovered, depth_max, flaws).empty()
+    require(validate_json(recovered, depth_max, flaws).has_value()
               && json_whole(recovered),
             "a mended text is JSON without broken characters", text);
     return compare(recovered);

@@ -131,7 +131,7 @@ inline void add_events(json_value value, events& found) {
 }
 
 /// Returns the events that our reader finds in `json`, which must have passed
-/// `find_json_error`.
+/// `validate_json`.
 inline events read_events(std::string_view json) {
   events found;
   add_events(json_root(json), found);

@@ -15,10 +15,10 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   const auto answer = files::read_s3_answer(404, text);
   if (answer.ok() || answer.problem.find_first_of("\"\n") != text.npos)
     std::abort();
-  std::vector<std::string> names;
-  if (std::string next;
-      files::read_s3_listing(text, "a/", names, next)
-      && files::make_list_query("a/", next).find_first_of("# \n") != text.npos)
+  if (const auto listing = files::read_s3_listing(text, "a/");
+      listing
+      && files::make_list_query("a/", listing->next).find_first_of("# \n")
+           != text.npos)
     std::abort();
   return 0;
 }

@@ -9,6 +9,7 @@
 #include "actors/services/requests.hpp"
 #include "auth/oidc/code_flow.hpp"
 #include "model/limits/sign_on.hpp"
+#include "support/expected.hpp"
 
 #include <map>
 #include <utility>
@@ -55,7 +56,7 @@ private:
     for (;;) {
       if (deps_.issuers->jwks_urls().contains(url)) {
         if (mono_now(self_) >= sources_.at(url).stale_at)
-          AWAIT(sources_.at(url).fetches.join());
+          AWAIT_RESULT(sources_.at(url).fetches.join()); // `fetch` logs errors
       } else if (sources_.at(url).fetches.is_idle()) {
         break;
       }
@@ -65,23 +66,28 @@ private:
     failures_.clear(url);
   }
 
-  task<std::string> refetch(std::string url) {
+  task<> refetch(std::string url) {
     if (!sources_.contains(url))
-      co_return "the `jwt-issuer` setting has just changed";
+      return failed_task(error_with(
+        errc::unavailable, "the `jwt-issuer` setting has just changed"));
     if (sources_.at(url).fetches.waiting() >= limits::jwks_waiting_max)
-      co_return "too many tokens are waiting for the issuer's keys";
+      return failed_task(
+        error_with(errc::unavailable,
+                   "too many tokens are waiting for the issuer's keys"));
     // A fetch that is already in flight may precede the key rotation.
-    co_return AWAIT(sources_.at(url).fetches.join_next());
+    return sources_.at(url).fetches.join_next();
   }
 
   /// A failure keeps the cached keys, so that an outage of the issuer does not
   /// invalidate its tokens. An empty JWK set removes all keys.
-  task<std::string> fetch(std::string url) {
+  task<expected<void>> fetch(std::string url) {
     const auto answer = AWAIT(http_.send({.url = url, .is_get = true}));
     if (answer.status != 200)
-      co_return report(url, describe_http_failure("jwks_url", answer));
+      co_return unexpected{
+        report(url, describe_http_failure("jwks_url", answer))};
     if (!auth::claim_set{answer.text}.has("keys"))
-      co_return report(url, "jwks_url: the response is not a JWK set");
+      co_return unexpected{
+        report(url, "jwks_url: the response is not a JWK set")};
     const auto keys = auth::oidc::read_public_keys(answer.text);
     deps_.issuers->set_keys(url, keys);
     sources_.at(url).stale_at = mono_now(self_) + in_ms(limits::jwks_age_max);
@@ -89,7 +95,7 @@ private:
       report(url, "jwks_url has no key for RS256 or ES256");
     else
       failures_.clear(url);
-    co_return std::string{};
+    co_return expected<void>{};
   }
 
   /// Logs `error`, raises a warning and schedules a retry. Returns the message.
@@ -120,9 +126,9 @@ jwks_fetcher_actor spawn_jwks_fetcher(caf::actor_system& system,
 
 task<> refresh_jwks(caf::scheduled_actor* self, const actor_registry& actors,
                     std::string url) {
-  const auto error
+  const auto fetched
     = AWAIT_RESULT(ask(self, actors.jwks_fetcher, fetch_jwks{url}));
-  if (!error || !error->empty())
+  if (!fetched)
     AWAIT(failed_task(error_with(errc::unavailable,
                                  "The token issuer's signing keys could not be "
                                  "fetched. Try again in a moment.")));

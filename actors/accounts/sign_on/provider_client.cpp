@@ -33,29 +33,30 @@ std::string describe_http_failure(const std::string& endpoint,
                                : "status " + std::to_string(answer.status));
 }
 
-task<std::string> shared_fetch::join() {
+task<> shared_fetch::join() {
   auto result = waiting_.emplace_back().get_task();
   if (is_idle())
     run().detach();
   return result;
 }
 
-task<std::string> shared_fetch::join_next() {
-  if (phase_ == phase::fetching) {
-    const auto error = AWAIT(join());
-    if (!error.empty())
-      co_return error;
-  }
-  co_return AWAIT(join());
+task<> shared_fetch::join_next() {
+  if (phase_ == phase::fetching)
+    AWAIT(join()); // the fetch in flight started too early to count
+  AWAIT(join());
 }
 
 task<> shared_fetch::run() {
   while (!waiting_.empty()) {
     phase_ = phase::fetching;
-    const auto error = AWAIT(fetch_());
+    const auto fetched = AWAIT(fetch_());
     phase_ = phase::pausing;
-    for (const auto& caller : std::exchange(waiting_, {}))
-      caller.succeed(error);
+    for (const auto& caller : std::exchange(waiting_, {})) {
+      if (fetched)
+        caller.succeed();
+      else
+        caller.fail(caf::make_error(errc::unavailable, fetched.error()));
+    }
     AWAIT(delay(self_, limits::oidc_fetch_pause));
   }
   phase_ = phase::idle;

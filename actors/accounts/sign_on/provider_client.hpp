@@ -4,6 +4,7 @@
 #include "actors/messages/client_messages.hpp"
 #include "actors/runtime/ask.hpp"
 #include "net/outbound/sender.hpp"
+#include "support/expected.hpp"
 
 #include <functional>
 #include <map>
@@ -39,16 +40,17 @@ private:
 /// actor unless it `is_idle`.
 class shared_fetch : actor_scoped {
 public:
-  /// `fetch` returns an error message, or "" on success. Its task never fails.
+  /// `fetch` reports an error in its result. Its task never fails.
   shared_fetch(caf::scheduled_actor* self,
-               std::function<task<std::string>()> fetch)
+               std::function<task<expected<void>>()> fetch)
     : self_(self), fetch_(std::move(fetch)) {}
 
-  /// Returns the result of the fetch in flight, or else of the next fetch.
-  task<std::string> join();
+  /// Waits for the fetch in flight, or else for the next fetch. Fails with
+  /// errc::unavailable and the error message of that fetch.
+  task<> join();
 
   /// Like `join`, but succeeds only with a fetch that starts after this call.
-  task<std::string> join_next();
+  task<> join_next();
 
   [[nodiscard]] std::size_t waiting() const noexcept { return waiting_.size(); }
   [[nodiscard]] bool is_idle() const noexcept { return phase_ == phase::idle; }
@@ -59,8 +61,8 @@ private:
   task<> run();
 
   caf::scheduled_actor* self_;
-  std::function<task<std::string>()> fetch_;
-  std::vector<task_source<std::string>> waiting_;
+  std::function<task<expected<void>>()> fetch_;
+  std::vector<task_source<>> waiting_;
   phase phase_ = phase::idle;
 };
 

@@ -116,8 +116,8 @@ private:
 
   account_task finish_login(net::sign_on_request request) {
     const auto known = AWAIT(identify(request));
-    if (!known.refusal.empty())
-      co_return refuse_sign_on(*deps_.services, known.refusal);
+    if (!known.admission)
+      co_return refuse_sign_on(*deps_.services, known.admission.error());
     const auto& settings = deps_.settings;
     sign_on_account account{
       settings.issuer, known.subject,  oidc::describe_newcomer(settings, known),
@@ -172,8 +172,8 @@ private:
   /// Waits for a fresh copy of the identity provider's endpoints and keys.
   /// Concurrent logins share one fetch.
   task<> wait_for_provider() {
-    const auto error = AWAIT(fetches_.join());
-    if (!error.empty())
+    const auto fetched = AWAIT_RESULT(fetches_.join());
+    if (!fetched)
       AWAIT(failed_task(login_error(errc::unavailable)));
   }
 
@@ -194,18 +194,17 @@ private:
     co_return found;
   }
 
-  /// Returns the error message, or "".
-  task<std::string> fetch_provider() {
+  task<expected<void>> fetch_provider() {
     auto found = AWAIT(discover());
     if (!found) {
       failures_.record({"", found.error(), failure_evidence::certain},
                        mono_now(self_));
-      co_return printable_cause(found.error());
+      co_return unexpected{printable_cause(found.error())};
     }
     provider_ = std::move(*found);
     stale_at_ = mono_now(self_) + in_ms(limits::oidc_keys_age_max);
     failures_.clear_all();
-    co_return std::string{};
+    co_return expected<void>{};
   }
 
   // -- monitoring -------------------------------------------------------------
@@ -215,7 +214,7 @@ private:
   task<> monitor_provider() {
     for (;;) {
       if (failures_.has_warnings() || mono_now(self_) >= stale_at_)
-        AWAIT(fetches_.join());
+        AWAIT_RESULT(fetches_.join()); // `fetch_provider` reports any error
       AWAIT(delay(self_, limits::failure_recheck));
     }
   }

@@ -113,8 +113,8 @@ task<user_id> admit_by_claims(account_steps& steps, sign_on_account person) {
     co_return adopted;
   const auto similar = AWAIT(find_similar_accounts(steps, person));
   person.newcomer = auth::oidc::choose_account(person.newcomer, similar);
-  if (!person.newcomer.refusal.empty())
-    co_return error_with(errc::forbidden, person.newcomer.refusal);
+  if (!person.newcomer.admission)
+    co_return error_with(errc::forbidden, person.newcomer.admission.error());
   if (!person.newcomer.needs_invite)
     co_return AWAIT(take_free_id(steps, person, {}));
   if (person.invite.empty())

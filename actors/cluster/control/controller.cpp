@@ -110,9 +110,9 @@ private:
     map_ = heard;
     take_keys();
     deps_.on_map(map_);
-    if (auto why = deps_.keep(map_); !why.empty()) {
+    if (const auto saved = deps_.keep(map_); !saved) {
       ended_ = true;
-      deps_.fatal("msg=map_not_kept reason=\"" + why + '"', false);
+      deps_.fatal("msg=map_not_kept reason=\"" + saved.error() + '"', false);
       return;
     }
     share_map_here();

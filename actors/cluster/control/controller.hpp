@@ -5,6 +5,7 @@
 #include "actors/services/services.hpp"
 #include "auth/key_registry.hpp"
 #include "cluster/control_duty.hpp"
+#include "support/expected.hpp"
 
 #include <functional>
 
@@ -23,12 +24,10 @@ struct controller_deps {
   unix_ms horizon_ms = 0;
   /// The cluster map persisted by the previous run. Version 0 if there is none.
   cluster_map kept;
-  /// Persists a cluster map. Blocks. Returns an error message, or "" on
-  /// success.
-  std::function<std::string(const cluster_map&)> keep;
-  /// Writes the token signing keys to `token.key`. Blocks. Returns an error
-  /// message, or "" on success.
-  std::function<std::string(const std::string&)> keep_token_keys;
+  /// Persists a cluster map. Blocks.
+  std::function<expected<void>(const cluster_map&)> keep;
+  /// Writes the token signing keys to `token.key`. Blocks.
+  std::function<expected<void>(const std::string&)> keep_token_keys;
   /// The number of client connections now. Thread safe.
   std::function<std::uint32_t()> connections;
   /// Called with each status report of this node and the current cluster map.

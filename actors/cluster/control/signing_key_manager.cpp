@@ -77,8 +77,8 @@ void signing_key_manager::on_link_up(node_id peer) {
 caf::error signing_key_manager::store(const std::string& file) {
   if (file == stored_)
     return {};
-  if (const auto why = core_.deps().keep_token_keys(file); !why.empty())
-    return report_failure(errc::internal, why);
+  if (const auto saved = core_.deps().keep_token_keys(file); !saved)
+    return report_failure(errc::internal, saved.error());
   stored_ = file;
   return {};
 }

@@ -14,6 +14,7 @@
 #include "actors/services/messaging.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/version_rules.hpp"
+#include "support/expected.hpp"
 
 #include <caf/all.hpp>
 
@@ -418,10 +419,11 @@ private:
         [this, epoch = mine.epoch](const link_welcome& welcome,
                                    const link_peer_actor& remote) {
           dialing_ = awaits_welcome_ = false;
-          if (auto why = rollback_.find_refusal(welcome.disks); !why.empty()) {
+          if (const auto allowed = rollback_.check_peer(welcome.disks);
+              !allowed) {
             self_->send(remote, link_bye{epoch});
-            down(why);
-            report(why);
+            down(allowed.error());
+            report(allowed.error());
             return dial_later();
           }
           down("switching from a relayed link back to a direct connection");
@@ -451,16 +453,17 @@ private:
       return caf::make_error(
         errc::forbidden,
         std::string{"the link must be opened in the opposite direction"});
-    if (auto why = find_refusal(hello.program, hello.format); !why.empty()) {
-      report(why);
-      return caf::make_error(errc::incompatible, std::move(why));
+    if (const auto allowed = check_version(hello.program, hello.format);
+        !allowed) {
+      report(allowed.error());
+      return caf::make_error(errc::incompatible, allowed.error());
     }
     down("the peer opened a new link");
     // If either node's data directory was rolled back, reject the link but
     // still send link_welcome. The peer needs the report in that message to
     // detect the rollback too.
-    if (auto why = rollback_.find_refusal(hello.disks); !why.empty())
-      report(why);
+    if (const auto allowed = rollback_.check_peer(hello.disks); !allowed)
+      report(allowed.error());
     else
       up(peer, hello, hello.epoch);
     return {link_welcome{deps_.boot, deps_.services->settings.program,
@@ -469,11 +472,11 @@ private:
             self_as<link_peer_actor>()};
   }
 
-  /// Returns why the peer's version is incompatible, or an empty string.
-  [[nodiscard]] std::string find_refusal(const program_format& program,
-                                         const cluster_format& heard) const {
+  /// Fails if the peer's version is incompatible.
+  expected<void> check_version(const program_format& program,
+                               const cluster_format& heard) const {
     const auto& here = *deps_.services;
-    return cluster::find_link_refusal(
+    return cluster::check_link_versions(
       {here.actors.node, here.settings.program, here.settings.map.format()},
       {peer_.node, program, heard});
   }
@@ -482,9 +485,12 @@ private:
   /// raised. Disconnect it, so that it receives no Raft log entries that it
   /// cannot apply.
   void drop_outdated_peer() {
-    if (session_
-        && peer_format_.highest < deps_.services->settings.map.format().version)
-      down(find_refusal(peer_format_, {}));
+    if (!session_
+        || peer_format_.highest
+             >= deps_.services->settings.map.format().version)
+      return;
+    if (const auto allowed = check_version(peer_format_, {}); !allowed)
+      down(allowed.error());
   }
 
   /// Brings the link up. `greeting` is the peer's link_hello or link_welcome.
@@ -695,14 +701,14 @@ private:
   void on_relayed_hello(node_id via, const link_hello& greeting) {
     if (greeting.cluster != deps_.cluster)
       return;
-    if (auto why = find_refusal(greeting.program, greeting.format);
-        !why.empty())
-      return report(why);
-    if (auto why = rollback_.find_refusal(greeting.disks); !why.empty()) {
+    if (const auto allowed = check_version(greeting.program, greeting.format);
+        !allowed)
+      return report(allowed.error());
+    if (const auto allowed = rollback_.check_peer(greeting.disks); !allowed) {
       if (!is_dialer())
         send_via(via, caf::make_message(hello(greeting.epoch)));
-      down(why);
-      return report(why);
+      down(allowed.error());
+      return report(allowed.error());
     }
     if (is_dialer()) {
       if (!session_ && greeting.epoch == next_epoch_)

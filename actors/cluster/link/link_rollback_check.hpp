@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/services/services.hpp"
+#include "support/expected.hpp"
 
 #include <optional>
 #include <string>
@@ -31,12 +32,11 @@ public:
   }
 
   /// Checks the peer's handshake for evidence of a rolled-back data directory.
-  /// Returns the reason to reject the link, or an empty string.
-  [[nodiscard]] std::string
-  find_refusal(const std::optional<cluster::disk_report>& peer) {
+  /// The error is the reason to reject the link.
+  expected<void> check_peer(const std::optional<cluster::disk_report>& peer) {
     const auto problem = peer ? detector_.check_peer(*peer) : std::nullopt;
     if (detector_.is_quarantined())
-      return quarantined;
+      return unexpected{quarantined};
     if (!problem) {
       services_.status.problems.clear(subject());
       return {};
@@ -45,7 +45,7 @@ public:
       services_.events.add(log_level::error,
                            "link_refused peer=" + std::to_string(peer_.value()),
                            {}, problem->text + "; " + problem->advice);
-    return problem->text;
+    return unexpected{problem->text};
   }
 
   void begin_epoch() {

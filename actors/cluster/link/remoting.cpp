@@ -85,19 +85,21 @@ struct dialer_state {
 
 } // namespace
 
-std::string problem_of(const remoting_options& options) {
+expected<void> validate_remoting(const remoting_options& options) {
   const auto& tls = options.tls;
   if (tls.has_certificates()
       && (tls.ca.empty() || tls.certificate.empty() || tls.key.empty()))
-    return "TLS between nodes requires --tls-ca, --tls-cert and --tls-key";
+    return unexpected{
+      "TLS between nodes requires --tls-ca, --tls-cert and --tls-key"};
   if (!tls.any() && !net::is_loopback(options.host))
-    return "without TLS, the cluster port must be on loopback: listen on "
-           "127.0.0.1, or set --cluster-secret-file";
+    return unexpected{
+      "without TLS, the cluster port must be on loopback: listen on "
+      "127.0.0.1, or set --cluster-secret-file"};
   return {};
 }
 
-std::string configure_remoting(caf::actor_system_config& config,
-                               const remoting_options& options) {
+expected<void> configure_remoting(caf::actor_system_config& config,
+                                  const remoting_options& options) {
   config.load<caf::io::middleman>();
   expected<tls_context> tls;
   if (options.tls.any())
@@ -112,7 +114,9 @@ std::string configure_remoting(caf::actor_system_config& config,
   // CAF needs no threads for decoding: the cluster link actors decode their
   // batches themselves.
   config.set("caf.middleman.workers", std::size_t{0});
-  return tls ? "" : "TLS between nodes: " + tls.error();
+  if (!tls)
+    return unexpected{"TLS between nodes: " + tls.error()};
+  return {};
 }
 
 void lock_down(caf::actor_system& system) {

@@ -24,16 +24,15 @@ struct remoting_options {
   handshake_failure_handler on_handshake_failure{};
 };
 
-/// Validates the options. Returns an error message, or "" if they are valid.
-/// Without TLS only loopback is allowed, because every peer would be trusted as
-/// a cluster member.
-[[nodiscard]] std::string problem_of(const remoting_options& options);
+/// Validates the options. Without TLS only loopback is allowed, because every
+/// peer would be trusted as a cluster member.
+expected<void> validate_remoting(const remoting_options& options);
 
 /// Adds CAF's I/O module to the configuration. Call before creating the actor
-/// system. Returns an error message if the TLS files are unusable, in which
-/// case the node must not open its cluster port.
-[[nodiscard]] std::string configure_remoting(caf::actor_system_config& config,
-                                             const remoting_options& options);
+/// system. Fails if the TLS files are unusable, in which case the node must not
+/// open its cluster port.
+expected<void> configure_remoting(caf::actor_system_config& config,
+                                  const remoting_options& options);
 
 /// Stops CAF's built-in services that let remote peers spawn actors and change
 /// settings. Call after creating the actor system, and before `open_gate`.

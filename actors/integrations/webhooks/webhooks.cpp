@@ -144,11 +144,11 @@ private:
     if (call.op == webhook_op::read_checks && loading_ == 0)
       return list_checks();
     if (call.op == webhook_op::put)
-      if (const auto fault = outbound::find_url_error(
+      if (const auto valid = outbound::validate_url(
             call.definition.url,
             deps_.services->settings.get().allows_private_webhooks());
-          !fault.empty())
-        return refuse(errc::bad_request, "`url` " + fault);
+          !valid)
+        return refuse(errc::bad_request, "`url` " + valid.error());
     const auto caller = self_->make_response_promise<webhook_answer>();
     waiting_.emplace_back(call, caller);
     answer_next();

@@ -70,8 +70,8 @@ using relying_party_actor = caf::typed_actor<
   // Runs one step of an SSO login. Returns the provider URL to redirect to or,
   // at the end, a token.
   caf::result<net::account_answer>(net::sign_on_request),
-  // Runs OIDC discovery now. Returns the error message, or "" on success.
-  caf::result<std::string>(caf::get_atom),
+  // Runs OIDC discovery now. Fails with errc::unavailable and the reason.
+  caf::result<void>(caf::get_atom),
   // INTERNAL: an HTTP response from the provider.
   caf::result<void>(push_done)>;
 

@@ -12,9 +12,9 @@ struct fetch_jwks {
 /// JWKS FETCHER: one per node. Keeps the keys in `auth::issuer_registry`
 /// current.
 using jwks_fetcher_actor = caf::typed_actor<
-  // Responds after a fetch that started later than this request. Returns the
-  // error message, or "" on success.
-  caf::result<std::string>(fetch_jwks),
+  // Responds after a fetch that started later than this request. Fails with
+  // errc::unavailable and the reason.
+  caf::result<void>(fetch_jwks),
   // The `jwt-issuer` setting has changed.
   caf::result<void>(caf::update_atom),
   // INTERNAL: an HTTP response from an issuer.

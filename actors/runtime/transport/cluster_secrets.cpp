@@ -114,28 +114,28 @@ struct cluster_secrets::callbacks {
   }
 };
 
-std::string cluster_secrets::load() {
+expected<void> cluster_secrets::load() {
   // Errors omit the file name, in case the secret itself was passed by mistake.
   const std::string option = "--cluster-secret-file ";
   const std::string advice = "; generate one with `caucus admin secret`";
   std::error_code error;
   const auto size = std::filesystem::file_size(file_, error);
   if (error || ::access(file_.c_str(), R_OK) != 0)
-    return option + "must be a file that the node can read";
+    return unexpected{option + "must be a file that the node can read"};
   if (size > secret_file_bytes_max)
-    return option + "is too large for a secret" + advice;
+    return unexpected{option + "is too large for a secret" + advice};
   std::vector<shared_key> keys;
   std::istringstream text{read_whole_file(file_)};
   for (std::string secret; text >> secret;) {
     if (!is_strong_secret(secret))
-      return option + "contains a weak secret" + advice;
+      return unexpected{option + "contains a weak secret" + advice};
     keys.push_back({derive_from_secret(secret, "caucus link identity"),
                     derive_from_secret(secret, "caucus link key")});
     if (keys.back().identity.empty() || keys.back().bytes.empty())
-      return "OpenSSL cannot derive a key from the cluster secret";
+      return unexpected{"OpenSSL cannot derive a key from the cluster secret"};
   }
   if (keys.empty())
-    return option + "contains no secret" + advice;
+    return unexpected{option + "contains no secret" + advice};
   const std::lock_guard lock{mutex_};
   keys_ = std::move(keys);
   for (const auto& [socket, identity] : identities_)

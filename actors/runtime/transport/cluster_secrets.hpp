@@ -1,6 +1,8 @@
 // Uses the secrets in `--cluster-secret-file` as TLS 1.3 pre-shared keys.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <map>
 #include <mutex>
 #include <string>
@@ -20,9 +22,8 @@ public:
   explicit cluster_secrets(std::string file) : file_(std::move(file)) {}
 
   /// Reloads the file, and closes connections whose secret was removed. If the
-  /// file is unusable or a secret is weak, changes nothing and returns an error
-  /// message.
-  [[nodiscard]] std::string load();
+  /// file is unusable or a secret is weak, fails and changes nothing.
+  expected<void> load();
 
   /// Makes `context` use the secrets. Call it after a successful `load`. This
   /// object must outlive the context. Returns false if OpenSSL fails.

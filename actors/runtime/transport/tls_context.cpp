@@ -15,8 +15,8 @@ expected<tls_context> failed(const std::string& problem) {
   return unexpected{net::openssl_failure(problem)};
 }
 
-/// Returns why peers would reject this node's certificate, or an empty string.
-std::string verdict_of_others(SSL_CTX* context) {
+/// Fails if peers would reject this node's certificate.
+expected<void> verify_own_certificate(SSL_CTX* context) {
   for (const auto end : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)>
       verifier{X509_STORE_CTX_new(), &X509_STORE_CTX_free};
@@ -24,10 +24,10 @@ std::string verdict_of_others(SSL_CTX* context) {
         || !X509_STORE_CTX_init(verifier.get(), SSL_CTX_get_cert_store(context),
                                 SSL_CTX_get0_certificate(context), nullptr)
         || !X509_STORE_CTX_set_purpose(verifier.get(), end))
-      return "cannot set up certificate verification";
+      return unexpected{"cannot set up certificate verification"};
     if (X509_verify_cert(verifier.get()) != 1)
-      return X509_verify_cert_error_string(
-        X509_STORE_CTX_get_error(verifier.get()));
+      return unexpected{X509_verify_cert_error_string(
+        X509_STORE_CTX_get_error(verifier.get()))};
   }
   return {};
 }
@@ -62,8 +62,8 @@ expected<tls_context> load_tls(const tls_files& files) {
   auto* raw = context.get();
   set_options(raw);
   if (files.secrets) {
-    if (auto error = files.secrets->load(); !error.empty())
-      return unexpected{std::move(error)};
+    if (const auto loaded = files.secrets->load(); !loaded)
+      return unexpected{loaded.error()};
     if (!files.secrets->attach(raw))
       return failed("cannot set up TLS");
     // Without a CA, the context rejects all certificates.
@@ -79,11 +79,11 @@ expected<tls_context> load_tls(const tls_files& files) {
       != 1)
     return failed("cannot use the key in " + files.key + " with "
                   + files.certificate);
-  if (const auto why = verdict_of_others(raw); !why.empty()) {
+  if (const auto verified = verify_own_certificate(raw); !verified) {
     ERR_clear_error();
     return unexpected{"other nodes would reject " + files.certificate
                       + " when verifying it against the CA in " + files.ca
-                      + ": " + why};
+                      + ": " + verified.error()};
   }
   return context;
 }

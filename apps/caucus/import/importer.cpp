@@ -15,6 +15,7 @@
 #include "support/encoding/json_view.hpp"
 #include "support/encoding/json_writer.hpp"
 #include "support/encoding/utf8.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <span>
@@ -231,10 +232,10 @@ public:
 
   void add(old_record record) {
     ++summary_.messages.found;
-    const auto reason
+    const auto queued
       = std::visit([this](auto& content) { return queue(content); }, record);
-    if (!reason.empty())
-      ++summary_.messages.left_out[reason];
+    if (!queued)
+      ++summary_.messages.left_out[queued.error()];
   }
 
   void flush() { batch_.flush(); }
@@ -250,23 +251,26 @@ private:
            + std::to_string(stable_hash(cid + ' ' + std::to_string(variant)));
   }
 
-  // Both overloads return the reason to skip the message, or an empty string.
+  // In both overloads, the error is the reason to skip the message.
 
-  static std::string queue(const left_out& record) { return record.reason; }
+  static expected<void> queue(const left_out& record) {
+    return unexpected{record.reason};
+  }
 
-  std::string queue(old_post& post) {
+  expected<void> queue(old_post& post) {
     if (!failure_.empty())
-      return failure_;
+      return unexpected{failure_};
     if (post.ts == 0 || post.ts > limits::import_time_max)
-      return "messages without a timestamp";
+      return unexpected{"messages without a timestamp"};
     if (post.author.empty() && post.program.empty())
-      return "messages without an author";
+      return unexpected{"messages without an author"};
     const auto* author = people_.find(post.author);
     if (author == nullptr && post.program.empty())
-      return "messages from users who joined during the import (run it again)";
+      return unexpected{
+        "messages from users who joined during the import (run it again)"};
     const bool keeps_body = fits_as_body(post.body);
     if (!keeps_body && post.text.empty())
-      return reasons::no_text;
+      return unexpected{reasons::no_text};
     if (!keeps_body && !post.body.empty())
       ++summary_.extras_left_out[reasons::bodies];
     const auto from = author != nullptr ? author->user : bot_id(post.program);
@@ -274,11 +278,11 @@ private:
     const auto root_cid
       = stable_hash(post.parent_cid.empty() ? post.cid : post.parent_cid);
     if (!make_cid_unique(from, post))
-      return reasons::copy;
+      return unexpected{reasons::copy};
     std::vector<std::string> uploads;
     if (!known_.contains(key_of(from, post.cid))) {
       if (!skip_new_reason_.empty())
-        return skip_new_reason_;
+        return unexpected{skip_new_reason_};
       uploads = upload_files(post);
     }
     // Rebuild the body without the `[name]` placeholders of uploaded files. A

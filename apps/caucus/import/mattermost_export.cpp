@@ -5,6 +5,7 @@
 #include "model/limits/imports.hpp"
 #include "net/slack/emoji_codes.hpp"
 #include "net/slack/slack_text.hpp"
+#include "support/expected.hpp"
 
 #include <algorithm>
 #include <istream>
@@ -60,9 +61,9 @@ public:
         throw std::runtime_error{"the export must be a file, not a pipe"};
       if (!read_bounded_line(file_, text))
         break;
-      if (const auto fault = add_line(text, offset); !fault.empty())
+      if (const auto added = add_line(text, offset); !added)
         unreadable.add("line " + std::to_string(number)
-                       + " cannot be read: " + std::string{fault});
+                       + " cannot be read: " + added.error());
     }
     for (auto& room : rooms)
       finish_room(room);
@@ -95,18 +96,19 @@ public:
 private:
   // -- first pass: users and conversations ------------------------------------
 
-  /// Returns a parse error, or an empty string.
-  std::string_view add_line(const std::string& text, std::streamoff offset) {
+  /// Fails if the line cannot be parsed.
+  expected<void> add_line(const std::string& text, std::streamoff offset) {
     if (text.size() > limits::export_file_bytes_max)
-      return "longer than 256 MiB";
+      return unexpected{"longer than 256 MiB"};
     if (text.find_first_not_of(" \t\r") == std::string::npos)
       return {};
-    std::string_view fault;
-    const auto line = json_view::parse(text, &fault);
-    const auto type = line["type"].text();
-    const auto entry = line[type];
+    const auto line = json_view::try_parse(text);
+    if (!line)
+      return unexpected{line.error()};
+    const auto type = (*line)["type"].text();
+    const auto entry = (*line)[type];
     if (entry.is_null())
-      return fault.empty() ? "not an export record" : fault;
+      return unexpected{"not an export record"};
     if (type == "user" || type == "bot")
       add_person(entry);
     else if (type == "team")

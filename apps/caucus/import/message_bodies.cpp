@@ -25,8 +25,7 @@ bool fits_as_body(std::string_view body, std::size_t bytes_max,
   // command array, the command, `messages` and the message.
   const std::size_t levels_around = 4 + extra_levels;
   return !body.empty() && body.size() <= bytes_max
-         && find_json_error(body, limits::json_depth_max - levels_around)
-              .empty()
+         && validate_json(body, limits::json_depth_max - levels_around)
          && !json_repeats_key(json_root(body));
 }
 

@@ -6,6 +6,7 @@
 #include "model/limits.hpp"
 #include "model/limits/imports.hpp"
 #include "net/slack/slack_text.hpp"
+#include "support/expected.hpp"
 #include "support/text.hpp"
 
 #include <algorithm>
@@ -30,9 +31,9 @@ std::uint64_t read_slack_time(std::string_view ts) {
            : 0;
 }
 
-/// Why the message is left out, or null. Slack adds subtypes over time, so an
-/// unknown one counts as a message.
-const char* find_reason_to_skip(json_view message) {
+/// The error is the reason to leave the message out. Slack adds subtypes over
+/// time, so an unknown one counts as a message.
+expected<void> check_importable(json_view message) {
   static const std::set<std::string> notices{"bot_add",
                                              "bot_remove",
                                              "bot_enable",
@@ -42,15 +43,15 @@ const char* find_reason_to_skip(json_view message) {
                                              "joiner_notification",
                                              "app_conversation_join"};
   if (message.raw().size() > limits::export_message_bytes_max)
-    return reasons::too_large;
+    return unexpected{reasons::too_large};
   const auto subtype = message["subtype"].text();
   if (subtype.starts_with("channel_") || subtype.starts_with("group_")
       || notices.contains(subtype))
-    return reasons::notice;
+    return unexpected{reasons::notice};
   if (subtype == "message_changed" || subtype == "message_deleted"
       || subtype == "tombstone")
-    return reasons::outdated;
-  return nullptr;
+    return unexpected{reasons::outdated};
+  return {};
 }
 
 /// Returns a post with only its sender set: `author` for a user, or `program`
@@ -103,8 +104,8 @@ public:
       std::string content;
       std::vector<std::pair<std::uint64_t, json_view>> messages;
       for (const auto message : read_list(file, content)) {
-        if (const auto* reason = find_reason_to_skip(message))
-          take(left_out{reason});
+        if (const auto importable = check_importable(message); !importable)
+          take(left_out{importable.error()});
         else if (const auto time = read_slack_time(message["ts"].text()))
           messages.emplace_back(time, message);
         else
@@ -124,12 +125,12 @@ private:
   json_view read_list(std::size_t file, std::string& content) const {
     try {
       content = files_.read(file);
-      std::string_view fault;
-      const auto list = json_view::parse(content, &fault);
-      if (!list.is(json_kind::array))
-        throw std::runtime_error{fault.empty() ? "not a list"
-                                               : std::string{fault}};
-      return list;
+      const auto list = json_view::try_parse(content);
+      if (!list)
+        throw std::runtime_error{std::string{list.error()}};
+      if (!list->is(json_kind::array))
+        throw std::runtime_error{"not a list"};
+      return *list;
     } catch (const std::runtime_error& reason) {
       throw std::runtime_error{
         make_label(files_.names[file], limits::title_bytes_max)
@@ -289,7 +290,7 @@ private:
 
   void add_author(old_room& room, json_view message) {
     const auto id = read_slack_author(message).author;
-    if (id.empty() || find_reason_to_skip(message) != nullptr)
+    if (id.empty() || !check_importable(message))
       return;
     room.authors.insert(id);
     if (people.find(id) != nullptr)

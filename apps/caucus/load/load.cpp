@@ -22,37 +22,39 @@ namespace {
 
 constexpr std::size_t connections_max = 25'000; // of 28,000 ephemeral ports
 
-std::string complete_day(load_options& options) {
+expected<void> complete_day(load_options& options) {
   if (options.connections > 0 || options.members > 0 || options.window > 0
       || options.rate > 0 || options.marks || options.read_back
       || !options.conv.empty())
-    return "the day scenario accepts only --users and --speed to set the load";
+    return unexpected{
+      "the day scenario accepts only --users and --speed to set the load"};
   if (options.key.empty())
-    return "the day scenario requires --key; create one with `caucus admin key "
-           "add`";
+    return unexpected{
+      "the day scenario requires --key; create one with `caucus admin key "
+      "add`"};
   if (options.users == 0)
     options.users = traits_of(scenario::day).users_max;
   if (!options.push_url.empty() && options.users % habits::online_together != 0)
-    return "with --push-url, --users must be a multiple of "
-           + std::to_string(habits::online_together);
+    return unexpected{"with --push-url, --users must be a multiple of "
+                      + std::to_string(habits::online_together)};
   options.connections = options.users;
-  return options.users > connections_max * options.urls.size()
-           ? "--users may be at most " + std::to_string(connections_max)
-               + " for each --url"
-           : "";
+  if (options.users > connections_max * options.urls.size())
+    return unexpected{"--users may be at most "
+                      + std::to_string(connections_max) + " for each --url"};
+  return {};
 }
 
 /// Fills in defaults and validates the options for scenarios that send
 /// messages.
-std::string complete_talk(load_options& options) {
+expected<void> complete_talk(load_options& options) {
   const auto& traits = traits_of(options.workload);
   const auto history = options.workload == scenario::history;
   if (options.window > 0 && options.rate > 0)
-    return "pass --window or --rate, not both";
+    return unexpected{"pass --window or --rate, not both"};
   if (history && options.rate > 0)
-    return "the history scenario accepts --window, but not --rate";
+    return unexpected{"the history scenario accepts --window, but not --rate"};
   if (!history && !options.conv.empty())
-    return "--conv requires the history scenario";
+    return unexpected{"--conv requires the history scenario"};
   if (options.rate == 0 && options.window == 0)
     options.window = traits.window;
   if (traits.members == 0)
@@ -60,16 +62,16 @@ std::string complete_talk(load_options& options) {
   if (options.members == 0)
     options.members = traits.members;
   if (options.members < 2)
-    return "--members must be at least 2";
+    return unexpected{"--members must be at least 2"};
   options.members = std::min(options.members, options.connections);
-  return options.users > limits::people_list_max
-           ? "--users exceeds the member limit of a group"
-           : "";
+  if (options.users > limits::people_list_max)
+    return unexpected{"--users exceeds the member limit of a group"};
+  return {};
 }
 
 int run_and_report(load_options options) {
-  if (const auto problem = complete(options); !problem.empty())
-    throw wrong_options{problem};
+  if (const auto valid = complete(options); !valid)
+    throw wrong_options{valid.error()};
   // Each connection needs a descriptor, and the usual soft limit is only 1024.
   (void)node::raise_file_limit();
   const auto report = run_load(options);
@@ -175,33 +177,39 @@ const scenario_traits& traits_of(scenario workload) noexcept {
   return all[static_cast<std::size_t>(workload)];
 }
 
-std::string complete(load_options& options) {
+expected<void> complete(load_options& options) {
   for (const auto& url : options.urls) {
     const auto target = parse_target(url);
     if (!target)
-      return "--url must be ws://HOST:PORT or wss://HOST:PORT";
+      return unexpected{"--url must be ws://HOST:PORT or wss://HOST:PORT"};
     if (!options.allow_remote && !net::is_loopback(target->host))
-      return "the target is a remote host; add --allow-remote to allow it";
+      return unexpected{
+        "the target is a remote host; add --allow-remote to allow it"};
   }
   if (options.warm_up_seconds == 0)
     options.warm_up_seconds = std::min(1.0, options.seconds / 10);
   if (options.workload == scenario::day)
     return complete_day(options);
   if (!options.push_url.empty() || options.history > 0 || options.edits)
-    return "--push-url, --history and --edits require the day scenario";
+    return unexpected{
+      "--push-url, --history and --edits require the day scenario"};
   const auto& traits = traits_of(options.workload);
   if (options.connections == 0)
     options.connections = traits.connections;
   if (options.connections > connections_max)
-    return "--connections may be at most " + std::to_string(connections_max);
+    return unexpected{"--connections may be at most "
+                      + std::to_string(connections_max)};
   if (options.users == 0)
     options.users = traits.users_max;
   options.users = std::min(options.users, options.connections);
   const auto silent
     = options.workload == scenario::idle || options.workload == scenario::storm;
   if (options.read_back && (silent || options.workload == scenario::history))
-    return "--read-back requires the send, fanout or groups scenario";
-  return silent ? "" : complete_talk(options);
+    return unexpected{
+      "--read-back requires the send, fanout or groups scenario"};
+  if (silent)
+    return {};
+  return complete_talk(options);
 }
 
 runner add_load(CLI::App& app) {

@@ -1,6 +1,8 @@
 // The options of `caucus load`.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -67,8 +69,7 @@ struct load_options {
   bool allow_remote = false;
 };
 
-/// Fills in the defaults of the scenario and checks the options. Returns what
-/// is wrong, or an empty string.
-[[nodiscard]] std::string complete(load_options& options);
+/// Fills in the defaults of the scenario and validates the options.
+expected<void> complete(load_options& options);
 
 } // namespace caucus::cli

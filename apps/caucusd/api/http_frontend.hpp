@@ -11,6 +11,7 @@
 #include "auth/token.hpp"
 #include "net/http/http_service.hpp"
 #include "net/http/operations/declaration.hpp"
+#include "support/expected.hpp"
 
 #include <functional>
 #include <map>
@@ -54,8 +55,7 @@ public:
   void set_sign_on(sign_on_parts parts) { sign_on_.set(std::move(parts)); }
 
   /// See `metrics_token::load`. May be called before `open`.
-  [[nodiscard]] std::string
-  load_metrics_token(const std::filesystem::path& file) {
+  expected<void> load_metrics_token(const std::filesystem::path& file) {
     return metrics_token_.load(file);
   }
 

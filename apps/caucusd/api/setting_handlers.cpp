@@ -117,10 +117,12 @@ task<shown_settings> add_discovery_error(api_context at, shown_settings shown) {
   const auto relying_party = at.frontend->sign_on().relying_party;
   if (!relying_party)
     co_return shown;
-  const auto error = AWAIT_RESULT(ask(at.self, relying_party, caf::get_atom_v));
+  const auto fetched
+    = AWAIT_RESULT(ask(at.self, relying_party, caf::get_atom_v));
   for (auto& item : shown.settings)
-    if (item.name == "oidc" && error && !error->empty())
-      item.problem = "OIDC discovery failed: " + *error;
+    if (item.name == "oidc" && !fetched && fetched.error() == errc::unavailable)
+      item.problem
+        = "OIDC discovery failed: " + caucus::text_of(fetched.error());
   co_return shown;
 }
 
@@ -131,10 +133,11 @@ task<shown_settings> add_jwks_error(api_context at, shown_settings shown) {
   for (std::size_t i = 0; i < issuers.size() && problem.empty(); ++i) {
     if (issuers[i].jwks_url.empty())
       continue;
-    const auto error = AWAIT_RESULT(
+    const auto fetched = AWAIT_RESULT(
       ask(at.self, at.actors().jwks_fetcher, fetch_jwks{issuers[i].jwks_url}));
-    if (error && !error->empty())
-      problem = "cannot fetch the keys of " + issuers[i].name + ": " + *error;
+    if (!fetched && fetched.error() == errc::unavailable)
+      problem = "cannot fetch the keys of " + issuers[i].name + ": "
+                + caucus::text_of(fetched.error());
   }
   for (auto& item : shown.settings)
     if (item.name == "jwt-issuer" && !problem.empty())

@@ -5,6 +5,7 @@
 #include "net/http/http_service.hpp"
 #include "net/session/session_events.hpp"
 #include "net/socket/server.hpp"
+#include "support/expected.hpp"
 #include "support/synchronized.hpp"
 
 #include <memory>
@@ -26,12 +27,12 @@ public:
   ~startup_server() { server_.stop(limits::startup_request_grace); }
 
   /// Serves on the listening socket of `owner`, which must not be started until
-  /// this object is destroyed. Returns an error message on failure.
-  [[nodiscard]] std::string open(net::server& owner) {
-    auto error = server_.bind(&owner).error_or("");
-    if (error.empty())
-      server_.start({server_.io_threads(), std::make_shared<no_sessions>()});
-    return error;
+  /// this object is destroyed.
+  expected<void> open(net::server& owner) {
+    if (const auto port = server_.bind(&owner); !port)
+      return unexpected{port.error()};
+    server_.start({server_.io_threads(), std::make_shared<no_sessions>()});
+    return {};
   }
 
   void set_status(std::string status) { status_.set(std::move(status)); }

@@ -58,6 +58,7 @@ CLI::Option* add_read(CLI::App& app, const char* name, const char* placeholder,
     ->envname(env_of(name));
 }
 
+/// A validator as CLI11 defines it: an empty string accepts the value.
 using text_check = std::function<std::string(const std::string&)>;
 
 /// Returns a validator that rejects values for which `good` is false, with the
@@ -336,7 +337,7 @@ public:
     items_ = ConfigBase::from_config(in);
     auto items = items_;
     std::erase_if(items, [this](const CLI::ConfigItem& item) {
-      return fault_of(item).empty() && in_env(item.name);
+      return validate_entry(item) && in_env(item.name);
     });
     return items;
   }
@@ -346,8 +347,8 @@ public:
   [[nodiscard]] std::string explain(const CLI::ParseError& why) const {
     if (dynamic_cast<const CLI::ConfigError*>(&why) != nullptr)
       for (const auto& item : items_)
-        if (auto found = fault_of(item); !found.empty())
-          return file() + ": " + found;
+        if (const auto valid = validate_entry(item); !valid)
+          return file() + ": " + valid.error();
     if (dynamic_cast<const CLI::FileError*>(&why) != nullptr)
       return file() + ": there is no such file, or it cannot be read";
     // The message has the form `--NAME: reason`.
@@ -395,18 +396,19 @@ private:
     return flag;
   }
 
-  /// Validates a configuration file entry. Returns an empty string if it is
-  /// valid.
-  [[nodiscard]] std::string fault_of(const CLI::ConfigItem& item) const {
+  /// Validates a configuration file entry.
+  expected<void> validate_entry(const CLI::ConfigItem& item) const {
     if (!item.parents.empty())
-      return "sections are not supported: [" + item.parents.front() + ']';
+      return unexpected{"sections are not supported: [" + item.parents.front()
+                        + ']'};
     const auto* option = app_.get_option_no_throw("--" + item.name);
     if (option == nullptr)
-      return "unknown option " + item.name
-             + did_you_mean(item.name, command_line::option_names(app_));
-    return option->get_configurable()
-             ? ""
-             : item.name + " is not allowed in a configuration file";
+      return unexpected{
+        "unknown option " + item.name
+        + did_you_mean(item.name, command_line::option_names(app_))};
+    if (!option->get_configurable())
+      return unexpected{item.name + " is not allowed in a configuration file"};
+    return {};
   }
 
   const CLI::App& app_;

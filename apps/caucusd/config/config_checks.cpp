@@ -168,12 +168,13 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
   cluster.interface = own_interface(cluster);
 }
 
-std::string problem_of_fresh(const cluster_config& in) {
+expected<void> validate_new_node(const cluster_config& in) {
   if (!in.listen || in.bootstrap_expect != 0 || in.has_discovery())
     return {};
-  return "this node has no cluster yet: bootstrap a new cluster with "
-         "--bootstrap-expect, or join an existing one with --discovery-seed, "
-         "--discovery-dns or --discovery-multicast";
+  return unexpected{
+    "this node has no cluster yet: bootstrap a new cluster with "
+    "--bootstrap-expect, or join an existing one with --discovery-seed, "
+    "--discovery-dns or --discovery-multicast"};
 }
 
 } // namespace caucus::node

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "apps/caucusd/config/config.hpp"
+#include "support/expected.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -32,8 +33,8 @@ void check_settings(const given_settings& given, const std::string& host);
 /// `multicast` is auto, off or GROUP:PORT.
 void check_cluster(cluster_config& cluster, const std::string& multicast);
 
-/// Returns an error message if a new node could neither join nor bootstrap a
-/// cluster with these options. Does not apply to existing cluster members.
-[[nodiscard]] std::string problem_of_fresh(const cluster_config& in);
+/// Fails if a new node could neither join nor bootstrap a cluster with these
+/// options. Does not apply to existing cluster members.
+expected<void> validate_new_node(const cluster_config& in);
 
 } // namespace caucus::node

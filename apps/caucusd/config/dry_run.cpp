@@ -41,7 +41,7 @@ void require_usable_data(const config& options) {
     require_writable(options.data / "db");
     stop_if(storage::find_version_problem(options.data), where);
   } else {
-    stop_if(problem_of_fresh(options.cluster), where);
+    stop_if(validate_new_node(options.cluster), where);
   }
   if (const auto file = token_key_file(options.data);
       std::filesystem::exists(file))
@@ -102,7 +102,7 @@ void require_valid_settings(const config& options) {
 
 } // namespace
 
-std::string dry_run(const config& options) {
+expected<void> dry_run(const config& options) {
   const auto& clients = options.access;
   try {
     require_usable_data(options);
@@ -115,14 +115,14 @@ std::string dry_run(const config& options) {
       stop_if(metrics_token{}.load(clients.metrics_token_file));
     if (options.cluster.listen) {
       const auto remoting = remoting_of(options.cluster);
-      stop_if(caucus::problem_of(remoting));
+      stop_if(validate_remoting(remoting));
       caf::actor_system_config unused;
       stop_if(configure_remoting(unused, remoting));
       require_local_host(remoting.host);
       require_separate_ports(options);
     }
   } catch (const std::exception& why) {
-    return why.what();
+    return unexpected{why.what()};
   }
   return {};
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "apps/caucusd/config/config.hpp"
+#include "support/expected.hpp"
 
 #include <string>
 
@@ -9,12 +10,12 @@ namespace caucus::node {
 
 /// Loads every file that `options` names, with the loaders that `node::start`
 /// uses, and checks the listen addresses and the data directory's permissions.
-/// Returns the first error, or an empty string. Opens no port and no database
-/// and writes nothing, so it is safe beside a running node.
+/// Returns the first error. Opens no port and no database and writes nothing,
+/// so it is safe beside a running node.
 ///
 /// A real start does not call this function, because a private key or secret
 /// may come from a pipe that can be read only once. Add every new startup check
 /// here too.
-[[nodiscard]] std::string dry_run(const config& options);
+expected<void> dry_run(const config& options);
 
 } // namespace caucus::node

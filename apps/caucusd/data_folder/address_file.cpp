@@ -22,12 +22,12 @@ std::string failure(const std::filesystem::path& file) {
 
 } // namespace
 
-std::string leave_address(const std::filesystem::path& data,
-                          const std::string& url) {
+expected<void> leave_address(const std::filesystem::path& data,
+                             const std::string& url) {
   const auto path = file_in(data);
   const auto file = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600);
   if (file < 0)
-    return failure(path);
+    return unexpected{failure(path)};
   // The file stays open: its lock shows that this process is alive.
   // `find_address` holds the lock only for a moment.
   if (::flock(file, LOCK_EX) != 0 || ::ftruncate(file, 0) != 0
@@ -35,7 +35,7 @@ std::string leave_address(const std::filesystem::path& data,
            != static_cast<ssize_t>(url.size())) {
     auto why = failure(path);
     ::close(file);
-    return why;
+    return unexpected{why};
   }
   return {};
 }

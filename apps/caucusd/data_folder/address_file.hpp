@@ -9,10 +9,9 @@
 namespace caucus::node {
 
 /// Writes `url` to `caucus.address`, and locks the file until the process exits
-/// or crashes, so that readers can detect a stale file. Returns an error
-/// message on failure.
-[[nodiscard]] std::string leave_address(const std::filesystem::path& data,
-                                        const std::string& url);
+/// or crashes, so that readers can detect a stale file.
+expected<void> leave_address(const std::filesystem::path& data,
+                             const std::string& url);
 
 /// Maps a wildcard listen address to loopback, for connecting locally.
 [[nodiscard]] std::string reachable_host(const std::string& host);

@@ -60,22 +60,22 @@ bool was_single(const identity& self) {
   return row != nullptr && row->cluster_address == no_cluster_address;
 }
 
-std::string load_identity(storage::node_store& facts, identity& out) {
+expected<void> load_identity(storage::node_store& facts, identity& out) {
   if (const auto kept = facts.get(node_key)) {
     const auto number = parse_number<std::uint16_t>(*kept);
     if (!number || *number >= limits::node_count_max)
-      return "the stored node id is damaged";
+      return unexpected{"the stored node id is damaged"};
     out.node = node_id{*number};
   }
   if (const auto kept = facts.get(cluster_key)) {
     const auto number = parse_number<std::uint64_t>(*kept);
     if (!number)
-      return "the stored cluster id is damaged";
+      return unexpected{"the stored cluster id is damaged"};
     out.cluster = cluster_id{*number};
   }
   if (const auto kept = facts.get(map_key)) {
     if (!from_bytes(*kept, out.map))
-      return "the stored cluster map is damaged";
+      return unexpected{"the stored cluster map is damaged"};
   }
   // `save_map` stores the cluster version before the map. After a crash in
   // between, the map can still have a version that this binary does not serve.
@@ -84,8 +84,8 @@ std::string load_identity(storage::node_store& facts, identity& out) {
   return {};
 }
 
-std::string save_identity(storage::node_store& facts,
-                          const identity& identity) {
+expected<void> save_identity(storage::node_store& facts,
+                             const identity& identity) {
   // A new cluster has no replicated metadata yet, so store its version locally.
   // It starts at the highest version that this binary supports, unless a
   // restore has stored another.
@@ -93,22 +93,22 @@ std::string save_identity(storage::node_store& facts,
     if (auto status = storage::save_format(
           facts, {storage::load_cluster_version(facts), this_program().shards});
         !status.ok())
-      return status.error;
+      return unexpected{status.error};
   if (identity.map.version != 0)
-    if (auto error = save_map(facts, identity.map); !error.empty())
-      return error;
+    if (auto saved = save_map(facts, identity.map); !saved)
+      return saved;
   const auto cluster = std::to_string(identity.cluster.value());
   if (auto status = facts.put(cluster_key, cluster); !status.ok())
-    return status.error;
-  return facts.put(node_key, std::to_string(identity.node.value().value()))
-    .error;
+    return unexpected{status.error};
+  return to_expected(
+    facts.put(node_key, std::to_string(identity.node.value().value())));
 }
 
-std::string save_map(storage::node_store& facts, const cluster_map& map) {
+expected<void> save_map(storage::node_store& facts, const cluster_map& map) {
   if (map.format.version != 0)
     if (auto status = storage::save_format(facts, map.format); !status.ok())
-      return status.error;
-  return facts.put(map_key, to_bytes(map)).error;
+      return unexpected{status.error};
+  return to_expected(facts.put(map_key, to_bytes(map)));
 }
 
 std::uint64_t join_attempt(storage::node_store& facts) {
@@ -127,36 +127,36 @@ cluster::disk_report load_disk_report(storage::node_store& facts) {
   return report;
 }
 
-std::string save_disk_report(storage::node_store& facts,
-                             const cluster::disk_report& report,
-                             bool is_synced) {
+expected<void> save_disk_report(storage::node_store& facts,
+                                const cluster::disk_report& report,
+                                bool is_synced) {
   const auto bytes = to_bytes(report);
-  return is_synced ? facts.put(disk_report_key, bytes).error
-                   : facts.put_unsynced(disk_report_key, bytes).error;
+  return to_expected(is_synced ? facts.put(disk_report_key, bytes)
+                               : facts.put_unsynced(disk_report_key, bytes));
 }
 
-std::string forget_groups(storage::log_store& log) {
+expected<void> forget_groups(storage::log_store& log) {
   std::vector<log_write> jobs;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
     if (auto status = log.load(shard_id{i}, found); !status.ok())
-      return status.error;
+      return unexpected{status.error};
     if (found.replica == replica_id{})
       continue;
     if (found.snapshot
         || found.entries.size() > (shard_id{i} == control_shard ? 2U : 1U))
-      return "shard " + std::to_string(i)
-             + " has a Raft log, but no node id is stored";
+      return unexpected{"shard " + std::to_string(i)
+                        + " has a Raft log, but no node id is stored"};
     jobs.push_back({.shard = shard_id{i}, .drop = true});
   }
   if (jobs.empty())
     return {};
   if (auto status = log.write(jobs); !status.ok())
-    return status.error;
-  return log.sync().error;
+    return unexpected{status.error};
+  return to_expected(log.sync());
 }
 
-std::string begin_raft_groups(storage::log_store& log, node_id node) {
+expected<void> begin_raft_groups(storage::log_store& log, node_id node) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     const shard_id shard{i};
     shard_log found;
@@ -170,14 +170,14 @@ std::string begin_raft_groups(storage::log_store& log, node_id node) {
       status = log.create(shard, self, &first);
     }
     if (!status.ok())
-      return shard_label(i) + status.error;
+      return unexpected{shard_label(i) + status.error};
   }
   return {};
 }
 
-std::string begin_initial_groups(storage::log_store& log,
-                                 const cluster::initial_cluster& initial,
-                                 node_id node) {
+expected<void> begin_initial_groups(storage::log_store& log,
+                                    const cluster::initial_cluster& initial,
+                                    node_id node) {
   std::vector<log_write> jobs;
   for (std::uint16_t group = 0; group < limits::raft_group_count; ++group) {
     auto& job = jobs.emplace_back();
@@ -203,8 +203,8 @@ std::string begin_initial_groups(storage::log_store& log,
       append(entry_kind::command, encode_initial_commands(initial));
   }
   if (auto status = log.write(jobs); !status.ok())
-    return status.error;
-  return log.sync().error;
+    return unexpected{status.error};
+  return to_expected(log.sync());
 }
 
 cluster::founding_vote load_vote(const std::filesystem::path& data,
@@ -219,12 +219,13 @@ cluster::founding_vote load_vote(const std::filesystem::path& data,
   return vote.folder == folder ? vote : cluster::founding_vote{folder};
 }
 
-std::string save_vote(const std::filesystem::path& data,
-                      const cluster::founding_vote& vote) {
+expected<void> save_vote(const std::filesystem::path& data,
+                         const cluster::founding_vote& vote) {
   const auto file = data / vote_file;
   if (auth::replace_private_file(file, to_bytes(vote)))
     return {};
-  return file.string() + ": " + std::generic_category().message(errno);
+  return unexpected{file.string() + ": "
+                    + std::generic_category().message(errno)};
 }
 
 } // namespace caucus::node

@@ -5,6 +5,7 @@
 #include "cluster/rollback/disk_history.hpp"
 #include "model/cluster/cluster.hpp"
 #include "storage/rocks/database.hpp"
+#include "support/expected.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -40,17 +41,15 @@ inline constexpr const char* no_cluster_address = "none";
 /// Whether the node last ran standalone, without a port for other nodes.
 [[nodiscard]] bool was_single(const identity& self);
 
-/// Returns an error message if the stored identity is corrupt.
-[[nodiscard]] std::string load_identity(storage::node_store& facts,
-                                        identity& out);
+/// Fails if the stored identity is corrupt.
+expected<void> load_identity(storage::node_store& facts, identity& out);
 
 /// Syncs to disk. Writes the node id last, so that its presence shows that
 /// the identity is complete.
-[[nodiscard]] std::string save_identity(storage::node_store& facts,
-                                        const identity& identity);
+expected<void> save_identity(storage::node_store& facts,
+                             const identity& identity);
 
-[[nodiscard]] std::string save_map(storage::node_store& facts,
-                                   const cluster_map& map);
+expected<void> save_map(storage::node_store& facts, const cluster_map& map);
 
 /// Returns the data directory's random id, by which the cluster recognises a
 /// retried join. The first call creates and stores it. Returns 0 if that fails.
@@ -60,27 +59,24 @@ inline constexpr const char* no_cluster_address = "none";
 /// point in time. Empty if none is stored. Throws if it is corrupt.
 [[nodiscard]] cluster::disk_report load_disk_report(storage::node_store& facts);
 
-/// Returns an error message on failure.
-[[nodiscard]] std::string save_disk_report(storage::node_store& facts,
-                                           const cluster::disk_report& report,
-                                           bool is_synced);
+expected<void> save_disk_report(storage::node_store& facts,
+                                const cluster::disk_report& report,
+                                bool is_synced);
 
 /// Deletes Raft logs left by a bootstrap that was interrupted before the node
 /// id was stored. Otherwise the node would lead its own Raft groups inside the
 /// cluster that it joins. Fails if a log has more than its initial entries.
-[[nodiscard]] std::string forget_groups(storage::log_store& log);
+expected<void> forget_groups(storage::log_store& log);
 
 /// Bootstraps all Raft groups with this node as the only voter. Keeps existing
-/// replicas. Returns an error message on failure.
-[[nodiscard]] std::string begin_raft_groups(storage::log_store& log,
-                                            node_id node);
+/// replicas.
+expected<void> begin_raft_groups(storage::log_store& log, node_id node);
 
 /// Creates the replicas of `node` when several nodes bootstrap a cluster. All
-/// of them write identical initial log entries. Returns an error message on
-/// failure.
-[[nodiscard]] std::string
-begin_initial_groups(storage::log_store& log,
-                     const cluster::initial_cluster& initial, node_id node);
+/// of them write identical initial log entries.
+expected<void> begin_initial_groups(storage::log_store& log,
+                                    const cluster::initial_cluster& initial,
+                                    node_id node);
 
 /// Loads this node's vote on bootstrapping a new cluster. It is stored outside
 /// the database, so that its signing key stays out of backups. A vote for a
@@ -89,10 +85,9 @@ begin_initial_groups(storage::log_store& log,
 [[nodiscard]] cluster::founding_vote
 load_vote(const std::filesystem::path& data, std::uint64_t folder);
 
-/// Syncs this node's vote on bootstrapping a new cluster to disk. Returns an
-/// error message on failure.
-[[nodiscard]] std::string save_vote(const std::filesystem::path& data,
-                                    const cluster::founding_vote& vote);
+/// Syncs this node's vote on bootstrapping a new cluster to disk.
+expected<void> save_vote(const std::filesystem::path& data,
+                         const cluster::founding_vote& vote);
 
 /// A random, non-zero 64-bit number. Do not use it for secrets.
 [[nodiscard]] std::uint64_t random_number();

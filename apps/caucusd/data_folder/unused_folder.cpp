@@ -86,8 +86,8 @@ bool is_map_used(const cluster_map& map) {
 
 bool may_set_aside(storage::database& db, const cluster_config& cluster) {
   identity self;
-  if (!cluster.listen || !problem_of_fresh(cluster).empty()
-      || !load_identity(db.node(), self).empty() || !self.node
+  if (!cluster.listen || !validate_new_node(cluster)
+      || !load_identity(db.node(), self) || !self.node
       || (!was_single(self) && cluster.bootstrap_expect <= 1))
     return false;
   if (is_map_used(self.map) || is_map_used(db.state().cluster())
@@ -105,9 +105,8 @@ bool may_set_aside(storage::database& db, const cluster_config& cluster) {
 /// completes an interrupted move.
 void set_store_aside(const std::filesystem::path& data) {
   storage::folder_lock lock;
-  if (std::string holder;
-      lock.take(data, holder) != storage::folder_lock::outcome::taken)
-    stop_with("cannot be locked: " + holder);
+  if (const auto locked = lock.take(data); !locked)
+    stop_with("cannot be locked: " + locked.error().detail);
   auto aside = data / "unused-1";
   for (int next = 2; !std::filesystem::create_directory(aside); ++next)
     aside = data / ("unused-" + std::to_string(next));

@@ -11,13 +11,14 @@
 
 namespace caucus::node {
 
-std::string metrics_token::load(const std::filesystem::path& file) {
+expected<void> metrics_token::load(const std::filesystem::path& file) {
   // Errors omit the path, in case the operator passed the token itself by
   // mistake.
   std::error_code error;
   const auto size = std::filesystem::file_size(file, error);
   if (error || ::access(file.c_str(), R_OK) != 0)
-    return "--metrics-token-file must name a file that the node can read";
+    return unexpected{
+      "--metrics-token-file must name a file that the node can read"};
   auto token = size <= limits::token_bytes_max ? read_whole_file(file.string())
                                                : std::string{};
   constexpr auto white_space = " \t\r\n";
@@ -25,10 +26,10 @@ std::string metrics_token::load(const std::filesystem::path& file) {
   token.erase(0, token.find_first_not_of(white_space));
   if (token.size() < limits::metrics_token_bytes_min
       || std::ranges::any_of(token, [](char c) { return c <= ' ' || c > '~'; }))
-    return fmt::format(
+    return unexpected{fmt::format(
       "--metrics-token-file must contain one token of {} to {} ASCII "
       "characters without whitespace; generate one with `openssl rand -hex 32`",
-      limits::metrics_token_bytes_min, limits::token_bytes_max);
+      limits::metrics_token_bytes_min, limits::token_bytes_max)};
   const std::lock_guard guard{mutex_};
   hash_ = auth::hash_of_key(token);
   return {};

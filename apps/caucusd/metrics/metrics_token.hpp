@@ -1,6 +1,8 @@
 // The `--metrics-token-file` token, which grants access only to /metrics.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <filesystem>
 #include <mutex>
 #include <string>
@@ -11,9 +13,9 @@ namespace caucus::node {
 /// Accepts no token before the first `load`. Thread safe.
 class metrics_token {
 public:
-  /// Trims whitespace around the token, as Prometheus does. On failure, returns
-  /// an error message and keeps the previous token.
-  [[nodiscard]] std::string load(const std::filesystem::path& file);
+  /// Trims whitespace around the token, as Prometheus does. On failure, keeps
+  /// the previous token.
+  expected<void> load(const std::filesystem::path& file);
 
   [[nodiscard]] bool accepts(std::string_view token) const;
 

@@ -11,6 +11,7 @@
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
 #include "storage/search/node_index.hpp"
+#include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
 #include <algorithm>
@@ -107,9 +108,9 @@ public:
 private:
   /// Loads the node's identity, or derives it from the Raft groups if it was
   /// lost.
-  std::string find_identity() {
-    if (auto error = load_identity(db_.node(), who_); !error.empty())
-      return error;
+  expected<void> find_identity() {
+    if (auto loaded = load_identity(db_.node(), who_); !loaded)
+      return loaded;
     if (auto map = db_.state().cluster(); map.version > who_.map.version)
       who_.map = std::move(map);
     if (who_.node && who_.cluster != cluster_id{})
@@ -121,7 +122,9 @@ private:
       who_.cluster = who_.map.cluster;
     if (!who_.node)
       take_only_member();
-    return who_.node ? save_identity(db_.node(), who_) : std::string{};
+    if (who_.node)
+      return save_identity(db_.node(), who_);
+    return {};
   }
 
   /// If all Raft groups have the same single member, it must be this node.
@@ -193,12 +196,13 @@ bool passes_store_checks(const fs::path& data) {
 /// Makes the repaired database in `fresh` startable, and prints what was lost.
 /// Returns true for a single-node cluster.
 bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
-                        storage::repair_report report) {
+                        expected<storage::repair_report> report) {
   bool alone = true;
   try {
-    stop_if(report.error);
+    if (!report)
+      stop_with(report.error());
     auto db = storage::database::open({.dir = fresh}).value();
-    finisher work{*db, report.gone};
+    finisher work{*db, report->gone};
     work.run();
     alone = work.alone();
     db.reset();
@@ -210,10 +214,10 @@ bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
     stop_with("cannot repair " + data.string() + ": " + why.what()
               + ". Restore a backup (caucus admin restore)");
   }
-  list("Damaged, but recovered from redundant data:", report.recovered);
-  list("Lost:", report.gone);
-  std::cout << (report.gone.empty() ? "No loss was found"
-                                    : "No other loss was found")
+  list("Damaged, but recovered from redundant data:", report->recovered);
+  list("Lost:", report->gone);
+  std::cout << (report->gone.empty() ? "No loss was found"
+                                     : "No other loss was found")
             << ", but the loss of recent changes cannot always be detected. "
                "Check the settings, the API keys and the disabled users.\n";
   return alone;
@@ -244,15 +248,14 @@ fs::path replace_store(const fs::path& data, const fs::path& fresh) {
 }
 
 void lock_for_repair(storage::folder_lock& lock, const fs::path& data) {
-  std::string holder;
-  switch (lock.take(data, holder)) {
-    case storage::folder_lock::outcome::taken: break;
-    case storage::folder_lock::outcome::held_by_another:
-      stop_with("process " + holder + " is using " + data.string()
-                + ": stop it first");
-    case storage::folder_lock::outcome::unwritable:
-      stop_with(data.string() + " cannot be written: " + holder);
-  }
+  const auto locked = lock.take(data);
+  if (locked)
+    return;
+  const auto& [is_held, detail] = locked.error();
+  if (is_held)
+    stop_with("process " + detail + " is using " + data.string()
+              + ": stop it first");
+  stop_with(data.string() + " cannot be written: " + detail);
 }
 
 void repair(const fs::path& data) {
@@ -272,8 +275,8 @@ void repair(const fs::path& data) {
     stop_with(fresh.string()
               + " is left over from an earlier repair: remove it first");
   const auto report = storage::repair(data, fresh);
-  if (has_passed && report.error.empty() && report.gone.empty()
-      && report.recovered.empty()) {
+  if (has_passed && report && report->gone.empty()
+      && report->recovered.empty()) {
     fs::remove_all(fresh);
     std::cout << "The database is intact. Nothing was changed.\n";
     return;

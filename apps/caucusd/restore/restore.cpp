@@ -366,16 +366,16 @@ void recover(const recovery& request) {
     "admin token-key rotate --now` logs out all users");
 }
 
-std::string restore(const std::vector<std::filesystem::path>& from,
-                    const std::filesystem::path& to,
-                    const restore_progress& progress,
-                    const std::vector<remove_user>& erasures) {
+expected<void> restore(const std::vector<std::filesystem::path>& from,
+                       const std::filesystem::path& to,
+                       const restore_progress& progress,
+                       const std::vector<remove_user>& erasures) {
   try {
     recover(
       {.backups = from, .erasures = erasures, .to = to, .progress = progress});
     return {};
   } catch (const std::exception& why) {
-    return why.what();
+    return unexpected{why.what()};
   }
 }
 

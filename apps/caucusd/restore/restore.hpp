@@ -3,6 +3,7 @@
 
 #include "model/ids.hpp"
 #include "model/log/removal_commands.hpp"
+#include "support/expected.hpp"
 
 #include <filesystem>
 #include <functional>
@@ -51,11 +52,11 @@ void recover(const recovery& request);
 /// Reads the cluster id from a data directory. Throws like `recover`.
 [[nodiscard]] cluster_id cluster_of_survivor(const std::filesystem::path& dir);
 
-/// Runs `recover` from backups only. Returns an error message on failure.
-[[nodiscard]] std::string
-restore(const std::vector<std::filesystem::path>& from,
-        const std::filesystem::path& to, const restore_progress& progress,
-        const std::vector<remove_user>& erasures = {});
+/// Runs `recover` from backups only, and returns the error that it throws.
+expected<void> restore(const std::vector<std::filesystem::path>& from,
+                       const std::filesystem::path& to,
+                       const restore_progress& progress,
+                       const std::vector<remove_user>& erasures = {});
 
 /// Lists the database copies in `from`, and reports incomplete ones to
 /// `on_skipped`. Throws std::runtime_error if a directory has none, or if there

@@ -92,14 +92,12 @@ std::shared_ptr<const call> read_call(const net::http_request& request,
   const auto target = escape_plus(request.target);
   auto escaped = request;
   escaped.target = target;
-  std::string json;
-  auto why = net::read_route_fields(escaped, route, json, true);
-  if (why.empty() && !valid_utf8(json))
-    why = "the path or the query is not UTF-8";
-  auto in
-    = net::field_reader::of_body(why.empty() ? std::string_view{json} : "{}");
-  if (!why.empty())
-    in.fail(errc::bad_request, std::string{why});
+  auto json = net::read_route_fields(escaped, route, true);
+  if (json && !valid_utf8(*json))
+    json = unexpected{"the path or the query is not UTF-8"};
+  auto in = net::field_reader::of_body(json ? std::string_view{*json} : "{}");
+  if (!json)
+    in.fail(errc::bad_request, json.error());
   check_query(target, route, in);
   operation_kinds.at(route.index).decode(in, *result);
   in.refuse_unknown();

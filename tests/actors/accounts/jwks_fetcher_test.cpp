@@ -47,8 +47,10 @@ struct fixture : test::deterministic {
     keep(system().spawn([this, count](caf::event_based_actor* self) {
       for (std::size_t i = 0; i < count; ++i)
         caucus::ask(self, fetcher, fetch_jwks{url})
-          .then([this](const caf::expected<std::string>& error) {
-            ++(error && error->empty() ? refreshed : failed);
+          .then([this](const caf::expected<void>& fetched) {
+            ++(fetched ? refreshed : failed);
+            if (!fetched)
+              last_error = fetched.error();
           });
     }));
   }
@@ -62,6 +64,7 @@ struct fixture : test::deterministic {
     system(), {std::make_shared<node_services>(), issuers, sender}));
   std::size_t refreshed = 0;
   std::size_t failed = 0;
+  caf::error last_error;
 };
 
 } // namespace
@@ -89,6 +92,8 @@ TEST_CASE_FIXTURE(fixture,
   present_unknown_keys(1);
   respond(502, "");
   CHECK(failed == 1);
+  CHECK(to_errc(last_error) == errc::unavailable);
+  CHECK(caucus::text_of(last_error).find("502") != std::string::npos);
   advance(limits::failure_recheck);
   respond(200, "<html>");
   CHECK(key_count() == 1);

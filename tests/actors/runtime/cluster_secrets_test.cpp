@@ -2,6 +2,7 @@
 // cluster secret.
 #include "actors/runtime/transport/cluster_secrets.hpp"
 #include "actors/runtime/transport/tls_context.hpp"
+#include "support/expected.hpp"
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
 #include "tests/fixtures/certificate_authority.hpp"
@@ -38,7 +39,7 @@ struct side {
     REQUIRE(context != nullptr);
   }
 
-  std::string reload(const std::string& secrets) const {
+  expected<void> reload(const std::string& secrets) const {
     std::ofstream{file} << secrets;
     return files.secrets->load();
   }
@@ -112,10 +113,10 @@ TEST_CASE("only a node with a CA accepts a certificate instead of the secret") {
 TEST_CASE("a removed secret ends its connections, and opens no new one") {
   const side ours{old_secret + new_secret}, thief{old_secret}, peer{new_secret};
   const handshake accepted{thief, ours}, dialled{ours, thief}, kept{peer, ours};
-  REQUIRE(ours.reload(new_secret + old_secret) == "");
+  REQUIRE(ours.reload(new_secret + old_secret).error_or("") == "");
   CHECK(accepted.is_open());
   CHECK(dialled.is_open());
-  REQUIRE(ours.reload(new_secret) == "");
+  REQUIRE(ours.reload(new_secret).error_or("") == "");
   CHECK_FALSE(accepted.is_open());
   CHECK_FALSE(dialled.is_open());
   CHECK(kept.is_open());
@@ -135,7 +136,7 @@ TEST_CASE("a weak secret is refused, and the former one stays") {
     new_secret + "changeme"};
   for (const auto& text : weak_files) {
     CAPTURE(text);
-    CHECK(ours.reload(text).ends_with("`caucus admin secret`"));
+    CHECK(ours.reload(text).error().ends_with("`caucus admin secret`"));
   }
   CHECK(handshake(ours, peer).is_open());
 }

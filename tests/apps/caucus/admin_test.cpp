@@ -132,7 +132,7 @@ TEST_CASE_FIXTURE(port,
   const auto folder = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
   admin.tokens.emplace(*secret);
-  REQUIRE(node::leave_address(dir.path(), url) == "");
+  REQUIRE(node::leave_address(dir.path(), url).error_or("") == "");
   CHECK(program.run({"admin", "status", "--data", folder}) == 0);
   CHECK(program.run({"admin", "undrain", "2", "--data", folder}) == 0);
   CHECK(program.run(

@@ -14,7 +14,7 @@ using namespace caucus::cli;
 namespace {
 
 load_plan plan_of(load_options options) {
-  REQUIRE(complete(options) == "");
+  REQUIRE(complete(options).error_or("") == "");
   return make_plan(options);
 }
 

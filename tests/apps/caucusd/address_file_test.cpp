@@ -12,7 +12,7 @@ using namespace caucus::node;
 
 TEST_CASE("the address of a running node is read from its folder") {
   caucus::test::temp_dir dir;
-  REQUIRE(leave_address(dir.path(), "https://[::1]:8443") == "");
+  REQUIRE(leave_address(dir.path(), "https://[::1]:8443").error_or("") == "");
   const auto found = find_address(dir.path());
   CHECK(*found == "https://[::1]:8443");
 }
@@ -31,7 +31,7 @@ TEST_CASE("if a folder has no address, the missing file is named") {
   caucus::test::temp_dir dir;
   CHECK(find_address(dir.path()).error().find("caucus.address: No such file")
         != std::string::npos);
-  CHECK(leave_address(dir.path() / "none", "x").find("No such file")
+  CHECK(leave_address(dir.path() / "none", "x").error().find("No such file")
         != std::string::npos);
 }
 

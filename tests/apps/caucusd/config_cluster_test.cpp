@@ -78,13 +78,13 @@ TEST_CASE("on loopback, a node uses multicast by default") {
 TEST_CASE("only a new node must be able to create or find a cluster") {
   auto options = on_loopback();
   options["discovery-multicast"] = "off";
-  CHECK_FALSE(problem_of_fresh(accepted(options)).empty());
+  CHECK_FALSE(validate_new_node(accepted(options)));
   options["bootstrap-expect"] = "3";
-  CHECK(problem_of_fresh(accepted(options)).empty());
+  CHECK(validate_new_node(accepted(options)));
   options.erase("bootstrap-expect");
   options["discovery-seed"] = "a:1";
-  CHECK(problem_of_fresh(accepted(options)).empty());
-  CHECK(problem_of_fresh(accepted({})).empty());
+  CHECK(validate_new_node(accepted(options)));
+  CHECK(validate_new_node(accepted({})));
 }
 
 TEST_CASE("links without TLS are allowed on loopback only") {

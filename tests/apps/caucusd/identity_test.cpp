@@ -27,13 +27,13 @@ TEST_CASE(
   const auto db = open_memory();
   REQUIRE(db);
   identity found;
-  CHECK(load_identity(db->node(), found).empty());
+  CHECK(load_identity(db->node(), found));
   CHECK_FALSE(found.node);
   identity kept{node_id{3}, cluster_id{77}, {}};
   kept.map.version = 4;
   kept.map.cluster = cluster_id{77};
-  REQUIRE(save_identity(db->node(), kept).empty());
-  REQUIRE(load_identity(db->node(), found).empty());
+  REQUIRE(save_identity(db->node(), kept));
+  REQUIRE(load_identity(db->node(), found));
   CHECK(found.node == node_id{3});
   CHECK(found.cluster == cluster_id{77});
   CHECK(found.map == kept.map);
@@ -57,16 +57,17 @@ TEST_CASE("a damaged identity is reported with the damaged part") {
   identity found;
   SUBCASE("number") {
     REQUIRE(db->node().put("node_id", "1024").ok());
-    CHECK(load_identity(db->node(), found) == "the stored node id is damaged");
+    CHECK(load_identity(db->node(), found).error()
+          == "the stored node id is damaged");
   }
   SUBCASE("cluster") {
     REQUIRE(db->node().put("cluster_id", "x").ok());
-    CHECK(load_identity(db->node(), found)
+    CHECK(load_identity(db->node(), found).error()
           == "the stored cluster id is damaged");
   }
   SUBCASE("map") {
     REQUIRE(db->node().put("cluster_map", "x").ok());
-    CHECK(load_identity(db->node(), found)
+    CHECK(load_identity(db->node(), found).error()
           == "the stored cluster map is damaged");
   }
 }
@@ -80,7 +81,7 @@ TEST_CASE("all join attempts of one data directory have the same number") {
 
 TEST_CASE("a new node creates its groups once") {
   const auto db = open_memory();
-  REQUIRE(begin_raft_groups(db->log(), node_id{5}).empty());
+  REQUIRE(begin_raft_groups(db->log(), node_id{5}));
   std::map<std::uint16_t, replica_id> made;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
@@ -88,7 +89,7 @@ TEST_CASE("a new node creates its groups once") {
     CHECK(node_of(found.replica) == node_id{5});
     made[i] = found.replica;
   }
-  REQUIRE(begin_raft_groups(db->log(), node_id{5}).empty());
+  REQUIRE(begin_raft_groups(db->log(), node_id{5}));
   for (const auto& [i, replica] : made) {
     shard_log found;
     REQUIRE(db->log().load(shard_id{i}, found).ok());
@@ -98,9 +99,9 @@ TEST_CASE("a new node creates its groups once") {
 
 TEST_CASE("groups of an interrupted start are deleted") {
   const auto db = open_memory();
-  CHECK(forget_groups(db->log()).empty());
-  REQUIRE(begin_raft_groups(db->log(), node_id{5}).empty());
-  CHECK(forget_groups(db->log()).empty());
+  CHECK(forget_groups(db->log()));
+  REQUIRE(begin_raft_groups(db->log(), node_id{5}));
+  CHECK(forget_groups(db->log()));
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
     REQUIRE(db->log().load(shard_id{i}, found).ok());
@@ -111,12 +112,12 @@ TEST_CASE("groups of an interrupted start are deleted") {
 
 TEST_CASE("groups that were in use are kept") {
   const auto db = open_memory();
-  REQUIRE(begin_raft_groups(db->log(), node_id{5}).empty());
+  REQUIRE(begin_raft_groups(db->log(), node_id{5}));
   log_write used{.shard = shard_id{3}};
   used.entries.push_back({log_index{2}, log_term{2}, entry_kind::barrier,
                           std::make_shared<const std::string>()});
   REQUIRE(db->log().write(std::span{&used, 1}).ok());
-  CHECK(forget_groups(db->log())
+  CHECK(forget_groups(db->log()).error()
         == "shard 3 has a Raft log, but no node id is stored");
   shard_log found;
   REQUIRE(db->log().load(shard_id{3}, found).ok());

@@ -7,6 +7,7 @@
 #include "model/snowflake.hpp"
 #include "storage/files/marker.hpp"
 #include "support/codec.hpp"
+#include "support/expected.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
 
@@ -55,7 +56,7 @@ struct backups {
     identity self{node_id{number}, cluster_id{cluster}, {}};
     self.map.version = 1;
     self.map.nodes = {{node_id{1}}, {node_id{2}}, {node_id{3}}};
-    REQUIRE(save_identity(db->node(), self).empty());
+    REQUIRE(save_identity(db->node(), self));
     REQUIRE(db->node().put(fact_sequencer_high_water_mark, horizon).ok());
     for (const auto i : groups)
       begin(*db, number, shard_id{i});
@@ -95,7 +96,7 @@ struct backups {
                            message_id{5000u + static_cast<unsigned>(i)}});
   }
 
-  std::string run(const std::vector<std::filesystem::path>& from) {
+  expected<void> run(const std::vector<std::filesystem::path>& from) {
     return restore(from, fresh,
                    [this](const std::string& line) { said.push_back(line); });
   }
@@ -141,7 +142,7 @@ struct old_node : backups {
 } // namespace
 
 TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
-  REQUIRE(run({backup}) == "");
+  REQUIRE(run({backup}).error_or("") == "");
   const auto db = open(fresh);
   const auto row = db->state().conversation(group);
   REQUIRE(row);
@@ -151,7 +152,7 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   REQUIRE(found.size() == 1);
   CHECK(found[0].as<message_entry>()->cid == "c1");
   identity self;
-  REQUIRE(load_identity(db->node(), self).empty());
+  REQUIRE(load_identity(db->node(), self));
   CHECK(self.node == node_id{3});
   CHECK(self.cluster != cluster_id{77});
   CHECK(self.map.version == 0);
@@ -176,7 +177,7 @@ TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
            set_setting{"webhook/crm",
                        to_bytes(webhook_progress{"c7", 1'800'000'000'000})}});
   }
-  REQUIRE(run({backup, newest}) == "");
+  REQUIRE(run({backup, newest}).error_or("") == "");
   const auto db = open(fresh);
   shard_log log;
   REQUIRE(db->log().load(control_shard, log).ok());
@@ -198,7 +199,7 @@ TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
 
 TEST_CASE_FIXTURE(old_node,
                   "the restored node is the only voter of every group") {
-  REQUIRE(run({backup}) == "");
+  REQUIRE(run({backup}).error_or("") == "");
   const auto db = open(fresh);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
@@ -223,12 +224,12 @@ TEST_CASE_FIXTURE(backups,
   const auto two = make(2, {home_shard.value()}, 2, "1800000000020");
   const auto behind = make(4, {home_shard.value()}, 1, "5");
   SUBCASE("each copy is named") {
-    REQUIRE(run({one, behind, two}) == "");
+    REQUIRE(run({one, behind, two}).error_or("") == "");
   }
   SUBCASE("all copies are in one folder") {
     // An empty directory is an incomplete backup.
     std::filesystem::create_directory(one.parent_path() / "node-9");
-    REQUIRE(run({one.parent_path().string() + "/"}) == "");
+    REQUIRE(run({one.parent_path().string() + "/"}).error_or("") == "");
     CHECK(said.front()
           == (one.parent_path() / "node-9").string()
                + " is incomplete and cannot be used");
@@ -237,7 +238,7 @@ TEST_CASE_FIXTURE(backups,
   CHECK(messages_in_fresh() == 2);
   const auto db = open(fresh);
   identity self;
-  REQUIRE(load_identity(db->node(), self).empty());
+  REQUIRE(load_identity(db->node(), self));
   CHECK(self.node == node_id{1});
   CHECK(db->node().get(fact_sequencer_high_water_mark) == "1800000000020");
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
@@ -253,7 +254,7 @@ TEST_CASE_FIXTURE(
   most.erase(most.begin() + 7);
   most.pop_back(); // the control group is not needed: a restore recreates it
   const auto one = make(1, most, 0, "1");
-  CHECK(run({one}) == "no restore source contains these shards: 7");
+  CHECK(run({one}).error() == "no restore source contains these shards: 7");
   check_nothing();
   { // a replica without its tables does not count
     const auto db = open(one);
@@ -262,7 +263,7 @@ TEST_CASE_FIXTURE(
               .ok());
     db->snapshots().begin(shard_id{7}, {log_index{9}, log_term{1}});
   }
-  CHECK(run({one}) == "no restore source contains these shards: 7");
+  CHECK(run({one}).error() == "no restore source contains these shards: 7");
   check_nothing();
   recover_with({.survivors = {one}, .gives_up_shards = true});
   CHECK(reports("1 of 64 shards: LOST"));
@@ -273,7 +274,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(backups, "copies of different clusters cannot be combined") {
   const auto one = make(1, all_groups(), 0, "1");
   const auto two = make(2, all_groups(), 0, "1", 78);
-  CHECK(run({one, two})
+  CHECK(run({one, two}).error()
         == two.string() + " and " + one.string()
              + " belong to different clusters");
   check_nothing();
@@ -290,7 +291,7 @@ TEST_CASE_FIXTURE(old_node, "a failed restore leaves nothing behind") {
   REQUIRE_FALSE(table.empty());
   const auto size = std::filesystem::file_size(table);
   std::ofstream{table, std::ios::binary} << std::string(size, 'x');
-  CHECK(run({backup}) != "");
+  CHECK_FALSE(run({backup}));
   check_nothing();
 }
 
@@ -298,19 +299,20 @@ TEST_CASE_FIXTURE(
   old_node,
   "an existing folder is not overwritten, and an invalid backup is refused") {
   std::filesystem::create_directory(fresh);
-  CHECK(run({backup})
+  CHECK(run({backup}).error()
         == fresh.string()
              + ": this directory already exists; choose a new path");
   CHECK(std::filesystem::is_empty(fresh));
   std::filesystem::remove(fresh);
   std::filesystem::create_directory(fresh.string() + ".part");
-  CHECK(run({backup}).find("left over from an interrupted restore")
+  CHECK(run({backup}).error().find("left over from an interrupted restore")
         != std::string::npos);
   const auto nowhere = root.path() / "nowhere";
-  CHECK(run({nowhere}).starts_with(nowhere.string() + " is not a backup"));
+  CHECK(
+    run({nowhere}).error().starts_with(nowhere.string() + " is not a backup"));
   const auto empty = root.path() / "empty";
   std::filesystem::create_directory(empty);
-  CHECK(run({empty}) == empty.string() + " is not a backup");
+  CHECK(run({empty}).error() == empty.string() + " is not a backup");
 }
 
 TEST_CASE_FIXTURE(
@@ -333,7 +335,7 @@ TEST_CASE_FIXTURE(
   CHECK(reports("64 of 64 shards: from a surviving node"));
   CHECK(messages_in_fresh() == 2);
   identity self;
-  REQUIRE(load_identity(open(fresh)->node(), self).empty());
+  REQUIRE(load_identity(open(fresh)->node(), self));
   CHECK(self.map.settings == "new");
 }
 
@@ -345,7 +347,7 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   map.nodes.push_back({.node = node_id{3}, .cluster_address = "c:1"});
   for (const auto shard : {shard_id{2}, shard_id{8}, shard_id{9}})
     map.placement.push_back({shard, std::vector{node_id{3}}});
-  REQUIRE(save_map(open(two)->node(), map) == "");
+  REQUIRE(save_map(open(two)->node(), map).error_or("") == "");
   recover_with({.survivors = {one, one, two, learner}, .backups = {backup}});
   CAPTURE(report);
   CHECK(reports("\n2 of 64 shards: complete"));
@@ -356,7 +358,7 @@ TEST_CASE_FIXTURE(old_node, "a recovery says where each shard comes from") {
   // A surviving node's cluster map takes precedence over the cluster settings
   // in the backup.
   identity self;
-  REQUIRE(load_identity(open(fresh)->node(), self).empty());
+  REQUIRE(load_identity(open(fresh)->node(), self));
   CHECK(self.map.settings == "new");
 }
 
@@ -393,7 +395,7 @@ TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
   cluster_map map;
   map.version = 2;
   map.files = {store_row{"store", {}, node_id{1}}};
-  REQUIRE(save_map(open(survivor)->node(), map).empty());
+  REQUIRE(save_map(open(survivor)->node(), map));
   recover_with({.survivors = {survivor}, .backups = {backup}});
   const auto has_object = [this](const file_id& id) {
     return std::filesystem::exists(fresh / "files"

@@ -56,11 +56,11 @@ TEST_CASE("a new node finds a member on the same machine") {
   discovery member{on_loopback(port, "127.0.0.1:1001")};
   discovery other_name{on_loopback(port, "127.0.0.1:1002", "other")};
   discovery seeker{on_loopback(port, "127.0.0.1:1003")};
-  REQUIRE(member.start().empty());
-  REQUIRE(other_name.start().empty());
+  REQUIRE(member.start());
+  REQUIRE(other_name.start());
   member.announce(cluster_id{7});
   other_name.announce(cluster_id{8});
-  REQUIRE(seeker.start().empty());
+  REQUIRE(seeker.start());
   CHECK(finds(seeker, {"127.0.0.1:1001", cluster_id{7}}));
   for (const auto& seen : seeker.found(0ms))
     CHECK(seen.address == "127.0.0.1:1001");
@@ -70,8 +70,8 @@ TEST_CASE("nodes without a cluster find each other") {
   const auto port = free_udp_port();
   discovery one{on_loopback(port, "127.0.0.1:1001")};
   discovery two{on_loopback(port, "127.0.0.1:1002")};
-  REQUIRE(one.start().empty());
-  REQUIRE(two.start().empty());
+  REQUIRE(one.start());
+  REQUIRE(two.start());
   CHECK(finds(one, {"127.0.0.1:1002", cluster_id{}}));
 }
 
@@ -82,7 +82,7 @@ TEST_CASE("seeds and DNS records are found, without the node's own address") {
   options.seeds = {"h:1", "h:2"};
   options.dns = {"127.0.0.1", 3};
   discovery seeker{std::move(options)};
-  REQUIRE(seeker.start().empty());
+  REQUIRE(seeker.start());
   const auto first = seeker.found(0ms);
   CHECK(std::find(first.begin(), first.end(), sighting{"h:1", {}})
         == first.end());
@@ -97,9 +97,9 @@ TEST_CASE("a member finds another one when it searches again") {
   const auto port = free_udp_port();
   discovery one{on_loopback(port, "127.0.0.1:1001")};
   discovery two{on_loopback(port, "127.0.0.1:1002")};
-  REQUIRE(two.start().empty());
+  REQUIRE(two.start());
   two.announce(cluster_id{7}); // the first node does not listen yet
-  REQUIRE(one.start().empty());
+  REQUIRE(one.start());
   one.announce(cluster_id{7});
   const auto end = std::chrono::steady_clock::now() + 10s;
   bool found = false;

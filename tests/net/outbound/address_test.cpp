@@ -110,8 +110,8 @@ TEST_CASE("receiver URLs are validated before anything is sent") {
   for (const auto* good : {"https://a.example", "https://a.example:8443/x?y=z",
                            "https://1.1.1.1/", "https://[2606:4700::1111]/"}) {
     CAPTURE(good);
-    CHECK(find_url_error(good, false).empty());
-    CHECK(find_url_error(good, true).empty());
+    CHECK(validate_url(good, false));
+    CHECK(validate_url(good, true));
   }
   for (const auto* inner :
        {"http://a.example", "https://127.0.0.1", "http://10.1.2.3:80/",
@@ -119,8 +119,8 @@ TEST_CASE("receiver URLs are validated before anything is sent") {
         "https://[::1]:5/", "https://[fe80::1%25eth0]/",
         "https://[::ffff:10.0.0.1]/"}) {
     CAPTURE(inner);
-    CHECK_FALSE(find_url_error(inner, false).empty());
-    CHECK(find_url_error(inner, true).empty());
+    CHECK_FALSE(validate_url(inner, false));
+    CHECK(validate_url(inner, true));
   }
   for (const auto* bad : {"",
                           "a.example",
@@ -143,7 +143,7 @@ TEST_CASE("receiver URLs are validated before anything is sent") {
                           "file:///etc/passwd",
                           "https://[::1"}) {
     CAPTURE(bad);
-    CHECK_FALSE(find_url_error(bad, true).empty());
+    CHECK_FALSE(validate_url(bad, true));
   }
 }
 

@@ -53,11 +53,8 @@ std::string fields_of(std::string_view target, std::string_view body) {
   request.method = http_method::put;
   request.target = target;
   request.body = body;
-  std::string json;
-  CHECK(
-    read_route_fields(request, routes_of<type_list<order>>().at(0), json, true)
-      .empty());
-  return json;
+  return read_route_fields(request, routes_of<type_list<order>>().at(0), true)
+    .value();
 }
 
 TEST_CASE("a required string that may be empty must still be present") {

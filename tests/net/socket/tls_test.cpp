@@ -21,7 +21,7 @@ constexpr mono_ms timeout_ms
   = std::chrono::milliseconds{limits::tls_handshake_timeout}.count();
 
 struct rig {
-  rig() { REQUIRE(keys.load(pair.files).empty()); }
+  rig() { REQUIRE(keys.load(pair.files)); }
   ~rig() {
     inside.reset();
     io.shutdown();
@@ -71,14 +71,15 @@ TEST_CASE("invalid keys are reported, and the old ones stay in use") {
   tls_pair other{"other"};
   tls_keys keys;
   CHECK(keys.get() == nullptr);
-  REQUIRE(keys.load(good.files).empty());
+  REQUIRE(keys.load(good.files));
   const auto before = keys.get();
   const auto mixed = keys.load({good.files.certificate, other.files.key});
-  CHECK(mixed.find(other.files.key) != std::string::npos);
-  CHECK(keys.load({"/no/such/file", good.files.key}).find("/no/such/file")
-        != std::string::npos);
+  CHECK(mixed.error().find(other.files.key) != std::string::npos);
+  CHECK(
+    keys.load({"/no/such/file", good.files.key}).error().find("/no/such/file")
+    != std::string::npos);
   std::ofstream{good.files.key} << "no key";
-  CHECK(keys.load(good.files).find('\n') == std::string::npos);
+  CHECK(keys.load(good.files).error().find('\n') == std::string::npos);
   CHECK(keys.get() == before);
 }
 
@@ -95,7 +96,7 @@ TEST_CASE_FIXTURE(rig, "a new certificate is used for new connections only") {
   tls_client first;
   enter(first);
   tls_pair next{"n2"};
-  REQUIRE(keys.load(next.files).empty());
+  REQUIRE(keys.load(next.files));
   inside.reset();
   tls_client second;
   enter(second);

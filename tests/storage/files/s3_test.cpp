@@ -45,15 +45,13 @@ TEST_CASE("a malformed object listing is not treated as complete") {
   const std::string page = "<Prefix>a/b-</Prefix><KeyCount>2</KeyCount><Key>a/"
                            "b-1</Key><CommonPrefixes><Prefix>a/b-2/</Prefix></"
                            "CommonPrefixes><IsTruncated>true</IsTruncated>";
-  std::vector<std::string> names;
-  std::string next;
-  CHECK(
-    read_s3_listing(page + "<NextContinuationToken>n</NextContinuationToken>",
-                    "a/", names, next));
-  CHECK(names == std::vector<std::string>{"b-1", "b-2"});
-  CHECK(next == "n");
-  CHECK(!read_s3_listing(page, "a/", names, next));
-  CHECK(!read_s3_listing("<html>Log in</html>", "a/", names, next));
+  const auto listing = read_s3_listing(
+    page + "<NextContinuationToken>n</NextContinuationToken>", "a/");
+  REQUIRE(listing);
+  CHECK(listing->names == std::vector<std::string>{"b-1", "b-2"});
+  CHECK(listing->next == "n");
+  CHECK(!read_s3_listing(page, "a/"));
+  CHECK(!read_s3_listing("<html>Log in</html>", "a/"));
 }
 
 } // namespace caucus::files::s3_test

@@ -153,10 +153,7 @@ std::vector<sample> samples() {
      readable<placement_row>},
     {encode(setting_record{"value"}), readable<setting_record>},
     {encode_fact("1"),
-     [](std::string_view value) {
-       std::string bytes;
-       return decode_fact(value, bytes);
-     }},
+     [](std::string_view value) { return decode_fact(value).has_value(); }},
   };
   for (const auto& one : samples_about_people())
     all.push_back(one);

@@ -105,8 +105,7 @@ struct damaged_node : test::folder {
   /// Repairs the data directory and opens the result.
   std::unique_ptr<database> repaired(repair_report& report) {
     const auto to = dir.path() / "new";
-    report = repair(dir.path(), to);
-    REQUIRE_MESSAGE(report.error.empty(), report.error);
+    report = repair(dir.path(), to).value();
     for (const auto* lines : {&report.gone, &report.recovered})
       for (const auto& line : *lines)
         told += line + '\n';
@@ -200,8 +199,7 @@ TEST_CASE_FIXTURE(damaged_node,
             append_message{group, ann, std::to_string(i), body(i), {}, id(i)});
   }
   damage(newest(".log", "new"), body(count + 1));
-  report = repair(dir.path() / "new", dir.path() / "newer");
-  CHECK_MESSAGE(report.error.empty(), report.error);
+  report = repair(dir.path() / "new", dir.path() / "newer").value();
   CHECK(says(report.gone, "entries " + std::to_string(count + 3) + " of"));
 }
 
@@ -218,8 +216,7 @@ TEST_CASE_FIXTURE(damaged_node,
     REQUIRE(rocks.db->Put({}, rocks.data, key, old).ok());
   }
   const auto to = dir.path() / "new";
-  const auto report = repair(dir.path(), to);
-  CHECK_MESSAGE(report.error.empty(), report.error);
+  const auto report = repair(dir.path(), to).value();
   CHECK_FALSE(says(report.gone, "conversation"));
   const auto opened = database::open({.dir = to}).value();
   CHECK_FALSE(opened->state().conversation(group));
@@ -240,8 +237,7 @@ TEST_CASE_FIXTURE(damaged_node,
     REQUIRE(rocks.db->Delete({}, rocks.data, lost).ok());
   }
   const auto to = dir.path() / "new";
-  const auto report = repair(dir.path(), to);
-  CHECK_MESSAGE(report.error.empty(), report.error);
+  const auto report = repair(dir.path(), to).value();
   CHECK(report.gone.size() == 1);
   CHECK(says(report.gone, "messages " + std::to_string(count + 2)));
   const auto opened = database::open({.dir = to}).value();
@@ -290,8 +286,7 @@ TEST_CASE_FIXTURE(damaged_node,
   std::filesystem::remove(newest(".sst"));
   refuses("is damaged");
   repair_report report;
-  const auto made = repair(dir.path(), dir.path() / "new");
-  CHECK_MESSAGE(made.error.empty(), made.error);
+  const auto made = repair(dir.path(), dir.path() / "new").value();
   CHECK_FALSE(made.gone.empty());
 }
 
@@ -301,8 +296,7 @@ TEST_CASE_FIXTURE(damaged_node,
        std::filesystem::directory_iterator{dir.path() / "db"})
     if (file.path().extension() == ".log")
       std::filesystem::remove(file);
-  const auto report = repair(dir.path(), dir.path() / "new");
-  CHECK_MESSAGE(report.error.empty(), report.error);
+  const auto report = repair(dir.path(), dir.path() / "new").value();
   CHECK(says(report.gone, "may include the newest messages"));
 }
 

@@ -17,8 +17,8 @@ namespace {
 
 std::string fault_of(std::string_view bytes, std::string& json) {
   json_flaws flaws;
-  const auto fault = cbor_to_json(bytes, 32, json, flaws);
-  return std::string{fault.empty() && !flaws.empty() ? flaws[0].why : fault};
+  const auto converted = cbor_to_json(bytes, 32, json, flaws);
+  return std::string{converted.error_or(flaws.empty() ? "" : flaws[0].why)};
 }
 
 std::string fault_of(std::string_view bytes) {
@@ -134,7 +134,7 @@ TEST_CASE(
   std::string json;
   // This is [1, 0("x"), {2: [-2^64]}, (_ h'00'), 3].
   const auto bytes = from_hex("8501c06178a102813bffffffffffffffff5f4100ff03");
-  CHECK(cbor_to_json(bytes, 32, json, flaws) == "");
+  CHECK(cbor_to_json(bytes, 32, json, flaws).error_or("") == "");
   CHECK(json == R"([1,null,{"":[null]},null,3])");
   REQUIRE(flaws.size() == 4);
   CHECK(flaws[0].at == 3);

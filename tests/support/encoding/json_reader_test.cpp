@@ -21,7 +21,7 @@ namespace {
 constexpr std::size_t depth = 32;
 
 bool is_json(std::string_view text) {
-  return find_json_error(text, depth).empty();
+  return validate_json(text, depth).has_value();
 }
 
 const std::vector<std::string> samples{
@@ -74,15 +74,17 @@ TEST_CASE("the depth is limited") {
     return std::string(levels, '[') + std::string(levels, ']');
   };
   CHECK(is_json(nested(depth)));
-  CHECK(find_json_error(nested(depth + 1), depth) == "nested too deeply");
-  CHECK(find_json_error(std::string(1 << 20, '['), depth) == "invalid JSON");
+  CHECK(validate_json(nested(depth + 1), depth).error() == "nested too deeply");
+  CHECK(validate_json(std::string(1 << 20, '['), depth).error()
+        == "invalid JSON");
 }
 
 TEST_CASE("values that nest too deeply are listed with their positions") {
   const std::string deep(1 << 20, '[');
   const std::string end(1 << 20, ']');
   json_flaws flaws;
-  CHECK(find_json_error("[[1],[[[2]]]," + deep + end + "]", 2, flaws) == "");
+  CHECK(validate_json("[[1],[[[2]]]," + deep + end + "]", 2, flaws).error_or("")
+        == "");
   REQUIRE(flaws.size() == 2);
   CHECK(flaws[0].at == 6);
   CHECK(flaws[1].at == 14);
@@ -204,10 +206,10 @@ TEST_CASE("code points are converted to UTF-8") {
 
 TEST_CASE("numbers beyond the range of a double are refused") {
   for (const auto* good : {"1e308", "-1.5e-300", "18446744073709551616", "0"})
-    CHECK(find_json_error(good, 8) == "");
+    CHECK(validate_json(good, 8).error_or("") == "");
   for (const auto& bad :
        {std::string{"1e999"}, std::string{"-1e9999"}, std::string(400, '9')})
-    CHECK(find_json_error(bad, 8) == "a number is out of range");
+    CHECK(validate_json(bad, 8).error() == "a number is out of range");
 }
 
 } // namespace caucus::json_reader_test

@@ -329,7 +329,7 @@ TEST_CASE_FIXTURE(outer_node, "clients leave a draining node in small groups") {
 }
 
 TEST_CASE_FIXTURE(outer_node, "the node stops if the map cannot be stored") {
-  disk_error = "no space";
+  disk_result = unexpected{"no space"};
   tell(controller, heard(cluster, 5));
   run();
   REQUIRE(fatal.lines->size() == 1);

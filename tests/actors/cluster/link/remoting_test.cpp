@@ -165,14 +165,14 @@ TEST_CASE("a heartbeat does not abort a slow handshake") {
 }
 
 TEST_CASE("plaintext beyond loopback is refused before the port opens") {
-  CHECK(problem_of(on_loopback()).empty());
-  CHECK(problem_of({"::1", 0, {}}).empty());
-  CHECK(problem_of({"localhost", 0, {}}).empty());
+  CHECK(validate_remoting(on_loopback()));
+  CHECK(validate_remoting({"::1", 0, {}}));
+  CHECK(validate_remoting({"localhost", 0, {}}));
   for (const auto* host : {"0.0.0.0", "::", "10.0.0.1", "chat-1.lan", ""})
-    CHECK_FALSE(problem_of({host, 0, {}}).empty());
-  CHECK(problem_of({"0.0.0.0", 0, {"ca", "certificate", "key"}}).empty());
-  CHECK_FALSE(problem_of({"127.0.0.1", 0, {"ca", "certificate", ""}}).empty());
-  CHECK_FALSE(problem_of({"127.0.0.1", 0, {"", "certificate", "key"}}).empty());
+    CHECK_FALSE(validate_remoting({host, 0, {}}));
+  CHECK(validate_remoting({"0.0.0.0", 0, {"ca", "certificate", "key"}}));
+  CHECK_FALSE(validate_remoting({"127.0.0.1", 0, {"ca", "certificate", ""}}));
+  CHECK_FALSE(validate_remoting({"127.0.0.1", 0, {"", "certificate", "key"}}));
 }
 
 } // namespace
