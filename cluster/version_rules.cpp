@@ -17,8 +17,9 @@ expected<void> check_link_versions(link_end one, link_end other) {
   const auto& cluster
     = one.cluster.version < other.cluster.version ? other.cluster : one.cluster;
   for (const auto& end : {one, other})
-    if (auto why = find_incompatibility(end.program, cluster); !why.empty())
-      return unexpected{node_label(end.node) + ' ' + why};
+    if (const auto compatible = check_compatibility(end.program, cluster);
+        !compatible)
+      return unexpected{node_label(end.node) + ' ' + compatible.error()};
   if (one.program.shards != other.program.shards)
     return unexpected{node_label(one.node) + " has "
                       + std::to_string(one.program.shards) + " shards, but "

@@ -18,20 +18,22 @@ std::string describe_versions(const program_format& program) {
            : "versions " + std::to_string(program.lowest) + " to " + highest;
 }
 
-std::string find_incompatibility(const program_format& program,
-                                 const cluster_format& cluster) {
+expected<void> check_compatibility(const program_format& program,
+                                   const cluster_format& cluster) {
   if (cluster.shards != 0 && program.shards != cluster.shards)
-    return "has " + std::to_string(program.shards)
-           + " shards, but the cluster has " + std::to_string(cluster.shards);
+    return unexpected{"has " + std::to_string(program.shards)
+                      + " shards, but the cluster has "
+                      + std::to_string(cluster.shards)};
   const auto supported = "supports " + describe_versions(program);
   const auto found = std::to_string(cluster.version);
   if (cluster.version > program.highest)
-    return supported + ", but the cluster is at version " + found
-           + ": run a newer Caucus";
+    return unexpected{supported + ", but the cluster is at version " + found
+                      + ": run a newer Caucus"};
   if (cluster.version != 0 && cluster.version < program.lowest)
-    return supported + ", but the data is at cluster version " + found
-           + ": first start or restore it with " + previous_release
-           + ", then run `caucus admin upgrade finish`";
+    return unexpected{supported + ", but the data is at cluster version "
+                      + found + ": first start or restore it with "
+                      + previous_release
+                      + ", then run `caucus admin upgrade finish`"};
   return {};
 }
 

@@ -2,6 +2,7 @@
 // may use (docs/internals/decisions/0045-versions-and-formats.md).
 #pragma once
 
+#include "support/expected.hpp"
 #include "support/version_marks.hpp"
 
 #include <cstdint>
@@ -53,9 +54,9 @@ struct cluster_format {
 /// Formats the version range: `version 4`, or `versions 4 to 5`.
 [[nodiscard]] std::string describe_versions(const program_format& program);
 
-/// Explains why a binary is incompatible with the cluster, as a phrase such as
-/// "has 32 shards, but the cluster has 64". Empty if it is compatible.
-[[nodiscard]] std::string find_incompatibility(const program_format& program,
-                                               const cluster_format& cluster);
+/// Fails if a binary is incompatible with the cluster. The error is a phrase
+/// such as "has 32 shards, but the cluster has 64".
+expected<void> check_compatibility(const program_format& program,
+                                   const cluster_format& cluster);
 
 } // namespace caucus

@@ -238,7 +238,7 @@ void node::complete_proposal(cluster::initial_cluster& draft) const {
 void node::bootstrap_cluster(const cluster::founding_vote& vote) {
   const auto& initial = vote.proposal;
   const auto self = cluster::find_initial_member(initial, vote.folder)->node;
-  stop_if(find_incompatibility(this_program(), initial.map.format),
+  stop_if(check_compatibility(this_program(), initial.map.format),
           "this binary ");
   if (initial.folders.size() == 1)
     return begin_cluster(self, initial.map.cluster);

@@ -149,8 +149,9 @@ bool check_versions(const rocks_handles& handles) {
   const cluster_format format{
     static_cast<version_number>(number(setting_cluster_version)),
     static_cast<std::uint16_t>(number(setting_shards))};
-  if (auto why = find_incompatibility(this_program(), format); !why.empty())
-    throw wrong_version{"this binary " + why};
+  if (const auto compatible = check_compatibility(this_program(), format);
+      !compatible)
+    throw wrong_version{"this binary " + compatible.error()};
   return true;
 }
 
@@ -308,7 +309,7 @@ version_number load_cluster_version(node_store& facts) {
               : this_program().highest;
 }
 
-std::string find_version_problem(const std::filesystem::path& dir) {
+expected<void> check_data_version(const std::filesystem::path& dir) {
   try {
     const auto rocks_dir = (dir / "db").string();
     check_files(rocks_dir, *rocksdb::Env::Default());
@@ -316,7 +317,7 @@ std::string find_version_problem(const std::filesystem::path& dir) {
     open_facts(rocks_dir, handles);
     (void)check_versions(handles);
   } catch (const wrong_version& why) {
-    return why.what();
+    return unexpected{why.what()};
   } catch (const refusal&) {
     // The directory is new or corrupt. `database::open` handles both cases.
   }
@@ -375,9 +376,8 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   if (on_disk) {
     env = rocksdb::Env::Default();
     // Check the version first, because even locking writes a file.
-    auto why = find_version_problem(dir);
-    if (!why.empty())
-      throw refusal{why};
+    if (const auto compatible = check_data_version(dir); !compatible)
+      throw refusal{compatible.error()};
     if (!options.read_only || folder_lock::was_taken(dir))
       lock_or_throw(lock, dir);
   } else if (env == nullptr) {

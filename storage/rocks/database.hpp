@@ -72,12 +72,10 @@ public:
 /// that this binary supports if none is stored.
 [[nodiscard]] version_number load_cluster_version(node_store& facts);
 
-/// Returns why this binary cannot use the data directory or backup `dir`, such
-/// as "was written by a newer Caucus ...". Returns an empty string if the
-/// versions are compatible, or if `dir` is new or too corrupt to check.
-/// Modifies no file and needs no lock.
-[[nodiscard]] std::string
-find_version_problem(const std::filesystem::path& dir);
+/// Fails if this binary cannot use the data directory or backup `dir`, with a
+/// phrase such as "was written by a newer Caucus ...". Succeeds if `dir` is new
+/// or too corrupt to check. Modifies no file and needs no lock.
+expected<void> check_data_version(const std::filesystem::path& dir);
 
 class database {
 public:

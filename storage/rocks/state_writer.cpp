@@ -144,7 +144,8 @@ private:
                               version_number version) {
     if (version <= this_program().highest)
       return broken(request, index, "its payload cannot be read");
-    return {"this binary " + find_incompatibility(this_program(), {version})};
+    return {"this binary "
+            + check_compatibility(this_program(), {version}).error()};
   }
 
   io_status write(const std::map<shard_id, shard_state>& states) {

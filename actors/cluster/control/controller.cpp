@@ -95,11 +95,11 @@ private:
   void take_map(const cluster_map& heard) override {
     if (ended_ || !cluster::replaces(heard, map_))
       return;
-    if (auto why
-        = find_incompatibility(deps_.services->settings.program, heard.format);
-        !why.empty()) {
+    if (const auto compatible
+        = check_compatibility(deps_.services->settings.program, heard.format);
+        !compatible) {
       ended_ = true;
-      return deps_.on_incompatible("this binary " + why);
+      return deps_.on_incompatible("this binary " + compatible.error());
     }
     if (map_.format.version != 0 && heard.format.version > map_.format.version)
       deps_.services->events.add(log_level::info, "cluster_version_raised",
@@ -498,10 +498,11 @@ private:
         request, errc::forbidden,
         "cluster name mismatch: the peer's --cluster-name is "
           + deps_.cluster_name);
-    if (auto why = find_incompatibility(request.program, map_.format);
-        !why.empty())
+    if (const auto compatible
+        = check_compatibility(request.program, map_.format);
+        !compatible)
       return admission_.reject(request, errc::incompatible,
-                               "this binary " + why);
+                               "this binary " + compatible.error());
     if (request.wanted)
       addresses_.claim_address(*request.wanted, request.cluster_address);
     // Admit no node while the cluster version is being raised: the node's

@@ -39,7 +39,7 @@ void require_usable_data(const config& options) {
   require_writable(options.data);
   if (std::filesystem::exists(options.data / "db")) {
     require_writable(options.data / "db");
-    stop_if(storage::find_version_problem(options.data), where);
+    stop_if(storage::check_data_version(options.data), where);
   } else {
     stop_if(validate_new_node(options.cluster), where);
   }

@@ -264,7 +264,7 @@ void repair(const fs::path& data) {
     stop_with(data.string() + " has no database to repair");
   // Check the version first, because database rows from a newer release would
   // look corrupt.
-  stop_if(storage::find_version_problem(data), data.string() + ": ");
+  stop_if(storage::check_data_version(data), data.string() + ": ");
   std::cout << "Reading " << (data / "db").string()
             << " without changing it ...\n";
   const bool has_passed = passes_store_checks(data); // takes the lock itself
