@@ -15,15 +15,10 @@ namespace caucus {
 }
 
 /// Calls `stop_with` if `result` is an error. `where` prefixes the message.
-inline void stop_if(const expected<void>& result,
-                    const std::string& where = {}) {
+inline void stop_on_error(const expected<void>& result,
+                          const std::string& where = {}) {
   if (!result)
     stop_with(where + result.error());
-}
-
-inline void stop_if(const std::string& error, const std::string& where = {}) {
-  if (!error.empty())
-    stop_with(where + error);
 }
 
 } // namespace caucus

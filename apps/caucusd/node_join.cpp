@@ -14,6 +14,7 @@
 #include "auth/signed_codes.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
@@ -56,8 +57,8 @@ given_settings find_required_options(const config& options) {
 
 void node::find_identity(const wait_hooks& hooks) {
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
-    stop_if(frontend_.load_metrics_token(file));
-  stop_if(check_folder(), data_folder());
+    stop_on_error(frontend_.load_metrics_token(file));
+  stop_on_error(check_folder(), data_folder());
   // Validate the options before the node joins a cluster. `dry_run` repeats
   // these checks for --check-config, and `load_settings` for an existing node.
   if (!identity_.node)
@@ -134,15 +135,15 @@ void node::start_discovery() {
   options.multicast = given.multicast;
   options.interface = given.interface;
   discovery_ = std::make_unique<net::discovery>(std::move(options));
-  stop_if(discovery_->start());
+  stop_on_error(discovery_->start());
 }
 
 /// Opens the port for other nodes before joining, so that the cluster never
 /// gains an unreachable member. Until `open_cluster`, the port serves only the
 /// bootstrap handshake.
 void node::open_cluster_port() {
-  stop_if(validate_remoting(remoting_));
-  stop_if(remoting_configured_);
+  stop_on_error(validate_remoting(remoting_));
+  stop_on_error(remoting_configured_);
   lock_down(*system_);
   const auto folder = join_attempt(db_->node());
   if (folder == 0)
@@ -186,7 +187,7 @@ void node::join(const wait_hooks& hooks) {
   auto serving = make_server_options();
   serving.io_threads = 1;
   startup_server startup{std::move(serving)};
-  stop_if(startup.open(*server_));
+  stop_on_error(startup.open(*server_));
   hooks.on_waiting();
   const auto& given = options_.cluster;
   const bool is_alone = given.bootstrap_expect == 1 && !given.has_discovery();
@@ -198,17 +199,15 @@ void node::join(const wait_hooks& hooks) {
      options_.data, hooks.stopped,
      std::bind_front(&startup_server::set_status, &startup)});
   auto own = neighbours_->own_greeting();
-  stop_if(auth::store_secret(token_key_file(options_.data),
-                             joined ? joined->token_secret
-                                    : own.vote.proposal.token_secret));
+  stop_on_error(auth::store_secret(token_key_file(options_.data),
+                                   joined ? joined->token_secret
+                                          : own.vote.proposal.token_secret));
   if (joined) {
     if (joined->horizon_ms > load_high_water_mark(db_->node()).value_or(0))
-      stop_if(db_->node()
-                .put(fact_sequencer_high_water_mark,
-                     std::to_string(joined->horizon_ms))
-                .error);
+      stop_on_error(db_->node().put(fact_sequencer_high_water_mark,
+                                    std::to_string(joined->horizon_ms)));
     identity_ = {joined->node, joined->cluster, joined->map};
-    stop_if(save_identity(db_->node(), identity_));
+    stop_on_error(save_identity(db_->node(), identity_));
   } else {
     bootstrap_cluster(own.vote);
   }
@@ -238,19 +237,19 @@ void node::complete_proposal(cluster::initial_cluster& draft) const {
 void node::bootstrap_cluster(const cluster::founding_vote& vote) {
   const auto& initial = vote.proposal;
   const auto self = cluster::find_initial_member(initial, vote.folder)->node;
-  stop_if(check_compatibility(this_program(), initial.map.format),
-          "this binary ");
+  stop_on_error(check_compatibility(this_program(), initial.map.format),
+                "this binary ");
   if (initial.folders.size() == 1)
     return begin_cluster(self, initial.map.cluster);
   identity_ = {self, initial.map.cluster, initial.map};
-  stop_if(begin_initial_groups(db_->log(), initial, self), data_folder());
-  stop_if(save_identity(db_->node(), identity_));
+  stop_on_error(begin_initial_groups(db_->log(), initial, self), data_folder());
+  stop_on_error(save_identity(db_->node(), identity_));
 }
 
 void node::begin_cluster(node_id self, cluster_id id) {
   identity_ = {self, id};
-  stop_if(begin_raft_groups(db_->log(), self), data_folder());
-  stop_if(save_identity(db_->node(), identity_));
+  stop_on_error(begin_raft_groups(db_->log(), self), data_folder());
+  stop_on_error(save_identity(db_->node(), identity_));
 }
 
 /// Loads the token signing key, which all nodes of a cluster share.

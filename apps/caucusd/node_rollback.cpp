@@ -21,8 +21,8 @@ void node::start_rollback_detector() {
   detector.start(std::move(stored),
                  {random_number(), db_->log().last_sequence()},
                  [log = &db_->log()] { return log->synced_sequence(); });
-  stop_if(save_disk_report(db_->node(), detector.report(), true),
-          data_folder());
+  stop_on_error(save_disk_report(db_->node(), detector.report(), true),
+                data_folder());
   if (!options_.cluster.listen)
     return; // there are no peers whose progress needs saving
   disk_report_writer_

@@ -6,6 +6,7 @@
 #include "storage/files/marker.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
@@ -26,7 +27,7 @@ void replay_segments(repository& from, shard_id shard,
       if (!entry.payload)
         throw damage{path_of(shard, segment), false};
     std::vector<std::vector<storage::applied_entry>> applied;
-    stop_if(db.writer().apply({&request, 1}, applied).error);
+    stop_on_error(db.writer().apply({&request, 1}, applied));
   }
 }
 
@@ -37,15 +38,15 @@ void unpack_tables(repository& from, shard_id shard, const shard_index& index,
   for (const auto& chunk : from.load<object_list>(shard, index.rows)) {
     const auto path = path_of(shard, chunk);
     staging how{};
-    stop_if(db.snapshots().stage(shard, from.read(path), how).error);
+    stop_on_error(db.snapshots().stage(shard, from.read(path), how));
     if (how != staging::good)
       throw damage{path, false};
   }
-  stop_if(db.snapshots().complete(shard).error);
+  stop_on_error(db.snapshots().complete(shard));
   const log_write install{.shard = shard,
                           .state = hard_state{index.base.term, {}},
                           .install = index.base};
-  stop_if(db.log().write({&install, 1}).error);
+  stop_on_error(db.log().write({&install, 1}));
   for (const auto& list : index.log_lists)
     replay_segments(from, shard, from.load<object_list>(shard, list), db);
   replay_segments(from, shard, index.log, db);
@@ -86,7 +87,7 @@ expected<void> unpack_file(repository& from, shard_id shard,
 
 void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage) {
-  stop_if(storage::save_format(db.node(), backup.format).error);
+  stop_on_error(storage::save_format(db.node(), backup.format));
   std::filesystem::create_directory(uploads);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
     try {
@@ -96,7 +97,7 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
         continue; // no reachable node had the control group at backup time
       const log_write create{.shard = shard,
                              .create = make_replica_id(backup.writer, 1)};
-      stop_if(db.log().write({&create, 1}).error);
+      stop_on_error(db.log().write({&create, 1}));
       unpack_tables(from, shard, index, db);
       const auto restore_file = [&](const stored_file& file) {
         if (is_deleted_upload(db.state(), file))
@@ -111,12 +112,13 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
     } catch (const damage& found) {
       on_damage.shard(found.what());
       const log_write drop{.shard = shard_id{i}, .drop = true};
-      stop_if(db.log().write({&drop, 1}).error);
+      stop_on_error(db.log().write({&drop, 1}));
     }
   if (const auto layout = db.state().cluster().files; !layout.empty())
-    stop_if(files::write_marker(*files::open_folder(uploads),
-                                {layout.back().id, files::no_owner})
-              .problem);
+    if (const auto written = files::write_marker(
+          *files::open_folder(uploads), {layout.back().id, files::no_owner});
+        !written.ok())
+      stop_with(written.problem);
 }
 
 } // namespace caucus::backups

@@ -7,7 +7,7 @@
 #include "storage/repair/repair_steps.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/stale_list.hpp"
-#include "storage/rocks/stop_if.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
 
@@ -171,7 +171,7 @@ public:
     copy_files(from_, copy_);
     // Read the WAL first, because opening the database deletes it.
     const auto logged = read_rocks_logs(copy_);
-    stop_if(status_of(open_damaged(report)));
+    stop_on_error(status_of(open_damaged(report)));
     find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
                            old_.db->GetLatestSequenceNumber() + 1),
                   report);
@@ -188,8 +188,8 @@ public:
     rocksdb::WriteBatch batch;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       stale_list{fresh, shard_id{i}}.mark_incomplete(batch);
-    stop_if(status_of(fresh.db->Write({}, &batch)));
-    stop_if(
+    stop_on_error(status_of(fresh.db->Write({}, &batch)));
+    stop_on_error(
       status_of(fresh.db->Flush({}, {fresh.raft, fresh.data, fresh.node})));
   }
 
@@ -284,7 +284,7 @@ private:
     unlogged.disableWAL = true; // `run` flushes everything at the end
     const auto take
       = [&](const rocksdb::Slice& key, const rocksdb::Slice& value) {
-          stop_if(status_of(fresh.db->Put(unlogged, to, key, value)));
+          stop_on_error(status_of(fresh.db->Put(unlogged, to, key, value)));
         };
     salvage{*old_.db, from, take, std::move(lose)}.read(
       "", std::string(8, '\xff'), halvings_max);
@@ -312,8 +312,8 @@ private:
       = fresh.db->Get({}, fresh.node, schema_key(), &value).ok();
     const auto version = is_stored ? decode_fact(value) : std::nullopt;
     if (!version)
-      stop_if(status_of(fresh.db->Put({}, fresh.node, schema_key(),
-                                      encode_fact(schema_version))));
+      stop_on_error(status_of(fresh.db->Put({}, fresh.node, schema_key(),
+                                            encode_fact(schema_version))));
     else if (*version != schema_version)
       stop_with("the database was written by another version of Caucus (schema "
                 + *version + ", this binary requires "

@@ -8,7 +8,7 @@
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/state_writer.hpp"
-#include "storage/rocks/stop_if.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "support/bytes.hpp"
 #include "support/file.hpp"
@@ -247,13 +247,13 @@ void replay_rocks_logs(const rocks_handles& handles,
     }
     next = std::max(next, batch.end);
     due_changes due{handles, first, batch.log};
-    stop_if(status_of(rocksdb::WriteBatch{batch.bytes}.Iterate(&due)));
+    stop_on_error(status_of(rocksdb::WriteBatch{batch.bytes}.Iterate(&due)));
     for (const auto& [shard, state] : due.moved)
       if (suspect.test(shard.value())) {
         suspect.reset(shard.value());
         apply_again(handles, shard, state, report);
       }
-    stop_if(status_of(handles.db->Write({}, &due.changes)));
+    stop_on_error(status_of(handles.db->Write({}, &due.changes)));
   }
   if (missing > 0)
     report.recovered.push_back(
@@ -270,7 +270,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
       || log.entries.empty() || log.entries.front().index != log_index{1}
       || log.entries.back().index < log.applied)
     return false;
-  stop_if(status_of(handles.db->DeleteRange(
+  stop_on_error(status_of(handles.db->DeleteRange(
     {}, handles.data, shard_begin(shard), shard_end(shard))));
   state_writer writer{handles, table};
   std::vector<std::vector<applied_entry>> done;
@@ -281,7 +281,7 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
     if (!entry)
       stop_with("a Raft log entry can no longer be read");
     const apply_request work{shard, {std::move(*entry)}};
-    stop_if(writer.apply({&work, 1}, done));
+    stop_on_error(writer.apply({&work, 1}, done));
   }
   return true;
 }

@@ -5,7 +5,7 @@
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
-#include "storage/rocks/stop_if.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
@@ -49,11 +49,11 @@ template <class Visit>
 void visit_all(const rocks_handles& handles,
                rocksdb::ColumnFamilyHandle* family, const std::string& begin,
                const std::string& end, Visit visit) {
-  stop_if(visit_rows(handles, family, begin, end,
-                     [&](std::string_view key, std::string_view value) {
-                       visit(key, value);
-                       return true;
-                     }));
+  stop_on_error(visit_rows(handles, family, begin, end,
+                           [&](std::string_view key, std::string_view value) {
+                             visit(key, value);
+                             return true;
+                           }));
 }
 
 /// Recreates a shard's lost `shard_state` row, which holds its applied index,
@@ -88,7 +88,7 @@ void restore_state(const rocks_handles& handles, shard_id shard,
     report.recovered.push_back(in_shard(shard, "the applied index"));
   else
     report.gone.push_back(in_shard(shard, "all table rows, if there were any"));
-  stop_if(status_of(
+  stop_on_error(status_of(
     handles.db->Put({}, handles.data, shard_state_key(shard), encode(now))));
 }
 
@@ -144,7 +144,7 @@ void repair_log(const rocks_handles& handles, shard_id shard,
   if (term > hard.value_or(hard_state{}).term)
     changes.Put(handles.raft, keys.hard_state(),
                 encode(hard_state{.term = term}));
-  stop_if(status_of(handles.db->Write({}, &changes)));
+  stop_on_error(status_of(handles.db->Write({}, &changes)));
 }
 
 /// Repairs the tables of one shard.
@@ -181,7 +181,7 @@ public:
 
 private:
   void write() {
-    stop_if(status_of(handles_.db->Write({}, &changes_)));
+    stop_on_error(status_of(handles_.db->Write({}, &changes_)));
     changes_.Clear();
   }
 

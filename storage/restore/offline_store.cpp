@@ -3,7 +3,7 @@
 
 #include "model/limits.hpp"
 #include "storage/rocks/stale_list.hpp"
-#include "storage/rocks/stop_if.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
@@ -24,7 +24,7 @@ void write_listed(const rocks_handles& handles, rocksdb::WriteBatch& batch,
   stale_rows rows;
   rows.add_rows(key, key);
   stale_list{handles, generation_of(key)->first}.add(batch, rows);
-  stop_if(status_of(handles.db->Write({}, &batch)));
+  stop_on_error(status_of(handles.db->Write({}, &batch)));
 }
 
 } // namespace
@@ -61,8 +61,9 @@ void offline_store::copy_shard(database& from, shard_id shard) {
     copy_tables(from, shard);
   for (apply_request request{shard};; apply(request)) {
     const log_index next{state().applied(shard).value() + 1};
-    stop_if(from.log().read(shard, next, log_index{~0ULL},
-                            limits::snapshot_chunk_bytes, request.entries));
+    stop_on_error(from.log().read(shard, next, log_index{~0ULL},
+                                  limits::snapshot_chunk_bytes,
+                                  request.entries));
     if (request.entries.empty())
       return;
   }
@@ -75,19 +76,19 @@ void offline_store::copy_tables(database& from, shard_id shard) {
     const auto after = chunk.last;
     auto outcome = snapshot_store::staging::given_up;
     if (from.snapshots().read(shard, meta.index, after, 0, chunk))
-      stop_if(db_.snapshots().stage(shard, chunk.rows, outcome));
+      stop_on_error(db_.snapshots().stage(shard, chunk.rows, outcome));
     if (outcome != snapshot_store::staging::good)
       throw std::runtime_error{"a row is damaged"};
   }
-  stop_if(db_.snapshots().complete(shard));
+  stop_on_error(db_.snapshots().complete(shard));
   const log_write job{.shard = shard, .install = meta};
-  stop_if(db_.log().write({&job, 1}));
+  stop_on_error(db_.log().write({&job, 1}));
   keys_.at(shard.value()) = data_keys{shard, state_of(shard).generation};
 }
 
 std::vector<applied_entry> offline_store::apply(const apply_request& request) {
   std::vector<std::vector<applied_entry>> applied;
-  stop_if(db_.writer().apply({&request, 1}, applied));
+  stop_on_error(db_.writer().apply({&request, 1}, applied));
   return std::move(applied.at(0));
 }
 
@@ -131,7 +132,7 @@ void offline_store::start_group(shard_id shard, replica_id replica,
                       .state = hard_state{meta.term, {}},
                       .snapshot = meta,
                       .create = replica};
-  stop_if(db_.log().write({&job, 1}));
+  stop_on_error(db_.log().write({&job, 1}));
 }
 
 } // namespace caucus::storage

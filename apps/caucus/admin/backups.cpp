@@ -198,8 +198,8 @@ fetched_backup::fetched_backup(const admin_options& options,
         url + " contains cluster-wide backups: pass only one --from"};
     const auto backup = choose_backup(*from, options.backup);
     // Check the version first, because even the pin is a write to the backup.
-    stop_if(check_compatibility(this_program(), backup.format),
-            "backup " + backup.name() + ": this binary ");
+    stop_on_error(check_compatibility(this_program(), backup.format),
+                  "backup " + backup.name() + ": this binary ");
     const auto pin = try_pin(*from, backup.name());
     for (auto& erasure : fetch_erasures(*from, options))
       push_checked(erasures, std::move(erasure));

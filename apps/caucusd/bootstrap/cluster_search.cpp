@@ -105,7 +105,7 @@ private:
     const auto step = deps_.bootstrap.end_round(own, round.answers,
                                                 round.has_silent_node, begun);
     if (own.vote != before)
-      stop_if(save_vote(deps_.data, own.vote));
+      stop_on_error(save_vote(deps_.data, own.vote));
     own.addresses.clear();
     for (const auto& other : round.answers)
       own.addresses.push_back(other.row.cluster_address);

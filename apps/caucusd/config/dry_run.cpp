@@ -39,9 +39,9 @@ void require_usable_data(const config& options) {
   require_writable(options.data);
   if (std::filesystem::exists(options.data / "db")) {
     require_writable(options.data / "db");
-    stop_if(storage::check_data_version(options.data), where);
+    stop_on_error(storage::check_data_version(options.data), where);
   } else {
-    stop_if(validate_new_node(options.cluster), where);
+    stop_on_error(validate_new_node(options.cluster), where);
   }
   if (const auto file = token_key_file(options.data);
       std::filesystem::exists(file))
@@ -108,16 +108,16 @@ expected<void> dry_run(const config& options) {
     require_usable_data(options);
     require_local_host(options.host);
     if (clients.tls())
-      stop_if(net::tls_keys{}.load(
+      stop_on_error(net::tls_keys{}.load(
         {clients.tls_cert.string(), clients.tls_key.string()}));
     require_valid_settings(options);
     if (!clients.metrics_token_file.empty())
-      stop_if(metrics_token{}.load(clients.metrics_token_file));
+      stop_on_error(metrics_token{}.load(clients.metrics_token_file));
     if (options.cluster.listen) {
       const auto remoting = remoting_of(options.cluster);
-      stop_if(validate_remoting(remoting));
+      stop_on_error(validate_remoting(remoting));
       caf::actor_system_config unused;
-      stop_if(configure_remoting(unused, remoting));
+      stop_on_error(configure_remoting(unused, remoting));
       require_local_host(remoting.host);
       require_separate_ports(options);
     }

@@ -10,6 +10,7 @@
 #include "storage/repair/repair.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "storage/search/node_index.hpp"
 #include "support/expected.hpp"
 #include "support/stop_with.hpp"
@@ -76,16 +77,16 @@ public:
   void run() {
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
       shard_log log;
-      stop_if(db_.log().load(shard_id{i}, log).error, shard_label(i));
+      stop_on_error(db_.log().load(shard_id{i}, log), shard_label(i));
       groups_.push_back(group_of(log));
     }
-    stop_if(find_identity());
+    stop_on_error(find_identity());
     if (!who_.node)
       return;
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-      stop_if(repair_shard(shard_id{i}).error, shard_label(i));
+      stop_on_error(repair_shard(shard_id{i}), shard_label(i));
     if (alone())
-      stop_if(begin_raft_groups(db_.log(), *who_.node));
+      stop_on_error(begin_raft_groups(db_.log(), *who_.node));
   }
 
   /// Whether the surviving data indicates a single-node cluster.
@@ -264,7 +265,7 @@ void repair(const fs::path& data) {
     stop_with(data.string() + " has no database to repair");
   // Check the version first, because database rows from a newer release would
   // look corrupt.
-  stop_if(storage::check_data_version(data), data.string() + ": ");
+  stop_on_error(storage::check_data_version(data), data.string() + ": ");
   std::cout << "Reading " << (data / "db").string()
             << " without changing it ...\n";
   const bool has_passed = passes_store_checks(data); // takes the lock itself

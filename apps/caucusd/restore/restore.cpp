@@ -16,6 +16,7 @@
 #include "storage/files/orphans.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
 
@@ -159,25 +160,25 @@ public:
         "token.key into the new data directory before you start the node. An "
         "older copy makes revoked signing keys valid again");
     else
-      stop_if(auth::store_secret(token_key_file(dir), token_key_));
+      stop_on_error(auth::store_secret(token_key_file(dir), token_key_));
     const auto db = open(dir);
-    stop_if(storage::save_format(db->node(), control_.map.format).error);
+    stop_on_error(storage::save_format(db->node(), control_.map.format));
     storage::offline_store store{*db};
     copy_shards(store);
     storage::reconcile_shards(store, now_ms());
     const auto horizon_ms = repeat_removals(store);
     if (const auto& layout = control_.map.files; !layout.empty())
-      stop_if(
-        db->node().put(files::fact_unscanned_store, layout.back().id).error);
+      stop_on_error(
+        db->node().put(files::fact_unscanned_store, layout.back().id));
     write_files(dir, store.state());
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       const auto replica = make_replica_id(self_, random_number());
       store.start_group(shard_id{i}, replica,
                         replication::encode_configuration({{replica, true}}));
     }
-    stop_if(begin_raft_groups(db->log(), self_)); // the control group
+    stop_on_error(begin_raft_groups(db->log(), self_)); // the control group
     write_control(control_, *db);
-    stop_if(db->log().sync().error);
+    stop_on_error(db->log().sync());
     write_facts(db->node(), horizon_ms);
   }
 
@@ -224,7 +225,10 @@ private:
                              return needs_upload(tables, source, name);
                            }});
     const auto before = layout;
-    stop_if(files::restore_files(folders, dir.string(), self_, layout).problem);
+    if (const auto written
+        = files::restore_files(folders, dir.string(), self_, layout);
+        !written.ok())
+      stop_with(written.problem);
     if (keeps_store) {
       // Keep all buckets and shared directories, even those being migrated.
       const auto is_shared = std::not_fn(&store_row::is_local);
@@ -290,10 +294,10 @@ private:
   /// directory as complete.
   void write_facts(storage::node_store& facts, unix_ms horizon_ms) const {
     if (horizon_ms != 0)
-      stop_if(
-        facts.put(fact_sequencer_high_water_mark, std::to_string(horizon_ms))
-          .error);
-    stop_if(save_identity(facts, {self_, cluster_id{random_number()}, {}}));
+      stop_on_error(
+        facts.put(fact_sequencer_high_water_mark, std::to_string(horizon_ms)));
+    stop_on_error(
+      save_identity(facts, {self_, cluster_id{random_number()}, {}}));
   }
 
   const recovery& request_;
@@ -326,8 +330,8 @@ std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
 cluster_id cluster_of_survivor(const fs::path& dir) {
   check_survivor(dir);
   identity owner;
-  stop_if(load_identity(open_backup_copy(dir)->node(), owner),
-          dir.string() + ": ");
+  stop_on_error(load_identity(open_backup_copy(dir)->node(), owner),
+                dir.string() + ": ");
   return owner.cluster;
 }
 

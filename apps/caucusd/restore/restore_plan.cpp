@@ -7,6 +7,7 @@
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
 #include "storage/restore/offline_store.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
 
 #include <fmt/chrono.h>
@@ -59,7 +60,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   const auto where = dir.string() + ": ";
   const auto db = open_backup_copy(dir);
   source_store source{dir, is_survivor};
-  stop_if(load_identity(db->node(), source.owner), where);
+  stop_on_error(load_identity(db->node(), source.owner), where);
   if (!source.owner.node)
     stop_with(where + "the data belongs to a node that never started");
   const auto high_water_mark = load_high_water_mark(db->node());
@@ -73,7 +74,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     const shard_id shard{i};
     shard_log log;
-    stop_if(db->log().load(shard, log).error, where + shard_label(i));
+    stop_on_error(db->log().load(shard, log), where + shard_label(i));
     source.replicas.push_back(summarize_replica(log, store.state_of(shard)));
     if (const auto clock = store.find(store.keys(shard).log_clock()))
       source.newest_message_ms

@@ -7,6 +7,7 @@
 #include "cluster/key_rules.hpp"
 #include "model/log/command.hpp"
 #include "storage/restore/offline_store.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/codec.hpp"
 #include "support/stop_with.hpp"
 
@@ -109,12 +110,12 @@ void write_control(restored_control control, storage::database& db) {
                            std::make_shared<const std::string>(
                              encode_batch(bytes, control.map.format.version))});
   }
-  stop_if(db.log().write({&job, 1}).error);
+  stop_on_error(db.log().write({&job, 1}));
   // Also cache the API keys and settings locally, because they must take effect
   // before the node has applied the Raft log.
-  stop_if(save_map(db.node(), {.keys = control.map.keys,
-                               .setup = control.map.setup,
-                               .settings = control.map.settings}));
+  stop_on_error(save_map(db.node(), {.keys = control.map.keys,
+                                     .setup = control.map.setup,
+                                     .settings = control.map.settings}));
 }
 
 } // namespace caucus::node

@@ -9,6 +9,7 @@
 #include "model/snowflake.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/files/folder.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
 
 namespace caucus::node {
@@ -21,13 +22,11 @@ void unpack_backup(backups::repository& from, const backups::manifest& backup,
   auto& db = *opened;
   backups::unpack(from, backup, db, to / files::local_folder, on_damage);
   if (backup.horizon_ms != 0)
-    stop_if(
-      db.node()
-        .put(fact_sequencer_high_water_mark, std::to_string(backup.horizon_ms))
-        .error);
+    stop_on_error(db.node().put(fact_sequencer_high_water_mark,
+                                std::to_string(backup.horizon_ms)));
   if (!backup.token_key.empty())
-    stop_if(auth::store_secret(token_key_file(to), backup.token_key));
-  stop_if(save_identity(db.node(), {backup.writer, from.cluster(), {}}));
+    stop_on_error(auth::store_secret(token_key_file(to), backup.token_key));
+  stop_on_error(save_identity(db.node(), {backup.writer, from.cluster(), {}}));
 }
 
 } // namespace caucus::node

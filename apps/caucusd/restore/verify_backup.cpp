@@ -6,6 +6,7 @@
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"
 #include "storage/rocks/rocks_handles.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
 
 #include <algorithm>
@@ -66,11 +67,11 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   for (const auto& copy : find_backup_copies(from, stop_with)) {
     progress("reading all files in " + copy.string());
     const auto db = open_backup_copy(copy);
-    stop_if(db->verify_tables().error, copy.string() + " is damaged: ");
+    stop_on_error(db->verify_tables(), copy.string() + " is damaged: ");
     rows.has_bucket = rows.has_bucket || uses_bucket(*db);
   }
   progress("restoring into " + to.string());
-  stop_if(restore(from, to, [](const std::string&) {}));
+  stop_on_error(restore(from, to, [](const std::string&) {}));
   progress("reading all database rows");
   const auto restored = open_backup_copy(to);
   const auto& handles = restored->handles();
@@ -78,9 +79,8 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
     rows.read(key, value);
     return true;
   };
-  stop_if(storage::visit_rows(handles, handles.data, {}, "\xff", read_row,
-                              {.fill_cache = false})
-            .error);
+  stop_on_error(storage::visit_rows(handles, handles.data, {}, "\xff", read_row,
+                                    {.fill_cache = false}));
   return rows.contents;
 }
 

@@ -6,8 +6,9 @@
 
 namespace caucus::storage {
 
-inline void stop_if(const io_status& status) {
-  caucus::stop_if(status.error);
+inline void stop_on_error(const io_status& status,
+                          const std::string& where = {}) {
+  caucus::stop_on_error(to_expected(status), where);
 }
 
 } // namespace caucus::storage
