@@ -66,9 +66,8 @@ TEST_CASE(
 }
 
 TEST_CASE("a node that has missed `upgrade finish` still gets a link") {
-  CHECK(find_link_refusal({node_id{0}, {4, 5, 64}, {4, 64}},
-                          {node_id{1}, {2, 4, 64}, {3, 64}})
-          .empty());
+  CHECK(check_link_versions({node_id{0}, {4, 5, 64}, {4, 64}},
+                            {node_id{1}, {2, 4, 64}, {3, 64}}));
 }
 
 TEST_CASE("a node with another number of shards gets no link") {

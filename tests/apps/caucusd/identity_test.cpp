@@ -45,10 +45,10 @@ TEST_CASE(
   const cluster_map before{
     .version = 1, .format = {oldest_served_version - 1, limits::shard_count}};
   const cluster_format after{oldest_served_version, limits::shard_count};
-  REQUIRE(save_map(db->node(), before).empty());
+  REQUIRE(save_map(db->node(), before));
   REQUIRE(storage::save_format(db->node(), after).ok());
   identity found;
-  REQUIRE(load_identity(db->node(), found).empty());
+  REQUIRE(load_identity(db->node(), found));
   CHECK(found.map.format == after);
 }
 

@@ -416,12 +416,13 @@ TEST_CASE_FIXTURE(
     return run({copy.parent_path()});
   };
   SUBCASE("the previous version") {
-    REQUIRE(restore_at(oldest_served_version) == "");
+    REQUIRE(restore_at(oldest_served_version).error_or("") == "");
     CHECK(storage::load_cluster_version(open(fresh)->node())
           == oldest_served_version);
   }
   SUBCASE("an older version") {
     CHECK(restore_at(oldest_served_version - 1)
+            .error()
             .ends_with("`caucus admin upgrade finish`"));
     check_nothing();
   }
