@@ -102,8 +102,7 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
   if (ref.stats != nullptr && holds_alternative<frame::msg_send>(call.op))
     call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
   if (holds_alternative<frame::msg_send>(call.op) && by.user == client_.user
-      && !is_direct(call.conv)
-      && client_.node().settings.cluster_version() >= version_1_1)
+      && !is_direct(call.conv))
     call.author = client_.author;
   // Remember the typing indicator, to clear it on disconnect. REST API requests
   // are exempt, because they always disconnect at once.
@@ -121,8 +120,7 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
 /// Backends and REST API clients usually await each response.
 bool client_calls::may_defer_receipts(const acting_user& by) const {
   return by.user == client_.user && by.role != user_role::service && client_.out
-         && client_.out->wants_events()
-         && client_.node().settings.cluster_version() >= version_1_1;
+         && client_.out->wants_events();
 }
 
 void client_calls::admit_as(const user_id& user) {

@@ -87,9 +87,7 @@ void client_watches::grant_group(command_ref ref, const conv_id& conv) {
               caucus::watch_group{conv}, connection_actor{client_.self})
     .then(
       [this, ref](std::uint32_t unchanged_ms) {
-        // A 1.0.0 node does not send its profile changes to all nodes.
-        if (unchanged_ms == 0
-            || client_.node().settings.cluster_version() < version_1_1)
+        if (unchanged_ms == 0)
           return commands_.answer(ref, frame::done{});
         commands_.answer(ref, frame::presence_list{{}, unchanged_ms});
       },

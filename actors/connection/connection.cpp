@@ -270,11 +270,6 @@ private:
     bytes = std::max<std::size_t>(bytes, cost.bytes);
     if (session_.hold_behind_hello(command, bytes))
       return true;
-    // rc.1 nodes cannot store `mentions_nobody`. During an upgrade, treat an
-    // empty mention list as absent instead of rejecting the message.
-    if (auto* send = get_if<frame::msg_send>(&command.op))
-      send->mentions_nobody
-        &= client_.node().settings.cluster_version() >= version_1_0;
     if (auto why = refusal_of(command, cost, bytes); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;

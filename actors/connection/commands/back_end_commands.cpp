@@ -136,8 +136,7 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::user_list request) {
-  const bool with_second_factor
-    = context.client.node().settings.cluster_version() >= version_1_1;
+  constexpr bool with_second_factor = true;
   const auto query = request.text.empty()
                        ? list_query{all_users_query{with_second_factor}}
                        : matching_users_query{request.text, with_second_factor};

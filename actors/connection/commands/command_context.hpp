@@ -19,13 +19,6 @@ struct command_context {
   command_ref ref;
   acting_user by;
 
-  /// The current time, for checking whether a member is temporarily barred from
-  /// posting. Returns 0 during an upgrade from rc.1, whose nodes cannot decode
-  /// this timestamp in a Raft command.
-  [[nodiscard]] unix_ms time_for_mutes() const {
-    return client.node().settings.cluster_version() >= version_1_0 ? now() : 0;
-  }
-
   [[nodiscard]] unix_ms now() const { return client.node().now(); }
 
   void audit(const frame::op& op) const {

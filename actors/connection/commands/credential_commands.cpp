@@ -6,15 +6,13 @@ namespace caucus {
 
 caf::error prepare_command(const client_context& client, const acting_user&,
                            frame::msg_act& request) {
-  if (client.node().settings.cluster_version() >= version_1_1) {
-    request.credential = client.is_api_client() ? credential_kind::key
-                         : client.login_ms != 0 ? credential_kind::login
-                                                : credential_kind::token;
-    if (client.is_api_client())
-      request.key = client.user;
-    else if (request.credential == credential_kind::token)
-      request.key = client.token_created_by;
-  }
+  request.credential = client.is_api_client() ? credential_kind::key
+                       : client.login_ms != 0 ? credential_kind::login
+                                              : credential_kind::token;
+  if (client.is_api_client())
+    request.key = client.user;
+  else if (request.credential == credential_kind::token)
+    request.key = client.token_created_by;
   request.by_bot = client.is_bot();
   return {};
 }
@@ -22,13 +20,10 @@ caf::error prepare_command(const client_context& client, const acting_user&,
 caf::error prepare_command(const client_context& client, const acting_user& by,
                            frame::push_register& request) {
   auto& device = request.device;
-  device.is_encrypted
-    = device.kind == push_kind::webhook
-      && client.node().settings.cluster_version() >= version_1_0;
+  device.is_encrypted = device.kind == push_kind::webhook;
   if (device.is_encrypted)
     device.key = client.services->tokens->encrypt(device.key);
-  if (by.user == client.user && !client.has_key
-      && client.node().settings.cluster_version() >= version_1_0)
+  if (by.user == client.user && !client.has_key)
     request.by_token = client.token;
   return {};
 }

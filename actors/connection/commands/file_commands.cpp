@@ -59,11 +59,11 @@ frame::file_links sign_file_urls(const command_context& context,
 frame::upload_terms find_upload_terms(const node_services& node,
                                       user_role role) {
   const auto settings = node.settings.get();
-  return {settings.max_file,
-          role == user_role::service ? 0 : settings.file_quota,
-          settings.max_file != 0 ? node.file_store->why_uploads_are_off()
-                                 : "file uploads are disabled",
-          node.settings.cluster_version() >= version_1_0};
+  return {.max_file = settings.max_file,
+          .quota = role == user_role::service ? 0 : settings.file_quota,
+          .off = settings.max_file != 0 ? node.file_store->why_uploads_are_off()
+                                        : "file uploads are disabled",
+          .thumbnails = true};
 }
 
 reply_task run_in_connection(command_context context,
@@ -126,8 +126,7 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context,
                              frame::file_cancel request) {
   cancel_file cancel{request.id, context.by.user, context.now()};
-  if (context.client.node().settings.cluster_version() >= version_1_0)
-    cancel.rights = context.by.rights.value_or(user_rights{});
+  cancel.rights = context.by.rights.value_or(user_rights{});
   return context.call_log(shard_of(request.id), cancel);
 }
 

@@ -70,8 +70,7 @@ reply_task run_in_connection(command_context context,
                              frame::hook_revoke request) {
   return commit_or_escalate(
     context, shard_of(request.conv), request.conv, request,
-    [request, from = context.by.user,
-     now_ms = context.time_for_mutes()](bool privileged) {
+    [request, from = context.by.user, now_ms = context.now()](bool privileged) {
       return revoke_hook{request.conv, request.id, from, privileged, now_ms};
     });
 }

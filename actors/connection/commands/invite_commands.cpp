@@ -156,7 +156,7 @@ reply_task run_in_connection(command_context context,
       && invite.creator != context.by.user)
     context.audit(named);
   const auto make = [id = invite_id(invite.code), from = context.by.user,
-                     now_ms = context.time_for_mutes()](bool privileged) {
+                     now_ms = context.now()](bool privileged) {
     return revoke_invite{id, from, privileged, now_ms};
   };
   co_return AWAIT(commit_or_escalate(context, shard_of_invite(invite.code),
