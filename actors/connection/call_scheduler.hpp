@@ -210,7 +210,7 @@ public:
 
   /// Whether a request to the conversation `key` has waited too long because
   /// the I/O thread has too many requests in flight.
-  [[nodiscard]] bool is_behind(std::string_view key, mono_ms now) const {
+  [[nodiscard]] bool is_backlogged(std::string_view key, mono_ms now) const {
     const auto* call = first(stage::window, key);
     return call && now - call->added_at > in_ms(limits::call_wait_max);
   }

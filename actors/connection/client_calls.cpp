@@ -18,7 +18,7 @@ const conv_call* as_send(const client_calls::call& call) {
 
 /// Whether the command is a read or delivery receipt. The leader may delay
 /// receipts to batch them, so other requests must not queue behind a receipt.
-bool is_mark(const frame::op& op) {
+bool is_receipt(const frame::op& op) {
   return frame::declaration_of(op).overlap == overlaps::with_later_commands;
 }
 
@@ -39,8 +39,8 @@ call_needs needs_of(const caf::message& message) {
     const bool can_wait
       = overlap != overlaps::with_sends && overlap != overlaps::with_appends;
     return {.admission = can_wait,
-            .keeps_lease = can_wait && !is_mark(op),
-            .window = !is_mark(op),
+            .keeps_lease = can_wait && !is_receipt(op),
+            .window = !is_receipt(op),
             .response_bytes = response_bytes_of(op)};
   }
   call_needs needs{.admission = true,
@@ -92,7 +92,7 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
                                      continuation then) {
   const bool may_escalate
     = by.role == user_role::admin && !by.needs_role && !is_direct(conv);
-  auto key = is_mark(op) ? "marks of " + conv.value() : conv.value();
+  auto key = is_receipt(op) ? "marks of " + conv.value() : conv.value();
   conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
   call.hidden = by.hidden;
   call.rights = by.rights;
@@ -109,7 +109,7 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
   if (holds_alternative<frame::typing_set>(call.op) && client_.out
       && client_.out->wants_events())
     typing_.note(call, mono_now(client_.self));
-  call.can_wait = is_mark(call.op) && receipts_.begin(mono_now(client_.self))
+  call.can_wait = is_receipt(call.op) && receipts_.begin(mono_now(client_.self))
                   && may_defer_receipts(by);
   if (ref.is_page)
     call.by = cancellation();
@@ -128,7 +128,7 @@ void client_calls::admit_as(const user_id& user) {
 }
 
 void client_calls::end_typing() {
-  for (auto& call : typing_.take_ends(mono_now(client_.self))) {
+  for (auto& call : typing_.take_stop_calls(mono_now(client_.self))) {
     call.hidden |= call.user == client_.user
                    && client_.status == presence_status::invisible;
     client_.self
@@ -144,7 +144,7 @@ void client_calls::flush_receipts() {
   scheduler_.each_unadmitted([this](const call& queued) {
     // Errors are ignored, because the client is gone.
     if (queued.message.match_elements<conv_call>()
-        && is_mark(queued.message.get_as<conv_call>(0).op))
+        && is_receipt(queued.message.get_as<conv_call>(0).op))
       client_.services->route(client_.self, client_.node(), queued.message)
         .detach();
   });
@@ -218,9 +218,9 @@ std::vector<client_calls::ticket> client_calls::take_due() {
   return due;
 }
 
-bool client_calls::is_behind(const conv_id& conv) {
+bool client_calls::is_backlogged(const conv_id& conv) {
   return !scheduler_.is_idle()
-         && scheduler_.is_behind(conv.value(), mono_now(client_.self));
+         && scheduler_.is_backlogged(conv.value(), mono_now(client_.self));
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
@@ -236,7 +236,7 @@ void client_calls::answered(ticket id, const frame::reply& reply) {
 void client_calls::finish(const call& done, const frame::reply* reply,
                           const caf::error& why) {
   if (done.message.match_elements<conv_call>()
-      && is_mark(done.message.get_as<conv_call>(0).op))
+      && is_receipt(done.message.get_as<conv_call>(0).op))
     receipts_.finish(mono_now(client_.self));
   const auto code = to_errc(why);
   if (reply != nullptr)

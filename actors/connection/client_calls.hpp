@@ -93,7 +93,7 @@ public:
 
   /// Whether overload has delayed a request to `conv` beyond
   /// `limits::call_wait_max`.
-  [[nodiscard]] bool is_behind(const conv_id& conv);
+  [[nodiscard]] bool is_backlogged(const conv_id& conv);
 
   [[nodiscard]] const call_scheduler<call>& scheduler() const {
     return scheduler_;

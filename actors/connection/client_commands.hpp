@@ -22,7 +22,7 @@ struct command_ref {
 };
 
 /// A command that has passed the rate limits and is queued in `command_order`.
-struct waiting_command {
+struct queued_command {
   frame::command command;
   acting_user by;
   std::chrono::nanoseconds since{}; // as in `command_ref`
@@ -51,7 +51,7 @@ public:
   /// The caller then adds it to `order()`.
   [[nodiscard]] bool admit(const frame::op& op);
 
-  [[nodiscard]] command_order<waiting_command>& order() noexcept {
+  [[nodiscard]] command_order<queued_command>& order() noexcept {
     return order_;
   }
 
@@ -88,7 +88,7 @@ private:
   void end_command(command_ref ref, errc code, std::size_t answer_bytes);
 
   client_context& client_;
-  command_order<waiting_command> order_;
+  command_order<queued_command> order_;
   /// Audited commands in flight, by their id in `command_order`. An empty
   /// `forward_list` takes only one pointer, which keeps idle connections small.
   std::forward_list<std::pair<std::uint64_t, audited_request>> audited_;

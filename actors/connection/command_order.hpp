@@ -71,10 +71,10 @@ public:
                     "a command must finish once, after it has started");
     bytes_ -= finished.mapped().bytes;
     const auto queue = finished.mapped().queue;
-    --(finished.mapped().is_mark() ? queue->second.marks
-                                   : queue->second.running);
+    --(finished.mapped().is_receipt() ? queue->second.receipts
+                                      : queue->second.running);
     advance(queue->second);
-    if (queue->second.running == 0 && queue->second.marks == 0
+    if (queue->second.running == 0 && queue->second.receipts == 0
         && queue->second.waiting.empty())
       queues_.erase(queue);
     check_invariant(queues_.size() <= entries_.size(),
@@ -90,7 +90,7 @@ public:
 private:
   struct subject_queue {
     std::list<ticket> waiting;
-    std::size_t marks = 0; // receipts in flight; not included in `running`
+    std::size_t receipts = 0; // receipts in flight; not included in `running`
     std::size_t running = 0;
     overlaps overlap = overlaps::never; // shared by the running commands
   };
@@ -104,7 +104,7 @@ private:
     bool is_released = false;
 
     [[nodiscard]] bool has_subject() const { return !queue->first.empty(); }
-    [[nodiscard]] bool is_mark() const {
+    [[nodiscard]] bool is_receipt() const {
       return overlap == overlaps::with_later_commands;
     }
   };
@@ -121,7 +121,7 @@ private:
 
   static bool may_start(overlaps overlap, const subject_queue& queue) {
     if (overlap == overlaps::not_even_marks)
-      return queue.running == 0 && queue.marks == 0;
+      return queue.running == 0 && queue.receipts == 0;
     if (overlap == overlaps::with_later_commands)
       overlap = overlaps::with_sends;
     return queue.running == 0
@@ -134,8 +134,8 @@ private:
       if (!first.is_released || !may_start(first.overlap, queue)
           || waits_at_barrier(queue.waiting.front()))
         return;
-      if (first.is_mark()) {
-        ++queue.marks;
+      if (first.is_receipt()) {
+        ++queue.receipts;
       } else {
         ++queue.running;
         queue.overlap = first.overlap;

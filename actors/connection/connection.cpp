@@ -1,7 +1,7 @@
 // The connection actor: authorises, rate-limits and routes a client's commands.
 #include "actors/connection/connection.hpp"
 
-#include "actors/connection/client_session.hpp"
+#include "actors/connection/client_authenticator.hpp"
 #include "actors/connection/client_watches.hpp"
 #include "actors/connection/commands/back_end_commands.hpp"
 #include "actors/connection/commands/ban_commands.hpp"
@@ -76,17 +76,18 @@ public:
       [this](const go_away& request) { on_go_away(request); },
       handler<caf::tick_atom>([this](auto&) { on_tick(); }),
       handler<revoke_sessions>(
-        [this](auto& revocation) { session_.on_revoke(revocation); }),
-      handler<announce_sessions>([this](auto&) { session_.recheck_token(); }),
+        [this](auto& revocation) { authenticator_.on_revoke(revocation); }),
+      handler<announce_sessions>(
+        [this](auto&) { authenticator_.recheck_token(); }),
       handler<socket_closed>([this](auto&) { on_socket_closed(); }),
     };
   }
 
 private:
-  using ticket = command_order<waiting_command>::ticket;
+  using ticket = command_order<queued_command>::ticket;
 
   void on_frame(const frame_in& input) {
-    session_.follow_settings();
+    authenticator_.reload_rights_if_stale();
     auto items = net::decode_frame(input.text);
     if (items.empty())
       charge_ip_prefix(input.text.size());
@@ -174,7 +175,7 @@ private:
            && (send_due_calls() || start_next_command() || run_released())) {
     }
     client_.command_bytes.set(commands_.order().bytes()
-                              + session_.held_bytes());
+                              + authenticator_.held_bytes());
     limit_reading();
     // Before stopping, wait for a user's requests in flight: part of the
     // rate-limit cost is charged with the response, and disconnecting must not
@@ -224,7 +225,7 @@ private:
   }
 
   bool start_next_command() {
-    auto next = client_.closing || session_.awaits_rights()
+    auto next = client_.closing || authenticator_.awaits_rights()
                   ? std::nullopt
                   : commands_.order().next();
     if (next)
@@ -233,7 +234,7 @@ private:
   }
 
   bool run_released() {
-    auto released = session_.take_released();
+    auto released = authenticator_.take_released();
     for (auto& command : released) {
       if (!client_.closing)
         run(std::move(command));
@@ -268,14 +269,14 @@ private:
     // Whitespace and unknown fields must be parsed too.
     cost.units = std::max(cost.units, bytes / bytes_per_unit);
     bytes = std::max<std::size_t>(bytes, cost.bytes);
-    if (session_.hold_behind_hello(command, bytes))
+    if (authenticator_.hold_if_authenticating(command, bytes))
       return true;
     if (auto why = refusal_of(command, cost, bytes); why.code != errc::none) {
       commands_.fail(commands_.make_ref(command), std::move(why));
       return false;
     }
     if (const auto* hello = get_if<frame::hello>(&command.op)) {
-      session_.on_hello(commands_.make_ref(command), *hello);
+      authenticator_.on_hello(commands_.make_ref(command), *hello);
       return true;
     }
     if (auto* written = client_.quota.bytes();
@@ -309,7 +310,8 @@ private:
       commands_.audit_denial(command);
     if (denial.code != errc::none)
       return denial;
-    if (visit([this](const auto& one) { return is_behind(one); }, command.op)) {
+    if (visit([this](const auto& one) { return is_backlogged(one); },
+              command.op)) {
       ++client_.node().metrics.frames.sends_refused;
       return {errc::rate_limited, "the node is overloaded"};
     }
@@ -320,9 +322,9 @@ private:
   }
 
   template <class Request>
-  bool is_behind(const Request& request) {
-    if constexpr (requires { calls_.is_behind(request.conv); })
-      return calls_.is_behind(request.conv);
+  bool is_backlogged(const Request& request) {
+    if constexpr (requires { calls_.is_backlogged(request.conv); })
+      return calls_.is_backlogged(request.conv);
     else
       return false;
   }
@@ -457,10 +459,10 @@ private:
 
   // -- starting commands ------------------------------------------------------
 
-  void start(ticket id, waiting_command& waiting) {
+  void start(ticket id, queued_command& waiting) {
     check_invariant(!client_.user.value().empty(),
                     "only authenticated clients may run commands");
-    check_invariant(!session_.awaits_rights(),
+    check_invariant(!authenticator_.awaits_rights(),
                     "a command must not start with outdated permissions");
     auto& command = waiting.command;
     auto& by = waiting.by;
@@ -489,7 +491,7 @@ private:
 
   /// Checks the conditions that may have changed while the command was queued.
   [[nodiscard]] frame::failure
-  refusal_to_start(const waiting_command& waiting) const {
+  refusal_to_start(const queued_command& waiting) const {
     const auto now = mono_now(client_.self);
     if (waiting.refusal.code != errc::none)
       return waiting.refusal;
@@ -545,7 +547,7 @@ private:
   }
 
   void on(command_ref ref, const acting_user&, frame::token_renew& request) {
-    session_.on_renew(ref, request);
+    authenticator_.on_renew(ref, request);
   }
 
   void on(command_ref ref, const acting_user&, frame::session_set& request) {
@@ -615,7 +617,7 @@ private:
   client_context client_;
   client_commands commands_{client_};
   client_calls calls_{client_, commands_};
-  client_session session_{client_, commands_, calls_};
+  client_authenticator authenticator_{client_, commands_, calls_};
   client_watches watches_{client_, commands_, calls_};
   std::uint64_t frames_handled_ = 0;
   std::uint32_t bad_frames_ = 0;

@@ -30,7 +30,7 @@ public:
 
   /// Returns the requests that clear all typing indicators that have not
   /// expired.
-  [[nodiscard]] std::vector<conv_call> take_ends(mono_ms now) {
+  [[nodiscard]] std::vector<conv_call> take_stop_calls(mono_ms now) {
     std::vector<conv_call> ends;
     for (auto& known : std::exchange(open_, {}))
       if (known.until > now)

@@ -205,8 +205,8 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(sent() == "acde");
   CHECK(calls.window_demand() == 6);
   CHECK(delayed.load() == 2);
-  CHECK(!calls.is_behind("z", now + in_ms(limits::call_wait_max)));
-  CHECK(calls.is_behind("z", now + in_ms(limits::call_wait_max) + 1));
+  CHECK(!calls.is_backlogged("z", now + in_ms(limits::call_wait_max)));
+  CHECK(calls.is_backlogged("z", now + in_ms(limits::call_wait_max) + 1));
   finish('a');
   CHECK(sent() == "b");
   calls.close(now);

@@ -11,11 +11,11 @@ namespace caucus {
 /// whether the token was revoked. Commands that arrive meanwhile are queued.
 /// The connection closes when its token is revoked, or expires without being
 /// renewed.
-class client_session {
+class client_authenticator {
 public:
-  client_session(client_context& client, client_commands& commands,
-                 client_calls& calls);
-  ~client_session();
+  client_authenticator(client_context& client, client_commands& commands,
+                       client_calls& calls);
+  ~client_authenticator();
 
   /// Verifies the token, and authenticates the connection if it is valid.
   void on_hello(command_ref ref, const frame::hello& hello,
@@ -35,14 +35,14 @@ public:
 
   /// Reloads the user's permissions if the server setting `deny`, which
   /// withholds permissions, has changed.
-  void follow_settings();
+  void reload_rights_if_stale();
 
   /// Whether permissions are being reloaded. No command may start meanwhile.
   [[nodiscard]] bool awaits_rights() const noexcept { return awaits_rights_; }
 
   /// While a `hello` is being verified, queues any other command, or rejects it
   /// if the queue is full. Returns false if the caller must run `command`.
-  bool hold_behind_hello(frame::command& command, std::size_t bytes);
+  bool hold_if_authenticating(frame::command& command, std::size_t bytes);
 
   /// Total bytes of the commands queued until authentication (`hello`) ends.
   [[nodiscard]] std::size_t held_bytes() const noexcept;
@@ -66,15 +66,15 @@ private:
   void renew_with(command_ref ref, auth::claims claims);
   void renew_key(command_ref ref, auth::claims key);
   [[nodiscard]] caf::message make_token_check(const user_id& user) const;
-  void subscribe(expect_session request, void (client_session::*next)());
-  void follow_groups(const frame::reply* reply);
+  void subscribe(expect_session request, void (client_authenticator::*next)());
+  void resubscribe_to_groups(const frame::reply* reply);
   void check_first_token();
-  void check_hello(caf::message question);
-  void learn_user_row(const frame::reply& reply);
+  void check_hello(caf::message request);
+  void apply_user_row(const frame::reply& reply);
   bool admit_user();
   bool store_first_status();
-  void begin_session();
-  frame::hello_ok make_welcome(const pending_hello& hello);
+  void finish_hello();
+  frame::hello_ok make_hello_response(const pending_hello& hello);
   void on_hello_check_failed(errc why, std::string text = {});
   void create_external_user();
   void reject_hello(command_ref ref, errc why, std::string text = {});

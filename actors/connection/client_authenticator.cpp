@@ -1,5 +1,5 @@
 // Authenticates a connection, and renews and revalidates its token.
-#include "actors/connection/client_session.hpp"
+#include "actors/connection/client_authenticator.hpp"
 
 #include "actors/accounts/sign_on/identity_links.hpp"
 #include "actors/accounts/sign_on/jwks_fetcher.hpp"
@@ -25,7 +25,7 @@ bool has_privileged_key(const client_context& client) {
 } // namespace
 
 /// The state of a `hello` while its token is being verified.
-struct client_session::pending_hello {
+struct client_authenticator::pending_hello {
   command_ref ref;
   user_id user;
   unix_ms expires_ms = 0;
@@ -35,44 +35,45 @@ struct client_session::pending_hello {
   std::uint32_t units = 0;               // the rate-limit cost of connecting
   bool stores_status = false;            // `status` is being written to disk
   std::optional<presence_status> status; // stored before the user goes online
-  std::vector<frame::command> behind{};  // commands that arrived meanwhile
-  std::size_t behind_bytes = 0;
+  std::vector<frame::command> held{};    // commands that arrived meanwhile
+  std::size_t held_bytes = 0;
   std::optional<password_reset> last_reset{};
   std::vector<conv_id> large_groups{}; // not subscribed to yet
   std::optional<bool> is_active{};
   std::string api_key{};
 };
 
-client_session::client_session(client_context& client,
-                               client_commands& commands, client_calls& calls)
+client_authenticator::client_authenticator(client_context& client,
+                                           client_commands& commands,
+                                           client_calls& calls)
   : client_(client), commands_(commands), calls_(calls) {}
 
-client_session::~client_session() = default;
+client_authenticator::~client_authenticator() = default;
 
 // -- commands that arrive during authentication -------------------------------
 
-bool client_session::hold_behind_hello(frame::command& command,
-                                       std::size_t bytes) {
+bool client_authenticator::hold_if_authenticating(frame::command& command,
+                                                  std::size_t bytes) {
   if (!hello_ || holds_alternative<frame::hello>(command.op))
     return false;
-  if (hello_->behind.size() < limits::commands_behind_hello_max
+  if (hello_->held.size() < limits::commands_behind_hello_max
       && client_.may_buffer(held_bytes() + bytes)) {
-    hello_->behind.push_back(std::move(command));
-    hello_->behind_bytes += bytes;
+    hello_->held.push_back(std::move(command));
+    hello_->held_bytes += bytes;
   } else {
     commands_.fail(commands_.make_ref(command), {errc::too_many_in_flight, {}});
   }
   return true;
 }
 
-std::size_t client_session::held_bytes() const noexcept {
-  return hello_ ? hello_->behind_bytes : 0;
+std::size_t client_authenticator::held_bytes() const noexcept {
+  return hello_ ? hello_->held_bytes : 0;
 }
 
 // -- authentication -----------------------------------------------------------
 
-void client_session::on_hello(command_ref ref, const frame::hello& hello,
-                              auth::issuer_keys keys) {
+void client_authenticator::on_hello(command_ref ref, const frame::hello& hello,
+                                    auth::issuer_keys keys) {
   if (hello_)
     return commands_.fail(ref, {errc::already_hello, {}});
   auth::claims claims;
@@ -110,7 +111,7 @@ void client_session::on_hello(command_ref ref, const frame::hello& hello,
 }
 
 /// Continues `hello` once the token's account is known.
-void client_session::check_account(auth::claims claims) {
+void client_authenticator::check_account(auth::claims claims) {
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
   client_.key_id = claims.key_id;
@@ -133,15 +134,15 @@ void client_session::check_account(auth::claims claims) {
   // node cannot miss a revocation or a new group membership that happens in
   // between.
   if (wants_events())
-    return subscribe({hello_->user}, &client_session::check_first_token);
+    return subscribe({hello_->user}, &client_authenticator::check_first_token);
   check_first_token();
 }
 
-bool client_session::wants_events() const {
+bool client_authenticator::wants_events() const {
   return client_.out && client_.out->wants_events();
 }
 
-caf::message client_session::make_token_check(const user_id& user) const {
+caf::message client_authenticator::make_token_check(const user_id& user) const {
   return caf::make_message(
     check_token{user, client_.token, wants_events(), client_.has_key,
                 client_.node().settings.second_factor()});
@@ -150,8 +151,8 @@ caf::message client_session::make_token_check(const user_id& user) const {
 /// Subscribes to the user's events, then calls `next`. This precedes the
 /// `hello` response, so there is no gap between the client's `sync` and live
 /// events.
-void client_session::subscribe(expect_session request,
-                               void (client_session::*next)()) {
+void client_authenticator::subscribe(expect_session request,
+                                     void (client_authenticator::*next)()) {
   client_.self
     ->request(client_.services->relay, caf::infinite, std::move(request),
               connection_actor{client_.self})
@@ -161,21 +162,21 @@ void client_session::subscribe(expect_session request,
           });
 }
 
-void client_session::check_first_token() {
+void client_authenticator::check_first_token() {
   if (has_privileged_key(client_))
-    return begin_session();
+    return finish_hello();
   check_hello(make_token_check(hello_->user));
 }
 
 /// Sends a request to the user's shard that must succeed for `hello` to
 /// succeed.
-void client_session::check_hello(caf::message question) {
+void client_authenticator::check_hello(caf::message request) {
   auto then
-    = [this, question](const frame::reply* reply, const caf::error& why) {
+    = [this, request](const frame::reply* reply, const caf::error& why) {
         // Verify the token again if the 2FA setting has changed meanwhile. Only
         // authenticated connections are notified of such a change.
-        if (question.match_elements<check_token>()
-            && question.get_as<check_token>(0).second_factor
+        if (request.match_elements<check_token>()
+            && request.get_as<check_token>(0).second_factor
                  != client_.node().settings.second_factor())
           return check_first_token();
         if (reply == nullptr)
@@ -190,15 +191,15 @@ void client_session::check_hello(caf::message question) {
           hello_->large_groups = own->large_groups;
           hello_->units += reading{.rows = own->large_groups.size()}.units();
         }
-        learn_user_row(*reply);
-        begin_session();
+        apply_user_row(*reply);
+        finish_hello();
       };
-  calls_.begin({}, {std::move(question), {}, then});
+  calls_.begin({}, {std::move(request), {}, then});
 }
 
 /// Updates the status, role, permissions and default notification level from a
 /// `check_token` response.
-void client_session::learn_user_row(const frame::reply& reply) {
+void client_authenticator::apply_user_row(const frame::reply& reply) {
   if (const auto* own = get_if<frame::user_reply>(&reply)) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
@@ -227,7 +228,7 @@ void client_session::learn_user_row(const frame::reply& reply) {
 /// Counts this connection towards the user's connection limit and charges the
 /// rate-limit cost of `hello`. Closes the connection and returns false if
 /// either limit is exceeded.
-bool client_session::admit_user() {
+bool client_authenticator::admit_user() {
   if (std::exchange(hello_->is_admitted, true))
     return true;
   const auto now = client_.now();
@@ -250,7 +251,7 @@ bool client_session::admit_user() {
 
 /// Stores the presence status requested in `hello` before the user appears
 /// online. Returns true if the caller must wait for that write.
-bool client_session::store_first_status() {
+bool client_authenticator::store_first_status() {
   const auto status = hello_->status;
   if (!status || *status == client_.status || client_.is_api_client())
     return false;
@@ -265,7 +266,7 @@ bool client_session::store_first_status() {
 
 /// Completes `hello` after the token is verified. Runs again after each step
 /// that had to wait.
-void client_session::begin_session() {
+void client_authenticator::finish_hello() {
   // The user's shard does not validate API keys, and the key may have been
   // removed during the wait for that shard.
   if (auth::claims key; client_.is_bot()
@@ -279,7 +280,7 @@ void client_session::begin_session() {
     return;
   if (stays && !hello_->large_groups.empty())
     return subscribe({hello_->user, std::exchange(hello_->large_groups, {})},
-                     &client_session::begin_session);
+                     &client_authenticator::finish_hello);
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
@@ -300,11 +301,12 @@ void client_session::begin_session() {
   if (has_privileged_key(
         client_)) // load the group subscriptions in the background
     recheck_token();
-  commands_.answer(hello->ref, make_welcome(*hello));
-  released_ = std::move(hello->behind);
+  commands_.answer(hello->ref, make_hello_response(*hello));
+  released_ = std::move(hello->held);
 }
 
-frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
+frame::hello_ok
+client_authenticator::make_hello_response(const pending_hello& hello) {
   constexpr auto ping_s = in_ms(limits::ping_interval) / 1000;
   const auto settings = client_.node().settings.get();
   frame::hello_ok welcome{
@@ -341,7 +343,7 @@ frame::hello_ok client_session::make_welcome(const pending_hello& hello) {
 /// Rejects a `hello` after an error from the user's shard, with two exceptions:
 /// an unknown user with a token from an external issuer is created, and a full
 /// disk is tolerated.
-void client_session::on_hello_check_failed(errc why, std::string text) {
+void client_authenticator::on_hello_check_failed(errc why, std::string text) {
   if (why == errc::user_not_found && client_.token.issuer != 0
       && !hello_->has_created_user)
     return create_external_user();
@@ -350,7 +352,7 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
     // connect without appearing online.
     hello_->status.reset();
     hello_->quiet = true;
-    begin_session();
+    finish_hello();
     // The invisible status also suppresses typing indicators.
     client_.status = presence_status::invisible;
     return;
@@ -363,13 +365,13 @@ void client_session::on_hello_check_failed(errc why, std::string text) {
       without_reason(code) == errc::bad_token)
     return reject_hello(hello->ref, code, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may retry `hello`
-  released_ = std::move(hello->behind);
+  released_ = std::move(hello->held);
 }
 
 /// Creates a passwordless account for a token from an external issuer, or links
 /// an existing, still unclaimed account of that name to the issuer. The user's
 /// shard resolves races.
-void client_session::create_external_user() {
+void client_authenticator::create_external_user() {
   hello_->has_created_user = true;
   const auto& user = hello_->user;
   const create_user row{
@@ -390,16 +392,17 @@ void client_session::create_external_user() {
                   });
 }
 
-void client_session::reject_hello(command_ref ref, errc why, std::string text) {
+void client_authenticator::reject_hello(command_ref ref, errc why,
+                                        std::string text) {
   commands_.fail(ref, {why, std::move(text)});
   client_.close(net::close_code::unauthorized);
 }
 
 // -- key rotation at an external issuer ---------------------------------------
 
-void client_session::retry_with_new_keys(command_ref ref,
-                                         const frame::hello& hello,
-                                         const std::string& jwks_url) {
+void client_authenticator::retry_with_new_keys(command_ref ref,
+                                               const frame::hello& hello,
+                                               const std::string& jwks_url) {
   hello_ = std::make_unique<pending_hello>(); // queues later commands
   refresh_jwks(client_.self, client_.node().actors, jwks_url)
     .then([this, ref, hello](const caf::expected<void>& fetched) {
@@ -409,18 +412,18 @@ void client_session::retry_with_new_keys(command_ref ref,
       else if (!client_.closing)
         on_hello(ref, hello, auth::issuer_keys::refreshed);
       if (hello_) {
-        hello_->behind = std::move(waited->behind);
-        hello_->behind_bytes = waited->behind_bytes;
+        hello_->held = std::move(waited->held);
+        hello_->held_bytes = waited->held_bytes;
       } else {
-        released_ = std::move(waited->behind);
+        released_ = std::move(waited->held);
       }
       client_.request_dispatch();
     });
 }
 
-void client_session::retry_with_new_keys(command_ref ref,
-                                         const frame::token_renew& request,
-                                         const std::string& jwks_url) {
+void client_authenticator::retry_with_new_keys(
+  command_ref ref, const frame::token_renew& request,
+  const std::string& jwks_url) {
   // Rejects concurrent renewals. The new token is not verified yet.
   renewal_ = std::make_unique<token_facts>(client_.token);
   refresh_jwks(client_.self, client_.node().actors, jwks_url)
@@ -437,7 +440,7 @@ void client_session::retry_with_new_keys(command_ref ref,
 // -- token expiry, renewal and revocation -------------------------------------
 
 /// Schedules the connection to close at `expires_ms`. Returns the seconds left.
-std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
+std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
   const auto left = std::max<unix_ms>(expires_ms - client_.node().now(), 1);
   if (client_.out)
     client_.out->identified(std::chrono::milliseconds{left});
@@ -445,16 +448,16 @@ std::uint32_t client_session::set_expiry(unix_ms expires_ms) {
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
 }
 
-void client_session::renew_key(command_ref ref, auth::claims key) {
+void client_authenticator::renew_key(command_ref ref, auth::claims key) {
   client_.token = key.token;
   client_.role = key.role;
   client_.provenance = std::move(key.keys);
   commands_.answer(ref, frame::token_renewed{set_expiry(key.expires_ms)});
 }
 
-void client_session::on_renew(command_ref ref,
-                              const frame::token_renew& request,
-                              auth::issuer_keys keys) {
+void client_authenticator::on_renew(command_ref ref,
+                                    const frame::token_renew& request,
+                                    auth::issuer_keys keys) {
   auth::claims claims;
   const auto code = renewal_
                       ? errc::too_many_in_flight
@@ -480,7 +483,7 @@ void client_session::on_renew(command_ref ref,
     });
 }
 
-void client_session::renew_with(command_ref ref, auth::claims claims) {
+void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
   const bool is_key = claims.is_key();
   if (claims.user != client_.user || is_key != client_.has_key)
     return commands_.fail(ref, {errc::forbidden, {}});
@@ -518,7 +521,7 @@ void client_session::renew_with(command_ref ref, auth::claims claims) {
 
 /// Also checks the token of a pending `token.renew`: the shard may have
 /// accepted it just before the revocation.
-void client_session::on_revoke(const revoke_sessions& revocation) {
+void client_authenticator::on_revoke(const revoke_sessions& revocation) {
   const bool stays = revocation.rule.may_allow(client_.token)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
@@ -527,7 +530,7 @@ void client_session::on_revoke(const revoke_sessions& revocation) {
   recheck_token();
 }
 
-void client_session::follow_settings() {
+void client_authenticator::reload_rights_if_stale() {
   if (!denied_ || hello_ || awaits_rights_ || has_privileged_key(client_)
       || denied_ == client_.node().settings.get().denied_rights)
     return;
@@ -537,7 +540,7 @@ void client_session::follow_settings() {
 
 /// Subscribes again to the events of the user's large chat groups, in case this
 /// node missed that the user joined one.
-void client_session::follow_groups(const frame::reply* reply) {
+void client_authenticator::resubscribe_to_groups(const frame::reply* reply) {
   if (const auto* own = get_if<frame::user_reply>(reply);
       own != nullptr && !own->large_groups.empty())
     client_.self->send(client_.services->relay,
@@ -545,14 +548,14 @@ void client_session::follow_groups(const frame::reply* reply) {
                        connection_actor{client_.self});
 }
 
-void client_session::close_if_key_ended() {
+void client_authenticator::close_if_key_ended() {
   if (!client_.closing
       && client_.services->tokens->has_key_ended(client_.key_id,
                                                  client_.node().now()))
     client_.close(net::close_code::unauthorized);
 }
 
-void client_session::recheck_token() {
+void client_authenticator::recheck_token() {
   close_if_key_ended();
   // A backend needs this request only to refresh its chat group
   // subscriptions. API key revocations arrive through the cluster map.
@@ -561,13 +564,13 @@ void client_session::recheck_token() {
   client_calls::call check{make_token_check(client_.user), {}};
   check.then = [this, number = ++rechecks_](const frame::reply* reply,
                                             const caf::error& why) {
-    follow_groups(reply);
+    resubscribe_to_groups(reply);
     if (number != rechecks_ || has_privileged_key(client_))
       return;
     const bool was_awaited = std::exchange(awaits_rights_, false);
     const auto code = without_reason(to_errc(why));
     if (reply != nullptr) {
-      learn_user_row(*reply);
+      apply_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {
       (void)client_.services->tokens->refuse(code);
       client_.close(net::close_code::unauthorized);
