@@ -72,6 +72,17 @@ std::size_t client_authenticator::held_bytes() const noexcept {
 
 // -- authentication -----------------------------------------------------------
 
+errc client_authenticator::check_allowed(const frame::command& command) const {
+  if (holds_alternative<frame::hello>(command.op) && command.as.value().empty())
+    return client_.is_authenticated() ? errc::already_hello : errc::none;
+  return client_.is_authenticated() ? errc::none : errc::hello_required;
+}
+
+void client_authenticator::authenticate(const frame::command& hello) {
+  on_hello(commands_.make_ref(hello), get<frame::hello>(hello.op),
+           auth::issuer_keys::cached);
+}
+
 void client_authenticator::on_hello(command_ref ref, const frame::hello& hello,
                                     auth::issuer_keys keys) {
   if (hello_)
@@ -284,7 +295,7 @@ void client_authenticator::finish_hello() {
   const auto hello = std::exchange(hello_, nullptr);
   if (!stays)
     return;
-  check_invariant(client_.user.value().empty(),
+  check_invariant(!client_.is_authenticated(),
                   "a connection's user must never change");
   check_invariant(released_.empty(),
                   "commands queued after `hello` must not be lost");

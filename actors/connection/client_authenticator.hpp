@@ -17,9 +17,12 @@ public:
                        client_calls& calls);
   ~client_authenticator();
 
-  /// Verifies the token, and authenticates the connection if it is valid.
-  void on_hello(command_ref ref, const frame::hello& hello,
-                auth::issuer_keys keys = auth::issuer_keys::cached);
+  /// Allows only `hello` before authentication, and only other commands after.
+  [[nodiscard]] errc check_allowed(const frame::command& command) const;
+
+  /// Verifies the token in a `hello`, and authenticates the connection if it is
+  /// valid.
+  void authenticate(const frame::command& hello);
 
   /// Replaces the connection's token with a newer token for the same user.
   void on_renew(command_ref ref, const frame::token_renew& request,
@@ -54,6 +57,8 @@ public:
   }
 
 private:
+  void on_hello(command_ref ref, const frame::hello& hello,
+                auth::issuer_keys keys);
   void retry_with_new_keys(command_ref ref, const frame::hello& hello,
                            const std::string& jwks_url);
   void retry_with_new_keys(command_ref ref, const frame::token_renew& request,

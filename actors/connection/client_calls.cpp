@@ -8,12 +8,17 @@ namespace caucus {
 
 namespace {
 
-/// Returns the request's payload if it is a `msg.send`, otherwise null.
-const conv_call* as_send(const client_calls::call& call) {
+/// Returns the idempotency key of a `pipelined_command`, otherwise null.
+const std::string* pipelined_cid(const client_calls::call& call) {
   if (!call.message.match_elements<conv_call>())
     return nullptr;
-  const auto& sent = call.message.get_as<conv_call>(0);
-  return holds_alternative<frame::msg_send>(sent.op) ? &sent : nullptr;
+  return visit(
+    []<class Command>(const Command& command) -> const std::string* {
+      if constexpr (pipelined_command<Command>)
+        return &command.cid;
+      return nullptr;
+    },
+    call.message.get_as<conv_call>(0).op);
 }
 
 /// Whether the command is a read or delivery receipt. The leader may delay
@@ -23,37 +28,25 @@ bool is_receipt(const frame::op& op) {
 }
 
 std::size_t response_bytes_of(const frame::op& op) {
-  if (!frame::declaration_of(op).is_paged)
-    return 0;
-  return holds_alternative<frame::sync>(op) ? limits::sync_bytes_max
-                                            : limits::page_bytes_max;
+  return visit(
+    []<class Command>(const Command&) -> std::size_t {
+      if constexpr (requires { Command::page_bytes_max; })
+        return Command::page_bytes_max;
+      return Command::declared.is_paged ? limits::page_bytes_max : 0;
+    },
+    op);
 }
 
-/// Returns the limits that apply to a request. Only `msg.send`, `typing` and
-/// stream appends bypass the admission queue. A long poll of the event feed
-/// reserves no memory, because it would hold that memory while idle.
-call_needs needs_of(const caf::message& message) {
-  if (message.match_elements<conv_call>()) {
-    const auto& op = message.get_as<conv_call>(0).op;
-    const auto overlap = frame::declaration_of(op).overlap;
-    const bool can_wait
-      = overlap != overlaps::with_sends && overlap != overlaps::with_appends;
-    return {.admission = can_wait,
-            .keeps_lease = can_wait && !is_receipt(op),
-            .window = !is_receipt(op),
-            .response_bytes = response_bytes_of(op)};
-  }
-  call_needs needs{.admission = true,
-                   .keeps_lease = true,
-                   .is_token_check = message.match_elements<check_token>()};
-  if (message.match_elements<read_list>())
-    needs.response_bytes = limits::page_bytes_max;
-  else if (message.match_elements<user_call>())
-    needs.response_bytes = response_bytes_of(message.get_as<user_call>(0).op);
-  else if (message.match_elements<list_events>()
-           && message.get_as<list_events>(0).request.wait_s == 0)
-    needs.response_bytes = limits::feed_page_bytes_max;
-  return needs;
+/// Returns the limits that apply to a request to a conversation. Only live chat
+/// traffic bypasses the admission queue.
+call_needs needs_of(const frame::op& op) {
+  const auto overlap = frame::declaration_of(op).overlap;
+  const bool can_wait
+    = overlap != overlaps::with_sends && overlap != overlaps::with_appends;
+  return {.admission = can_wait,
+          .keeps_lease = can_wait && !is_receipt(op),
+          .window = !is_receipt(op),
+          .response_bytes = response_bytes_of(op)};
 }
 
 call_resources resources_of(client_context& client) {
@@ -90,31 +83,37 @@ client_calls::~client_calls() {
 void client_calls::call_conversation(command_ref ref, const acting_user& by,
                                      conv_id conv, frame::op op,
                                      continuation then) {
-  const bool may_escalate
-    = by.role == user_role::admin && !by.needs_role && !is_direct(conv);
-  auto key = is_receipt(op) ? "marks of " + conv.value() : conv.value();
+  begin_conv_call(ref, by, make_conv_call(by, std::move(conv), std::move(op)),
+                  std::move(then));
+}
+
+conv_call client_calls::make_conv_call(const acting_user& by, conv_id conv,
+                                       frame::op&& op) const {
   conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
   call.hidden = by.hidden;
   call.rights = by.rights;
+  call.privileged = by.role == user_role::service || by.needs_role;
+  return call;
+}
+
+void client_calls::begin_conv_call(command_ref ref, const acting_user& by,
+                                   conv_call&& call, continuation then) {
+  const bool may_escalate
+    = by.role == user_role::admin && !by.needs_role && !is_direct(call.conv);
   if (by.rights)
     client_.note_recent(call.conv);
-  call.privileged = by.role == user_role::service || by.needs_role;
-  if (ref.stats != nullptr && holds_alternative<frame::msg_send>(call.op))
-    call.arrived_ms = client_.node().now() - in_ms(client_.now() - ref.since);
-  if (holds_alternative<frame::msg_send>(call.op) && by.user == client_.user
-      && !is_direct(call.conv))
-    call.author = client_.author;
-  // Remember the typing indicator, to clear it on disconnect. REST API requests
-  // are exempt, because they always disconnect at once.
-  if (holds_alternative<frame::typing_set>(call.op) && client_.out
-      && client_.out->wants_events())
-    typing_.note(call, mono_now(client_.self));
-  call.can_wait = is_receipt(call.op) && receipts_.begin(mono_now(client_.self))
-                  && may_defer_receipts(by);
+  auto key = call.conv.value();
+  if (is_receipt(call.op)) {
+    key = "marks of " + key;
+    call.can_wait
+      = receipts_.begin(mono_now(client_.self)) && may_defer_receipts(by);
+  }
   if (ref.is_page)
     call.by = cancellation();
-  begin(std::move(key), {caf::make_message(std::move(call)), ref,
-                         std::move(then), may_escalate});
+  const auto needs = needs_of(call.op);
+  schedule(
+    std::move(key), needs,
+    {caf::make_message(std::move(call)), ref, std::move(then), may_escalate});
 }
 
 /// Backends and REST API clients usually await each response.
@@ -125,19 +124,6 @@ bool client_calls::may_defer_receipts(const acting_user& by) const {
 
 void client_calls::admit_as(const user_id& user) {
   scheduler_.set_user(stable_hash(user.value()));
-}
-
-void client_calls::end_typing() {
-  for (auto& call : typing_.take_stop_calls(mono_now(client_.self))) {
-    call.hidden |= call.user == client_.user
-                   && client_.status == presence_status::invisible;
-    client_.self
-      ->request(client_.node().actors.router, caf::infinite, std::move(call))
-      .then([](const frame::reply&) {},
-            [](const caf::error&) {
-              // Safe to ignore: the typing indicator expires on its own.
-            });
-  }
 }
 
 void client_calls::flush_receipts() {
@@ -162,21 +148,22 @@ void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
 
 void client_calls::call_own_user(command_ref ref, const acting_user& by,
                                  frame::op op, continuation then) {
-  const bool is_page = frame::declaration_of(op).is_paged;
+  const auto page_bytes = response_bytes_of(op);
   user_call call{by.user, client_.session, std::move(op)};
   call.provenance = client_.provenance;
   call.hides_strangers = !by.may_find();
-  if (is_page)
+  if (page_bytes != 0)
     call.by = cancellation();
   begin(by.user.value(),
-        {caf::make_message(std::move(call)), ref, std::move(then)});
+        {caf::make_message(std::move(call)), ref, std::move(then)}, page_bytes);
 }
 
 void client_calls::call_list(command_ref ref, read_list request,
                              continuation then) {
   request.user = client_.user;
   request.by = cancellation();
-  begin({}, {caf::make_message(std::move(request)), ref, std::move(then)});
+  begin({}, {caf::make_message(std::move(request)), ref, std::move(then)},
+        limits::page_bytes_max);
 }
 
 void client_calls::call_log(command_ref ref, shard_id shard,
@@ -191,8 +178,17 @@ cancel_token client_calls::cancellation() {
   return cancel_token_;
 }
 
-void client_calls::begin(std::string key, call call) {
-  const auto needs = needs_of(call.message);
+void client_calls::begin(std::string key, call call,
+                         std::size_t response_bytes) {
+  const call_needs needs{.admission = true,
+                         .keeps_lease = true,
+                         .is_token_check
+                         = call.message.match_elements<check_token>(),
+                         .response_bytes = response_bytes};
+  schedule(std::move(key), needs, std::move(call));
+}
+
+void client_calls::schedule(std::string key, call_needs needs, call&& call) {
   scheduler_.add(std::move(key), needs, std::move(call),
                  mono_now(client_.self));
   client_.request_dispatch();
@@ -224,13 +220,22 @@ bool client_calls::is_backlogged(const conv_id& conv) {
 }
 
 void client_calls::answered(ticket id, const frame::reply& reply) {
-  // An append to a streamed message fails with `gap` if it overtakes an earlier
-  // append that is being retried. Retry the later append too.
-  if (const auto* stream = get_if<frame::stream_reply>(&reply);
-      stream != nullptr && stream->error == errc::gap
-      && scheduler_.has_earlier(id))
+  // A request fails with `gap` if it overtakes an earlier request that is being
+  // retried. Retry the later request too.
+  if (const auto why = frame::failure_in(reply);
+      why && why->code == errc::gap && scheduler_.has_earlier(id))
     return failed(id, caf::make_error(errc::unavailable));
   finish(scheduler_.finish(id, errc::none), &reply, {});
+}
+
+void client_calls::applied(ticket id, const apply_result& result) {
+  if (const auto* begun = result.as<file_result>())
+    answered(id,
+             frame::with_units(frame::file_status{begun->file}, result.units));
+  else if (result.error == errc::none)
+    answered(id, frame::with_units(frame::done{}, result.units));
+  else
+    failed(id, caf::make_error(result.error, result.reason));
 }
 
 void client_calls::finish(const call& done, const frame::reply* reply,
@@ -257,20 +262,18 @@ void client_calls::finish(const call& done, const frame::reply* reply,
     commands_.pass_error(done.ref, why);
 }
 
-/// `msg.send` calls are pipelined, so each carries the idempotency key of the
+/// Each pipelined request carries the idempotency key of the
 /// previous unfinished message. The state machine rejects a message until its
 /// predecessor is stored, which preserves the order across retries.
 const caf::message& client_calls::message_to_send(ticket id) {
   auto& own = scheduler_.at(id);
-  const auto* send = as_send(own);
-  if (send == nullptr)
+  if (pipelined_cid(own) == nullptr)
     return own.message;
   std::optional<message_key> key;
-  if (const auto* earlier = scheduler_.find_earlier(id, as_send)) {
-    const auto* before = as_send(*earlier);
-    key = {before->user, get<frame::msg_send>(before->op).cid};
-  }
-  if (key || send->follows)
+  if (const auto* earlier = scheduler_.find_earlier(id, pipelined_cid))
+    key
+      = {earlier->message.get_as<conv_call>(0).user, *pipelined_cid(*earlier)};
+  if (key || own.message.get_as<conv_call>(0).follows)
     own.message.get_mutable_as<conv_call>(0).follows = std::move(key);
   return own.message;
 }

@@ -3,7 +3,6 @@
 
 #include "actors/connection/call_scheduler.hpp"
 #include "actors/connection/client_commands.hpp"
-#include "actors/connection/open_typing.hpp"
 #include "actors/connection/receipt_pace.hpp"
 
 namespace caucus {
@@ -45,18 +44,23 @@ public:
 
   /// Cancels the queued paginated reads of a client that has disconnected.
   void cancel_reads() { cancel_token_.leave(); }
-  /// Clears this connection's typing indicators without waiting for responses.
-  void end_typing();
   /// Sends the receipts that overload has delayed, because a browser tab sends
   /// its last receipts as it closes. Does not wait for responses.
   void flush_receipts();
   /// Lets the conversation's queued requests bypass admission. Call this for
-  /// each `msg.send`, which must wait for those requests.
+  /// an urgent command that must wait for those requests.
   void expedite(const conv_id& conv);
 
   /// Sends a command to the conversation `conv`.
   void call_conversation(command_ref ref, const acting_user& by, conv_id conv,
                          frame::op op, continuation then = {});
+
+  /// The two halves of `call_conversation`, for a handler that changes the
+  /// request in between.
+  [[nodiscard]] conv_call make_conv_call(const acting_user& by, conv_id conv,
+                                         frame::op&& op) const;
+  void begin_conv_call(command_ref ref, const acting_user& by, conv_call&& call,
+                       continuation then = {});
 
   /// Sends a command to the shard of `user`.
   void call_user(command_ref ref, const user_id& user, frame::op op,
@@ -77,18 +81,20 @@ public:
                 continuation then = {});
 
   /// Queues an arbitrary internal request. Requests with the same `key`, such
-  /// as a conversation id, are retried in order.
-  void begin(std::string key, call call);
+  /// as a conversation id, are retried in order. `response_bytes` is the memory
+  /// to reserve for the response.
+  void begin(std::string key, call call, std::size_t response_bytes = 0);
 
   /// The cancellation token that `cancel_reads` triggers. Attach it to every
   /// paginated read.
   [[nodiscard]] cancel_token cancellation();
 
   /// Returns the requests to send now, in order. Report each result with
-  /// `answered` or `failed`.
+  /// `answered`, `applied` (for `call_log`) or `failed`.
   [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
   void answered(ticket id, const frame::reply& reply);
+  void applied(ticket id, const apply_result& result);
   void failed(ticket id, const caf::error& why);
 
   /// Whether overload has delayed a request to `conv` beyond
@@ -103,6 +109,7 @@ public:
   void wake();
 
 private:
+  void schedule(std::string key, call_needs needs, call&& call);
   [[nodiscard]] bool may_defer_receipts(const acting_user& by) const;
   bool escalate(ticket id, errc why);
   void finish(const call& done, const frame::reply* reply,
@@ -111,7 +118,6 @@ private:
   client_context& client_;
   client_commands& commands_;
   call_scheduler<call> scheduler_;
-  open_typing typing_;
   receipt_pace receipts_;
   cancel_token cancel_token_; // created on first use
 };

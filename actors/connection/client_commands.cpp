@@ -27,6 +27,26 @@ bool client_commands::admit(const frame::op& op) {
   return true;
 }
 
+void client_commands::enqueue(queued_command&& queued, std::string subject,
+                              bool is_barrier, std::size_t bytes) {
+  // If the command runs on behalf of another user (`as` or `from`), look that
+  // user up only after earlier commands for them, which may change their
+  // permissions.
+  const auto& other = named_user(queued.command);
+  const auto lookup = other.value().empty()
+                        ? 0
+                        : order_.add(other.value(), overlaps::with_reads,
+                                     {.command = {}, .by = {other}});
+  const auto overlap = frame::declaration_of(queued.command.op).overlap;
+  const auto id
+    = order_.add(std::move(subject), overlap, std::move(queued), bytes);
+  if (is_barrier)
+    order_.make_barrier(id);
+  if (lookup != 0)
+    order_.at(lookup).looks_up_for = id;
+  order_.release(lookup != 0 ? lookup : id);
+}
+
 audit_event client_commands::make_audit_event(const frame::op& op,
                                               const user_id& as) const {
   return {client_.user.value(),
@@ -70,9 +90,8 @@ void client_commands::audit(command_ref ref, const frame::op& op,
 }
 
 void client_commands::answer(command_ref ref, const frame::reply& reply) {
-  if (const auto* stream = get_if<frame::stream_reply>(&reply);
-      stream != nullptr && stream->error != errc::none)
-    return fail(ref, {stream->error, {}, 0, stream->state});
+  if (auto why = frame::failure_in(reply))
+    return fail(ref, std::move(*why));
   // Encode a paginated result even if the client asked for no response, because
   // its rate-limit cost depends on the encoded size.
   auto text = ref.rid || ref.is_page

@@ -48,8 +48,12 @@ public:
   [[nodiscard]] command_ref make_ref(const frame::command& command) const;
 
   /// Counts a command as in flight, or returns false if there are too many.
-  /// The caller then adds it to `order()`.
+  /// The caller then passes it to `enqueue`.
   [[nodiscard]] bool admit(const frame::op& op);
+
+  /// Adds an admitted command to `order()`, which explains the parameters.
+  void enqueue(queued_command&& queued, std::string subject, bool is_barrier,
+               std::size_t bytes);
 
   [[nodiscard]] command_order<queued_command>& order() noexcept {
     return order_;

@@ -1,6 +1,7 @@
 // Writes to a client's socket and charges rate-limit costs.
 #include "actors/connection/client_context.hpp"
 
+#include "actors/connection/daily_bytes.hpp"
 #include "model/limits/directory.hpp"
 #include "model/rights/user_rights.hpp"
 
@@ -38,6 +39,27 @@ void client_context::close(net::close_code code) {
   closing = true;
   if (out)
     out->close(code);
+}
+
+frame::failure client_context::charge_command(const quota_cost& cost) {
+  const auto time = now();
+  if (const auto wait = prepay(cost.units); wait != 0)
+    return {errc::rate_limited, {}, wait};
+  const auto* written = quota.bytes();
+  const auto day = written != nullptr ? written->wait_ms(time) : 0;
+  if (day != 0 && cost.bytes > 0)
+    return {errc::quota_exceeded,
+            quota_text(node().settings.get().clients.user_bytes_per_day, day),
+            day};
+  const auto limit
+    = rate::per_second(node().settings.get().clients.commands_per_second);
+  const auto wait = is_backend() ? 0 : bucket.take(limit, time);
+  return {wait == 0 ? errc::none : errc::rate_limited, {}, wait};
+}
+
+void client_context::charge_ip_prefix(std::size_t rejected_bytes) {
+  if (out)
+    out->charge_ip_prefix(rejected_bytes + limits::input_item_bytes);
 }
 
 std::uint32_t client_context::prepay(std::size_t units) {

@@ -26,6 +26,10 @@ struct client_context {
     return self->clock().now().time_since_epoch();
   }
 
+  [[nodiscard]] bool is_authenticated() const noexcept {
+    return !user.value().empty();
+  }
+
   /// Whether this is an API client: a service account, or any client with an
   /// API key. API clients never appear online.
   [[nodiscard]] bool is_api_client() const noexcept {
@@ -80,6 +84,14 @@ struct client_context {
 
   /// Records `conv` as a recently used conversation.
   void note_recent(const conv_id& conv);
+
+  /// Charges a new command to the user's and the connection's rate limits, and
+  /// checks the daily write quota. Returns `errc::none` if all allow it.
+  [[nodiscard]] frame::failure charge_command(const quota_cost& cost);
+
+  /// Rejecting commands does not slow a client down, so rejected bytes count
+  /// against the rate limit of its IP prefix.
+  void charge_ip_prefix(std::size_t rejected_bytes);
 
   /// Charges a rate-limit cost in advance and returns 0. If the user is
   /// throttled, charges nothing and returns the milliseconds to wait.

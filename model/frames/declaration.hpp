@@ -90,7 +90,8 @@ struct declaration {
   needs rank;
   effect does;
   /// True if the response is paginated, and so may be hundreds of kilobytes. At
-  /// most limits::pages_in_flight_max such commands may be in flight.
+  /// most limits::pages_in_flight_max such commands may be in flight. A command
+  /// with larger pages than usual also defines `page_bytes_max`.
   bool is_paged;
   overlaps overlap;
   audited audit;
@@ -113,5 +114,20 @@ inline constexpr runs_at runs_at_of = Command::declared.where;
 /// requests. Its struct is never sent to another actor.
 template <class Command>
 concept compound_command = Command::is_compound;
+
+/// Commands that run in the connection or on all shards normally start at once.
+/// An ordered command is queued under its `conv`, or else under the caller. A
+/// search thus sees the caller's earlier `conv.add` or `profile.set`.
+template <class Command>
+concept ordered_command = Command::is_ordered;
+
+/// A command that is ordered against all conversations and users.
+template <class Command>
+concept barrier_command = Command::is_barrier;
+
+/// A command that starts before the previous one has finished, and keeps its
+/// place by naming that command's `cid` (`conv_call::follows`).
+template <class Command>
+concept pipelined_command = Command::is_pipelined;
 
 } // namespace caucus

@@ -70,6 +70,7 @@ struct profile_get {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
+  static constexpr bool is_ordered = true;
   using answer = struct profile_page;
 
   void describe(auto& d) {
@@ -99,6 +100,7 @@ struct user_search {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
+  static constexpr bool is_ordered = true;
   using answer = struct search_page;
 
   void describe(auto& d) {

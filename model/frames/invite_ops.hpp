@@ -139,6 +139,8 @@ struct invite_accept {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
+  /// The group is unknown until the invite has been read.
+  static constexpr bool is_barrier = true;
   using answer = struct invite_accepted;
 
   void describe(auto& d) {

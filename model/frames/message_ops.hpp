@@ -60,6 +60,7 @@ struct msg_send {
                                         .is_paged = false,
                                         .overlap = overlaps::with_sends,
                                         .audit = audited::unless_service};
+  static constexpr bool is_pipelined = true;
   using answer = struct msg_sent;
 
   void describe(auto& d) {

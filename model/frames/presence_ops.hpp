@@ -91,6 +91,7 @@ struct presence_watch {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
+  static constexpr bool is_ordered = true;
   using answer = struct presence_list;
 
   void describe(auto& d) {
@@ -141,6 +142,7 @@ struct presence_unwatch {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
+  static constexpr bool is_ordered = true;
   using answer = struct done;
 
   void describe(auto& d) {

@@ -739,6 +739,15 @@ struct failure {
   }
 };
 
+/// An error that carries data travels between actors as a response. Returns
+/// that error, if `response` is one.
+[[nodiscard]] inline std::optional<failure> failure_in(const reply& response) {
+  const auto* stream = get_if<stream_reply>(&response);
+  if (stream == nullptr || stream->error == errc::none)
+    return std::nullopt;
+  return failure{stream->error, {}, 0, stream->state};
+}
+
 } // namespace caucus::frame
 
 extern template class caucus::large_variant<caucus::frame::reply::types>;

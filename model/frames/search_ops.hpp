@@ -36,6 +36,7 @@ struct msg_search {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
+  static constexpr bool is_ordered = true;
   using answer = struct match_page;
 
   void describe(auto& d) {

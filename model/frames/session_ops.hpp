@@ -135,6 +135,7 @@ struct sync {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
+  static constexpr std::size_t page_bytes_max = limits::sync_bytes_max;
   using answer = struct sync_page;
 
   void describe(auto& d) {

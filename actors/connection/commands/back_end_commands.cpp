@@ -1,7 +1,6 @@
 // Implements the commands with which a product's backend manages users and
 // groups.
-#include "actors/connection/commands/back_end_commands.hpp"
-
+#include "actors/connection/commands/handlers.hpp"
 #include "auth/password.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits.hpp"
@@ -147,8 +146,12 @@ reply_task run_in_connection(command_context context,
 /// revoked meanwhile.
 reply_task run_in_connection(command_context context,
                              frame::event_list request) {
-  auto page = AWAIT(context.call_router(caf::make_message(list_events{
-    std::move(request), context.client.user, context.calls.cancellation()})));
+  // A long poll reserves no memory, because it would hold it while idle.
+  const auto bytes = request.wait_s == 0 ? limits::feed_page_bytes_max : 0;
+  auto page = AWAIT(context.call_router(
+    caf::make_message(list_events{std::move(request), context.client.user,
+                                  context.calls.cancellation()}),
+    bytes));
   if (context.client.role != user_role::service)
     co_return error_with(errc::forbidden);
   co_return page;

@@ -1,6 +1,6 @@
 // Lists a group's bans, after the conversation actor has checked the caller's
 // role.
-#include "actors/connection/commands/ban_commands.hpp"
+#include "actors/connection/commands/handlers.hpp"
 
 namespace caucus {
 

@@ -47,9 +47,10 @@ reply_task command_context::call_log(shard_id shard,
   return source.get_task();
 }
 
-reply_task command_context::call_router(caf::message message) const {
+reply_task command_context::call_router(caf::message message,
+                                        std::size_t response_bytes) const {
   const reply_source source;
-  calls.begin({}, {std::move(message), ref, source});
+  calls.begin({}, {std::move(message), ref, source}, response_bytes);
   return source.get_task();
 }
 

@@ -7,6 +7,10 @@
 
 namespace caucus {
 
+class client_authenticator;
+class client_watches;
+class open_typing;
+
 using reply_task = task<frame::reply>;
 
 /// The context of a command that the connection executes itself. Its internal
@@ -16,6 +20,9 @@ struct command_context {
   const client_context& client;
   client_commands& commands;
   client_calls& calls;
+  client_authenticator& authenticator;
+  client_watches& watches;
+  open_typing& typing;
   command_ref ref;
   acting_user by;
 
@@ -34,7 +41,8 @@ struct command_context {
   reply_task call_user(const user_id& user, frame::op op) const;
   reply_task call_list(read_list request) const;
   reply_task call_log(shard_id shard, const command& command) const;
-  reply_task call_router(caf::message message) const;
+  reply_task call_router(caf::message message,
+                         std::size_t response_bytes) const;
 };
 
 /// Returns a failed task, for handlers that are not coroutines.
@@ -48,20 +56,5 @@ task<user_row> read_account(command_context context, user_id user);
 reply_task commit_or_escalate(command_context context, shard_id shard,
                               conv_id conv, frame::op op,
                               std::function<command(bool)> make);
-
-/// A command with a `run_in_connection` overload.
-template <class Request>
-concept has_connection_handler
-  = requires(command_context context, Request request) {
-  run_in_connection(context, std::move(request));
-};
-
-/// A command with a `prepare_command` overload, which fills in internal fields
-/// before the command is routed. A returned error rejects the command.
-template <class Request>
-concept needs_preparation = requires(const client_context& client,
-                                     const acting_user& by, Request& request) {
-  prepare_command(client, by, request);
-};
 
 } // namespace caucus

@@ -1,11 +1,11 @@
 // Adds details of the caller's credential to button clicks (`msg.act`) and push
 // registrations (`push.register`).
-#include "actors/connection/commands/credential_commands.hpp"
+#include "actors/connection/commands/handlers.hpp"
 
 namespace caucus {
 
-caf::error prepare_command(const client_context& client, const acting_user&,
-                           frame::msg_act& request) {
+void run_in_connection(const command_context& context, frame::msg_act request) {
+  const auto& client = context.client;
   request.credential = client.is_api_client() ? credential_kind::key
                        : client.login_ms != 0 ? credential_kind::login
                                               : credential_kind::token;
@@ -14,18 +14,20 @@ caf::error prepare_command(const client_context& client, const acting_user&,
   else if (request.credential == credential_kind::token)
     request.key = client.token_created_by;
   request.by_bot = client.is_bot();
-  return {};
+  context.calls.call_conversation(context.ref, context.by, request.conv,
+                                  request);
 }
 
-caf::error prepare_command(const client_context& client, const acting_user& by,
-                           frame::push_register& request) {
+void run_in_connection(const command_context& context,
+                       frame::push_register request) {
+  const auto& client = context.client;
   auto& device = request.device;
   device.is_encrypted = device.kind == push_kind::webhook;
   if (device.is_encrypted)
     device.key = client.services->tokens->encrypt(device.key);
-  if (by.user == client.user && !client.has_key)
+  if (context.by.user == client.user && !client.has_key)
     request.by_token = client.token;
-  return {};
+  context.calls.call_own_user(context.ref, context.by, std::move(request));
 }
 
 } // namespace caucus

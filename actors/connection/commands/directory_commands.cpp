@@ -1,6 +1,6 @@
-// Applies the visibility rules for directory lookups and message search.
-#include "actors/connection/commands/directory_commands.hpp"
-
+// Applies the visibility rules for directory lookups and message search. The
+// `--directory` option controls which users and groups are visible.
+#include "actors/connection/commands/handlers.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/search.hpp"
 

@@ -1,6 +1,7 @@
 // Implements the `file.*` commands.
 #include "actors/connection/commands/file_commands.hpp"
 
+#include "actors/connection/commands/handlers.hpp"
 #include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits/files.hpp"

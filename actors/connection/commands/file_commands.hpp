@@ -1,4 +1,4 @@
-// The commands that upload, list and download files.
+// The parts of file uploads that other commands also use.
 #pragma once
 
 #include "actors/connection/commands/command_context.hpp"
@@ -13,13 +13,5 @@ namespace caucus {
 /// Runs `file.begin`. If `sha256` is set, the uploaded content must match it.
 reply_task begin_upload(command_context context, frame::file_begin request,
                         std::string sha256);
-
-reply_task run_in_connection(command_context context,
-                             frame::file_begin request);
-reply_task run_in_connection(command_context context, frame::file_info request);
-reply_task run_in_connection(command_context context,
-                             frame::file_cancel request);
-reply_task run_in_connection(command_context context, frame::file_list request);
-reply_task run_in_connection(command_context context, frame::file_link request);
 
 } // namespace caucus

@@ -1,6 +1,5 @@
 // Implements the `hook.*` commands.
-#include "actors/connection/commands/hook_commands.hpp"
-
+#include "actors/connection/commands/handlers.hpp"
 #include "auth/stored_secrets.hpp"
 
 namespace caucus {

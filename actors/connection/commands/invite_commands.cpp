@@ -1,8 +1,7 @@
 // Implements the `invite.*` commands. Only joining a group involves the
 // conversation actor. The other commands read or write the shard directly.
-#include "actors/connection/commands/invite_commands.hpp"
-
 #include "actors/accounts/invite_lookup.hpp"
+#include "actors/connection/commands/handlers.hpp"
 #include "auth/stored_secrets.hpp"
 
 #include <map>

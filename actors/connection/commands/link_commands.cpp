@@ -1,7 +1,6 @@
 // Fetches a link preview, stores its image and signs the result.
-#include "actors/connection/commands/link_commands.hpp"
-
 #include "actors/connection/commands/file_commands.hpp"
+#include "actors/connection/commands/handlers.hpp"
 #include "auth/signed_codes.hpp"
 
 namespace caucus {
@@ -65,8 +64,8 @@ reply_task run_in_connection(command_context context,
     card, auth::make_card_code(*client.services->tokens, card, context.now())};
 }
 
-caf::error prepare_command(const client_context& client, const acting_user& by,
-                           frame::msg_send& send) {
+caf::error attach_link_preview(const client_context& client,
+                               const acting_user& by, frame::msg_send& send) {
   if (send.card_code.empty())
     return {};
   link_card card;

@@ -1,5 +1,5 @@
 // Implements abuse reports: `msg.report` and the `report.*` commands.
-#include "actors/connection/commands/report_commands.hpp"
+#include "actors/connection/commands/handlers.hpp"
 
 namespace caucus {
 

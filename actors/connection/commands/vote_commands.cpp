@@ -1,5 +1,5 @@
 // Lists a poll's votes, if the caller can read the poll.
-#include "actors/connection/commands/vote_commands.hpp"
+#include "actors/connection/commands/handlers.hpp"
 
 namespace caucus {
 
