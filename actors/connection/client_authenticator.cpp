@@ -109,7 +109,7 @@ void client_authenticator::on_hello(command_ref ref, const frame::hello& hello,
                   .status = hello.status,
                   .is_active = hello.is_active,
                   .api_key = claims.is_key() ? hello.token : std::string{}});
-  if (!needs_resolving(client_.node(), claims))
+  if (!needs_resolving(claims))
     return check_account(std::move(claims));
   resolve_jwt({client_.self, client_.services->node_services}, claims)
     .then([this](caf::expected<auth::claims> resolved) {
@@ -478,7 +478,7 @@ void client_authenticator::on_renew(command_ref ref,
     return retry_with_new_keys(ref, request, claims.stale_jwks_url);
   if (code != errc::none)
     return commands_.fail(ref, {code, {}});
-  if (!needs_resolving(client_.node(), claims))
+  if (!needs_resolving(claims))
     return renew_with(ref, std::move(claims));
   // The current token is a placeholder, which blocks concurrent renewals.
   renewal_ = std::make_unique<token_facts>(client_.token);

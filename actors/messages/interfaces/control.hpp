@@ -15,7 +15,6 @@ using controller_actor = caf::typed_actor<
   caf::result<void>(cluster_map),
   // A node's status report to the leading controller.
   caf::result<void>(node_report),
-  // A peer's request for this node's problems.
   // Usage statistics and token signing keys, which each controller broadcasts
   // to all others.
   caf::result<void>(cluster::activity_sample),
