@@ -34,7 +34,7 @@ void log_append(benchmark::State& state) {
     for (std::int64_t i = 0; i < state.range(0); ++i)
       write.entries.push_back(
         {log_index{++index}, log_term{1}, entry_kind::command, payload});
-    if (!log.write({&write, 1}).ok() || !log.sync().ok()) {
+    if (!log.write({&write, 1}) || !log.sync()) {
       state.SkipWithError("write failed");
       return;
     }

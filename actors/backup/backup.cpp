@@ -431,9 +431,9 @@ private:
     publish_status();
     if (const auto stored
         = deps_.facts->put(last_backup_fact, std::to_string(began_ms));
-        !stored.ok())
+        !stored)
       services_.events.add(log_level::warning, "backup_time_not_stored", {},
-                           stored.error);
+                           stored.error().message);
   }
 
   /// Counts and logs the failure, and returns a message for the operator.

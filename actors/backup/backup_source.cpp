@@ -112,8 +112,8 @@ private:
     held->second.used = mono_now(self_);
     storage::frozen_page page;
     if (const auto status = held->second.store->read(request.query, page);
-        !status.ok())
-      return error_with(errc::conflict, status.error);
+        !status)
+      return error_with(errc::conflict, status.error().message);
     if (page.entries.empty())
       page.entries = holds_.read(request.query.shard, request.query.log_from,
                                  page.state.index);
@@ -179,9 +179,7 @@ private:
       return;
     holds_.save(shard, notice.through, [&](log_index from, log_index to) {
       std::vector<log_entry> entries;
-      if (!db_.log()
-             .read(shard, from, to, limits::backup_page_bytes, entries)
-             .ok())
+      if (!db_.log().read(shard, from, to, limits::backup_page_bytes, entries))
         entries.clear(); // a full backup does not need the log
       return entries;
     });

@@ -378,9 +378,9 @@ private:
     std::vector<log_entry> out;
     auto status
       = log_->read(query.shard, query.from, query.to, query.bytes_max, out);
-    if (!status.ok()) {
-      fatal_("msg=log_read_failed error=\"" + status.error + "\"",
-             status.damaged);
+    if (!status) {
+      fatal_("msg=log_read_failed error=\"" + status.error().message + "\"",
+             status.error().damaged);
       return caf::make_error(errc::internal);
     }
     return out;

@@ -53,20 +53,20 @@ private:
       entries += job.write->entries.size();
     }
     const disk_batch timer{*stats_, self_};
-    if (auto status = store_->write(batch); !status.ok())
-      return fail("write", status);
-    if (auto status = store_->sync(); !status.ok())
-      return fail("sync", status);
+    if (auto status = store_->write(batch); !status)
+      return fail("write", status.error());
+    if (auto status = store_->sync(); !status)
+      return fail("sync", status.error());
     timer.written(jobs.size(), entries);
     for (const auto& job : jobs)
       self_->send(job.from, log_written{job.ticket});
   }
 
-  void fail(const char* step, const storage::io_status& status) {
+  void fail(const char* step, const storage::io_error& error) {
     failed_ = true;
     fatal_(std::string{"msg=log_write_failed step="} + step + " error=\""
-             + status.error + "\"",
-           status.damaged);
+             + error.message + "\"",
+           error.damaged);
   }
 
   log_writer_actor::pointer self_;
@@ -119,9 +119,10 @@ private:
       entries += request.entries.size();
     std::vector<std::vector<storage::applied_entry>> out;
     const disk_batch timer{*stats_, self_};
-    if (auto status = store_->apply(requests, out); !status.ok()) {
+    if (auto status = store_->apply(requests, out); !status) {
       failed_ = true;
-      fatal_("msg=apply_failed error=\"" + status.error + "\"", status.damaged);
+      fatal_("msg=apply_failed error=\"" + status.error().message + "\"",
+             status.error().damaged);
       return;
     }
     replication::require(

@@ -152,14 +152,14 @@ private:
   void stage(const snapshot_chunk& chunk, bool last) {
     const auto shard = pull_->fetch().shard;
     auto how = storage::snapshot_store::staging::good;
-    if (auto status = store_->stage(shard, chunk.rows, how); !status.ok())
-      return die(status);
+    if (auto status = store_->stage(shard, chunk.rows, how); !status)
+      return die(status.error());
     if (how != storage::snapshot_store::staging::good)
       return end(errc::unavailable);
     if (!last)
       return;
-    if (auto status = store_->complete(shard); !status.ok())
-      return die(status);
+    if (auto status = store_->complete(shard); !status)
+      return die(status.error());
     end(store_->staged(shard) ? errc::none : errc::unavailable);
   }
 
@@ -187,16 +187,16 @@ private:
       return;
     if (now >= sweep_at_) {
       sweep_at_ = now + in_ms(limits::snapshot_tick);
-      if (auto status = store_->sweep(); !status.ok())
-        return die(status);
+      if (auto status = store_->sweep(); !status)
+        return die(status.error());
     }
     ask_when_due();
     timer_.arm(self_, sweep_at_);
   }
 
-  void die(const storage::io_status& why) {
+  void die(const storage::io_error& why) {
     dead_ = true;
-    fatal_("msg=snapshot_write_failed error=\"" + why.error + "\"",
+    fatal_("msg=snapshot_write_failed error=\"" + why.message + "\"",
            why.damaged);
   }
 

@@ -27,10 +27,11 @@ public:
       const disk_batch pending{*stats_, self_};
       const auto status = store_->put(fact_sequencer_high_water_mark,
                                       std::to_string(horizon_ms));
-      if (status.ok())
+      if (status)
         return horizon_ms;
-      fatal_("msg=horizon_write_failed error=\"" + status.error + "\"",
-             status.damaged);
+      fatal_("msg=horizon_write_failed error=\"" + status.error().message
+               + "\"",
+             status.error().damaged);
       return caf::make_error(errc::internal);
     }};
   }

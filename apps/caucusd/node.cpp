@@ -296,8 +296,8 @@ void node::load(found_on_disk& out) const {
   out.logs.resize(limits::raft_group_count);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     auto& log = out.logs[i];
-    if (auto status = db_->log().load(shard_id{i}, log); !status.ok())
-      stop_with(shard_label(i) + status.error + ". "
+    if (auto status = db_->log().load(shard_id{i}, log); !status)
+      stop_with(shard_label(i) + status.error().message + ". "
                 + std::string{storage::damage_advice});
     if (log.replica != replica_id{} && node_of(log.replica) != identity_.node)
       stop_with(shard_label(i) + "the replica belongs to another node");

@@ -9,6 +9,7 @@
 #include "model/snowflake.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/stop_on_error.hpp"
 
 #include <CLI/CLI.hpp>
 #include <nlohmann/json.hpp>
@@ -60,11 +61,6 @@ constexpr std::size_t entries_per_apply = 16;
 /// Entries to leave in the Raft log, as a real node would.
 constexpr std::size_t tail_entries = 64;
 
-void check(const storage::io_status& status) {
-  if (!status.ok())
-    throw std::runtime_error{status.error};
-}
-
 /// Applies commands as the shard's next Raft log entries. As on a long-running
 /// node, the log keeps only a snapshot and the newest entries. Call `finish` at
 /// the end, or no node will start on this data directory.
@@ -98,7 +94,7 @@ private:
 shard_log_writer::shard_log_writer(storage::database& db, shard_id shard)
   : db_(db), shard_(shard), ready_{.shard = shard} {
   shard_log log;
-  check(db.log().load(shard, log));
+  stop_on_error(db.log().load(shard, log));
   last_ = log.entries.empty()
             ? (log.snapshot ? log.snapshot->index : log_index{})
             : log.entries.back().index;
@@ -142,7 +138,7 @@ void shard_log_writer::flush() {
   if (ready_.entries.empty())
     return;
   std::vector<std::vector<storage::applied_entry>> out;
-  check(db_.writer().apply({&ready_, 1}, out));
+  stop_on_error(db_.writer().apply({&ready_, 1}, out));
   for (const auto& entry : out.at(0))
     for (const auto& result : entry.results)
       if (result.error != errc::none)
@@ -168,7 +164,7 @@ void shard_log_writer::finish() {
       = snapshot_meta{before, term_, configuration_, configuration_index_};
     all.compact_to = before;
   }
-  check(db_.log().write({&all, 1}));
+  stop_on_error(db_.log().write({&all, 1}));
 }
 
 class filler {
@@ -202,7 +198,7 @@ public:
     }
     for (auto& each : shards_)
       each->finish();
-    check(db_.log().sync());
+    stop_on_error(db_.log().sync());
   }
 
 private:

@@ -105,7 +105,7 @@ struct file_commands : state_machine {
     if (ref.thumbnail != file_id{})
       attach({ref.thumbnail}, seq);
     auto file = find_file(ref.id).value_or(file_row{ref.id});
-    check_invariant(file.state == file_state::stored || !view_.error().empty(),
+    check_invariant(file.state == file_state::stored || !view_.status(),
                     "only a finished, unused upload may be attached");
     file.thumbnail = ref.thumbnail;
     file.state = file_state::attached;

@@ -16,7 +16,7 @@ apply_view::apply_view(row_reader reader, key_finder finder,
     members_(limits::apply_members_max * cache_percent / 100) {}
 
 bool apply_view::get(const std::string& key, std::string& value) {
-  if (!error_.empty())
+  if (!status_)
     return false;
   if (const auto mine = changes_.find(key); mine != changes_.end()) {
     value = mine->second.value_or("");
@@ -26,14 +26,14 @@ bool apply_view::get(const std::string& key, std::string& value) {
     return false;
   const auto found = reader_(key, value);
   if (found == row_found::failed)
-    error_ = "cannot read a row from the database";
+    status_ = unexpected{"cannot read a row from the database"};
   return found == row_found::yes;
 }
 
 void apply_view::damaged(const std::string& key) {
   auto table
     = static_cast<unsigned>(table_of(key).value_or(data_table::shard_state));
-  error_ = "damaged row in table " + std::to_string(table);
+  status_ = unexpected{"damaged row in table " + std::to_string(table)};
 }
 
 bool apply_view::exists(const std::string& key) {
@@ -104,9 +104,9 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
   // Read extra keys, because each pending write may delete one. The result must
   // not depend on how commands are split into write batches, which differs
   // between replicas.
-  if (error_.empty() && !finder_(begin, end, limit + changes_.size(), keys))
-    error_ = "cannot read the keys of a table";
-  if (!error_.empty())
+  if (status_ && !finder_(begin, end, limit + changes_.size(), keys))
+    status_ = unexpected{"cannot read the keys of a table"};
+  if (!status_)
     return {};
   std::erase_if(keys, [this](const std::string& key) {
     return is_erased(key) || changes_.contains(key);
@@ -167,7 +167,7 @@ void apply_view::forget() {
   clocks_.clear();
   feeds_.clear();
   erased_.clear();
-  error_.clear();
+  status_ = {};
 }
 
 } // namespace caucus::storage

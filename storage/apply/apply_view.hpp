@@ -4,6 +4,7 @@
 
 #include "storage/apply/apply_cache.hpp"
 #include "storage/format/keys.hpp"
+#include "support/expected.hpp"
 
 #include <cstddef>
 #include <functional>
@@ -39,7 +40,7 @@ using key_ranges = std::map<std::string, std::string, std::less<>>;
 
 /// Buffers the writes of a batch, and caches rows across batches. After a read
 /// error or a corrupt row, every row is reported as absent, and the caller must
-/// discard the batch (see `error` and `forget`). Not thread safe.
+/// discard the batch (see `status` and `forget`). Not thread safe.
 class apply_view {
 public:
   using cached_conversation = apply_cache<conversation_row>::entry;
@@ -121,8 +122,10 @@ public:
   /// Call this if the buffered changes were discarded. Drops all cached rows.
   void forget();
 
-  /// Empty if every read of this batch succeeded.
-  [[nodiscard]] const std::string& error() const noexcept { return error_; }
+  /// Returns an error if a read of this batch has failed.
+  [[nodiscard]] const expected<void>& status() const noexcept {
+    return status_;
+  }
 
 private:
   bool get(const std::string& key, std::string& value);
@@ -140,7 +143,7 @@ private:
   apply_cache<member_row> members_;
   std::unordered_map<shard_id, log_clock> clocks_;
   std::unordered_map<shard_id, feed_bounds> feeds_;
-  std::string error_;
+  expected<void> status_;
 };
 
 } // namespace caucus::storage

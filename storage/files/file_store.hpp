@@ -1,6 +1,8 @@
 // The interface through which actors store the contents of uploaded files.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <cstdint>
 #include <string>
 
@@ -49,10 +51,9 @@ public:
   /// Also succeeds if there is no such object.
   virtual result remove(const std::string& name) = 0;
 
-  /// Returns why uploads are disabled, in words for clients. Returns an empty
-  /// string if uploads are enabled, even if the store is temporarily
-  /// unreachable. Never blocks.
-  [[nodiscard]] virtual std::string why_uploads_are_off() const = 0;
+  /// Fails if uploads are disabled, with the reason in words for clients. A
+  /// temporarily unreachable store does not disable uploads. Never blocks.
+  [[nodiscard]] virtual expected<void> check_uploads_enabled() const = 0;
 };
 
 } // namespace caucus::files

@@ -87,8 +87,10 @@ result guarded_store::remove(const std::string& name) {
     *now, [&](object_store& objects) { return objects.remove(name); });
 }
 
-std::string guarded_store::why_uploads_are_off() const {
-  return view()->why_off;
+expected<void> guarded_store::check_uploads_enabled() const {
+  if (const auto now = view(); !now->why_off.empty())
+    return unexpected{now->why_off};
+  return {};
 }
 
 std::shared_ptr<const store_view> guarded_store::view() const {

@@ -37,7 +37,7 @@ public:
               std::size_t length) override;
   /// Fails during a file migration, which could resurrect the object.
   result remove(const std::string& name) override;
-  [[nodiscard]] std::string why_uploads_are_off() const override;
+  [[nodiscard]] expected<void> check_uploads_enabled() const override;
 
   /// Returns the latest known state of the file stores. Never null.
   [[nodiscard]] std::shared_ptr<const store_view> view() const;

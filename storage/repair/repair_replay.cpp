@@ -204,10 +204,10 @@ void apply_again(const rocks_handles& handles, shard_id shard,
   table.set(shard, now);
   std::vector<std::vector<applied_entry>> done;
   const auto status = state_writer{handles, table}.apply({&work, 1}, done);
-  if (!status.ok())
+  if (!status)
     report_entries(report, shard, now.applied.value() + 1,
                    next.applied.value() - 1,
-                   "cannot be replayed: " + status.error);
+                   "cannot be replayed: " + status.error().message);
 }
 
 } // namespace
@@ -266,8 +266,8 @@ bool build_tables(const rocks_handles& handles, shard_id shard) {
   shard_table table;
   sync_mark mark;
   shard_log log;
-  if (!log_store{handles, table, mark}.load(shard, log).ok()
-      || log.entries.empty() || log.entries.front().index != log_index{1}
+  if (!log_store{handles, table, mark}.load(shard, log) || log.entries.empty()
+      || log.entries.front().index != log_index{1}
       || log.entries.back().index < log.applied)
     return false;
   stop_on_error(status_of(handles.db->DeleteRange(

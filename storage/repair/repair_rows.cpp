@@ -36,7 +36,7 @@ std::optional<Row> find(const rocks_handles& handles,
                         rocksdb::ColumnFamilyHandle* family,
                         const std::string& key) {
   std::optional<Row> row;
-  return read_row(handles, family, key, row).ok() ? row : std::nullopt;
+  return read_row(handles, family, key, row) ? row : std::nullopt;
 }
 
 std::optional<shard_state> find_state(const rocks_handles& handles,

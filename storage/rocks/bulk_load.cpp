@@ -97,8 +97,7 @@ io_status bulk_load(const rocks_handles& handles, const std::string& prefix,
     // on some file systems without hard links. A failure that affects the
     // database itself also fails the ordinary writes below.
     const bool is_ingested = ingest_chunks(handles, prefix, chunks).ok();
-    if (auto status = delete_bulk_load_file(handles);
-        is_ingested || !status.ok())
+    if (auto status = delete_bulk_load_file(handles); is_ingested || !status)
       return status;
   }
   for (const auto& chunk : chunks)

@@ -300,7 +300,7 @@ io_status save_format(node_store& facts, const cluster_format& format) {
     return facts.get(name) == text ? io_status{} : facts.put(name, text);
   };
   auto status = save(setting_shards, format.shards);
-  return status.ok() ? save(setting_cluster_version, format.version) : status;
+  return status ? save(setting_cluster_version, format.version) : status;
 }
 
 version_number load_cluster_version(node_store& facts) {
@@ -391,12 +391,12 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     mark.open(dir / "db");
   check_schema(handles);
   auto status = table.load(handles);
-  if (status.ok())
+  if (status)
     status = snapshots.find_leftovers();
-  if (status.ok() && !options.read_only)
+  if (status && !options.read_only)
     status = delete_bulk_load_file(handles);
-  if (!status.ok())
-    refuse_damaged(status.error);
+  if (!status)
+    refuse_damaged(status.error().message);
   if (!options.read_only)
     recover_stale_lists(handles, table);
 }

@@ -22,9 +22,10 @@ namespace caucus::storage {
 namespace {
 
 io_status damaged(shard_id shard, std::string_view problem) {
-  return {"the Raft log of shard " + std::to_string(shard.value())
-            + " is damaged: " + std::string{problem},
-          true};
+  return unexpected{io_error{"the Raft log of shard "
+                               + std::to_string(shard.value())
+                               + " is damaged: " + std::string{problem},
+                             true}};
 }
 
 /// Calls `visit(index, entry)` for the Raft log entries `from` to `to`, until
@@ -98,7 +99,8 @@ std::size_t size_of(std::span<const log_write> writes) {
 }
 
 io_status refused(shard_id shard, std::string_view why) {
-  return {"shard " + std::to_string(shard.value()) + ": " + std::string{why}};
+  return unexpected{io_error{"shard " + std::to_string(shard.value()) + ": "
+                             + std::string{why}}};
 }
 
 /// Adds one write to the batch. `dropped` tracks the shards that the batch
@@ -125,7 +127,7 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
     std::optional<replica_id> before;
     if (!dropped.contains(write.shard))
       if (auto status = read_row(handles, handles.raft, keys.replica(), before);
-          !status.ok())
+          !status)
         return status;
     if (before)
       return refused(write.shard, "already exists as replica "
@@ -159,13 +161,13 @@ io_status log_store::load(shard_id shard, shard_log& out) {
   std::optional<hard_state> state;
   std::optional<shard_state> tables;
   auto status = read_row(handles_, handles_.raft, keys.replica(), replica);
-  if (status.ok())
+  if (status)
     status = read_row(handles_, handles_.raft, keys.hard_state(), state);
-  if (status.ok())
+  if (status)
     status = read_row(handles_, handles_.raft, keys.snapshot(), out.snapshot);
-  if (status.ok())
+  if (status)
     status = read_row(handles_, handles_.data, shard_state_key(shard), tables);
-  if (!status.ok())
+  if (!status)
     return status;
   out.replica = replica.value_or(replica_id{});
   out.state = state.value_or(hard_state{});
@@ -218,11 +220,10 @@ io_status log_store::write(std::span<const log_write> writes) {
   rocksdb::WriteBatch batch{size_of(writes)};
   std::set<shard_id> dropped; // shards that this batch deletes
   for (const auto& one : writes)
-    if (auto status = add_write(handles_, table_, one, batch, dropped);
-        !status.ok())
+    if (auto status = add_write(handles_, table_, one, batch, dropped); !status)
       return status;
   if (batch.Count() > 0)
-    if (auto status = status_of(handles_.db->Write({}, &batch)); !status.ok())
+    if (auto status = status_of(handles_.db->Write({}, &batch)); !status)
       return status;
   for (const auto& one : writes) {
     if (one.drop)
@@ -238,7 +239,7 @@ io_status log_store::sync() {
     return {};
   const auto written = last_sequence();
   auto status = status_of(handles_.db->SyncWAL());
-  if (status.ok())
+  if (status)
     mark_.write(written);
   return status;
 }
@@ -258,14 +259,14 @@ io_status log_store::create(shard_id shard, replica_id replica,
     job.state = hard_state{.term = first->term};
     job.entries.push_back(*first);
   }
-  if (auto status = log_store::write(std::span{&job, 1}); !status.ok())
+  if (auto status = log_store::write(std::span{&job, 1}); !status)
     return status;
   return log_store::sync();
 }
 
 io_status log_store::drop(shard_id shard) {
   log_write job{.shard = shard, .drop = true};
-  if (auto status = log_store::write(std::span{&job, 1}); !status.ok())
+  if (auto status = log_store::write(std::span{&job, 1}); !status)
     return status;
   return log_store::sync();
 }

@@ -16,20 +16,22 @@ struct rocks_handles;
 class shard_table;
 class sync_mark;
 
-/// The result of a disk operation. An empty `error` means success. Never retry:
-/// after a failed write or sync, the state on disk is unknown. The process must
-/// exit, and recovers by replaying the log.
-struct [[nodiscard]] io_status {
-  std::string error{};
+/// Why a disk operation failed.
+struct io_error {
+  std::string message{};
   /// The data is corrupt: the operator must repair or replace the database.
   bool damaged = false;
-  [[nodiscard]] bool ok() const noexcept { return error.empty(); }
 };
 
+/// The result of a disk operation. Never retry: after a failed write or sync,
+/// the state on disk is unknown. The process must exit, and recovers by
+/// replaying the log.
+using io_status = expected<void, io_error>;
+
 /// For callers that treat corrupt data like any other error.
-inline expected<void> to_expected(const io_status& status) {
-  if (!status.ok())
-    return unexpected{status.error};
+inline expected<void> drop_damage_flag(const io_status& status) {
+  if (!status)
+    return unexpected{status.error().message};
   return {};
 }
 

@@ -145,7 +145,7 @@ io_status purge_pass::rewrite(const file_tree& tree, file_group files,
   if (output_level != level_)
     bytes += overlapping_bytes(handles_, family_,
                                tree.levels[output_level].files, files);
-  if (auto space = check_free_space(*handles_.db, bytes); !space.ok())
+  if (auto space = check_free_space(*handles_.db, bytes); !space)
     return space;
   file_rewrite job{family_, {}, static_cast<int>(output_level)};
   for (const auto& file : files)
@@ -173,8 +173,9 @@ io_status check_free_space(rocksdb::DB& db, std::uint64_t bytes) {
   std::uint64_t free = 0;
   if (!db.GetEnv()->GetFreeSpace(db.GetName(), &free).ok() || 2 * bytes <= free)
     return {}; // some file systems do not report free space
-  return {"the disk needs " + std::to_string(2 * bytes / 1'000'000 + 1)
-          + " MB of free space"};
+  return unexpected{io_error{"the disk needs "
+                             + std::to_string(2 * bytes / 1'000'000 + 1)
+                             + " MB of free space"}};
 }
 
 } // namespace caucus::storage

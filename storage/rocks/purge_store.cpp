@@ -28,7 +28,7 @@ namespace {
 purge_mark read_purge_mark(const rocks_handles& handles, shard_id shard) {
   std::optional<purge_mark> mark;
   // If the progress record is unreadable, simply purge the whole shard again.
-  if (!read_row(handles, handles.node, purge_mark_key(shard), mark).ok())
+  if (!read_row(handles, handles.node, purge_mark_key(shard), mark))
     return {.dropped = true};
   return mark.value_or(purge_mark{});
 }
@@ -143,12 +143,12 @@ private:
     pass_.reset();
     phase_ = phase::await_deletion;
     auto status = status_of(note_files(".sst"));
-    if (!status.ok() || !removes_keys_)
+    if (!status || !removes_keys_)
       return status;
     status = check_free_space(db_, db_.GetDBOptions().max_manifest_file_size);
-    if (status.ok())
+    if (status)
       status = status_of(note_files("MANIFEST-"));
-    return status.ok() ? status_of(replace_manifest(db_)) : status;
+    return status ? status_of(replace_manifest(db_)) : status;
   }
 
   /// RocksDB deletes a file in the background, once no reader and no backup
@@ -278,7 +278,9 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
 }
 
 io_status purge_store::step(std::atomic<bool>& stop, progress& out) {
-  return stop ? io_status{"this node is shutting down"} : run_->step(out);
+  if (stop)
+    return unexpected{io_error{"this node is shutting down"}};
+  return run_->step(out);
 }
 
 io_status purge_store::merge_stale_list(shard_id shard,

@@ -204,7 +204,7 @@ void rocks_handles::close() {
 io_status status_of(const rocksdb::Status& status) {
   if (status.ok())
     return {};
-  return {status.ToString(), status.IsCorruption()};
+  return unexpected{io_error{status.ToString(), status.IsCorruption()}};
 }
 
 void fatal(std::string_view problem) noexcept {
@@ -308,7 +308,7 @@ io_status visit_cacheable_list(const rocks_handles& handles,
   };
   auto status
     = visit_rows(handles, handles.data, begin, end_of(prefix), collect);
-  if (is_whole && status.ok())
+  if (is_whole && status)
     handles.cached_rows.store(prefix, rows, cached.version);
   return status;
 }
@@ -322,7 +322,7 @@ bool may_have_rows(const rocks_handles& handles,
   const auto status = visit_rows(
     handles, family, begin, end,
     [&found](std::string_view, std::string_view) { return !(found = true); });
-  return found || !status.ok();
+  return found || !status;
 }
 
 void scan_rows(const rocks_handles& handles, const std::string& begin,
@@ -333,8 +333,8 @@ void scan_rows(const rocks_handles& handles, const std::string& begin,
                         ? visit_cacheable_list(handles, list, begin, visit)
                         : visit_rows(handles, handles.data, begin, end, visit,
                                      {.as_of = as_of});
-  if (!status.ok())
-    fatal("cannot read: " + status.error);
+  if (!status)
+    fatal("cannot read: " + status.error().message);
 }
 
 shard_state read_shard_state(const rocks_handles& handles, shard_id shard,

@@ -111,7 +111,7 @@ io_status read_row(const rocks_handles& handles,
   std::optional<std::string> value;
   auto status = read_value(handles, family, key, value);
   if (value && !decode(*value, row.emplace()))
-    return {"a row is damaged", true};
+    return unexpected{io_error{"a row is damaged", true}};
   return status;
 }
 
@@ -149,9 +149,8 @@ template <class Row>
 std::optional<Row> find_row(const rocks_handles& handles,
                             const row_key<Row>& key) {
   std::optional<Row> row;
-  if (const auto status = read_row(handles, handles.data, key, row);
-      !status.ok())
-    fatal("cannot read: " + status.error);
+  if (const auto status = read_row(handles, handles.data, key, row); !status)
+    fatal("cannot read: " + status.error().message);
   return row;
 }
 

@@ -12,10 +12,11 @@ io_status shard_table::load(const rocks_handles& handles) {
     std::optional<shard_state> state;
     if (auto status
         = read_row(handles, handles.data, shard_state_key(shard), state);
-        !status.ok())
-      return {"the applied index of shard " + std::to_string(i) + ": "
-                + status.error,
-              status.damaged};
+        !status)
+      return unexpected{io_error{"the applied index of shard "
+                                   + std::to_string(i) + ": "
+                                   + status.error().message,
+                                 status.error().damaged}};
     set(shard, std::move(state).value_or(shard_state{}));
     filter(shard).note_unknown_changes(applied(shard));
   }

@@ -114,8 +114,8 @@ bool snapshot_store::read(shard_id shard, log_index index,
   if (const auto status
       = visit_rows(handles_, handles_.data, begin, keys.end(), visit,
                    {.as_of = from->as_of.snapshot(), .fill_cache = false});
-      !status.ok())
-    fatal("cannot read: " + status.error);
+      !status)
+    fatal("cannot read: " + status.error().message);
   if (out.complete)
     from->done = true;
   counts_.chunks_read.fetch_add(1, std::memory_order_relaxed);
@@ -192,7 +192,7 @@ io_status snapshot_store::complete(shard_id shard) {
   auto status = write_buffered(shard);
   std::lock_guard lock{table_.mutex()};
   if (auto* found = table_.staged(shard))
-    found->is_complete = status.ok();
+    found->is_complete = status.has_value();
   return status;
 }
 
@@ -233,7 +233,7 @@ io_status snapshot_store::find_leftovers() {
   for (at->SeekToFirst(); at->Valid();) {
     const auto position = generation_of(at->key().ToStringView());
     if (!position || position->first.value() >= limits::raft_group_count)
-      return {"a database row belongs to no shard"};
+      return unexpected{io_error{"a database row belongs to no shard"}};
     const auto& [shard, generation] = *position;
     if (generation != data_generation{}
         && generation != table_.state(shard).generation)

@@ -83,7 +83,7 @@ stale_rows stale_list::read(std::uint64_t sequence) const {
       return is_intact = merge_stale_record(value, rows);
     },
     {.fill_cache = false});
-  if (!status.ok() || !is_intact)
+  if (!status || !is_intact)
     return stale_rows::whole_shard(shard_);
   return rows;
 }
@@ -101,7 +101,7 @@ void stale_list::merge(rocksdb::WriteBatch& batch, std::uint64_t sequence,
     handles_, handles_.raft, keys_.stale_rows(0), keys_.stale_rows(sequence),
     [&](std::string_view, std::string_view) { return ++count <= records_max; },
     {.fill_cache = false});
-  if (!status.ok() || count <= records_max)
+  if (!status || count <= records_max)
     return;
   trim(batch, sequence);
   batch.Put(handles_.raft, keys_.stale_rows(0),

@@ -22,9 +22,10 @@ namespace {
 
 io_status broken(const apply_request& request, log_index index,
                  std::string_view why) {
-  return {"cannot apply entry " + std::to_string(index.value()) + " of shard "
-            + std::to_string(request.shard.value()) + ": " + std::string{why},
-          why.starts_with("damaged")};
+  return unexpected{io_error{
+    "cannot apply entry " + std::to_string(index.value()) + " of shard "
+      + std::to_string(request.shard.value()) + ": " + std::string{why},
+    why.starts_with("damaged")}};
 }
 
 } // namespace
@@ -48,7 +49,7 @@ public:
                               keys.emplace_back(key);
                               return keys.size() < limit;
                             })
-            .ok();
+            .has_value();
         },
         cache_percent) {}
 
@@ -60,11 +61,11 @@ public:
       view_.forget();
     std::map<shard_id, shard_state> states;
     io_status status;
-    for (std::size_t i = 0; i < requests.size() && status.ok(); ++i)
+    for (std::size_t i = 0; i < requests.size() && status; ++i)
       status = apply_shard(requests[i], states, out[i]);
-    if (status.ok())
+    if (status)
       status = write(states);
-    if (!status.ok()) {
+    if (!status) {
       // The caches may contain rows that were never written to disk.
       view_.forget();
       out.clear();
@@ -83,7 +84,8 @@ private:
                         std::vector<applied_entry>& out) {
     const auto shard = request.shard;
     if (shard.value() >= limits::raft_group_count)
-      return {"there is no shard " + std::to_string(shard.value())};
+      return unexpected{
+        io_error{"there is no shard " + std::to_string(shard.value())}};
     auto& state = states.try_emplace(shard, table_.state(shard)).first->second;
     state_machine machine{view_, shard, state.generation};
     out.reserve(request.entries.size());
@@ -101,8 +103,8 @@ private:
         done.results.reserve(commands->size());
         for (const auto& one : *commands)
           done.results.push_back(machine.apply(one, entry.index, version));
-        if (!view_.error().empty())
-          return broken(request, entry.index, view_.error());
+        if (!view_.status())
+          return broken(request, entry.index, view_.status().error());
       }
       state.applied = entry.index;
       state.term = entry.term;
@@ -144,8 +146,8 @@ private:
                               version_number version) {
     if (version <= this_program().highest)
       return broken(request, index, "its payload cannot be read");
-    return {"this binary "
-            + check_compatibility(this_program(), {version}).error()};
+    return unexpected{io_error{
+      "this binary " + check_compatibility(this_program(), {version}).error()}};
   }
 
   io_status write(const std::map<shard_id, shard_state>& states) {
@@ -195,7 +197,8 @@ io_status state_writer::apply(std::span<const apply_request> requests,
     = requests.empty() ? 0 : worker_of(requests[0].shard, appliers_.size());
   for (const auto& request : requests)
     if (worker_of(request.shard, appliers_.size()) != applier)
-      return {"a batch contains the shards of several appliers"};
+      return unexpected{
+        io_error{"a batch contains the shards of several appliers"}};
   // The lock prevents a snapshot install between reading a shard's state and
   // writing it back.
   std::lock_guard lock{table_.mutex().part(applier)};

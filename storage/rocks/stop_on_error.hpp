@@ -8,7 +8,8 @@ namespace caucus::storage {
 
 inline void stop_on_error(const io_status& status,
                           const std::string& where = {}) {
-  caucus::stop_on_error(to_expected(status), where);
+  if (!status)
+    stop_with(where + status.error().message);
 }
 
 } // namespace caucus::storage

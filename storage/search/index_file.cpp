@@ -72,7 +72,7 @@ sqlite_connection& index_file::open() {
   if (format == std::vector<std::int64_t>{0})
     db.run_script("BEGIN; PRAGMA user_version = " + std::to_string(index_format)
                   + ';' + index_schema + "COMMIT");
-  else if (format != std::vector{index_format} && db.error().empty()) {
+  else if (format != std::vector{index_format} && db.status()) {
     // An index in another format is not an error: delete it and start a new
     // file. The scan of all conversations at startup fills that file.
     if (remove())
@@ -154,7 +154,7 @@ lookup index_file::find(const conv_id& conv, seq_range seqs,
     seqs.after = next[0].seqs.last;
   }
   std::ranges::sort(found.candidates);
-  found.is_complete = seqs.after >= seqs.last && error().empty();
+  found.is_complete = seqs.after >= seqs.last && status();
   return found;
 }
 
@@ -259,7 +259,7 @@ void index_file::empty_log() {
 }
 
 void index_file::close() {
-  if (error().empty())
+  if (status())
     db_.reset();
 }
 

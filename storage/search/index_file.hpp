@@ -94,8 +94,10 @@ public:
   bool remove();
 
   [[nodiscard]] bool exists() const;
-  /// Returns the first error, or an empty string if all calls have succeeded.
-  [[nodiscard]] std::string error() const { return db_ ? db_->error() : ""; }
+  /// Returns the first error, if any call has failed.
+  [[nodiscard]] expected<void> status() const {
+    return db_ ? db_->status() : expected<void>{};
+  }
   void fail(std::string reason) { open().fail(std::move(reason)); }
 
 private:

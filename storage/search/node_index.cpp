@@ -24,12 +24,12 @@ public:
       lock_(slot_.mutex) {}
 
   ~locked_slot() {
-    if (const auto error = file().error(); !error.empty()) {
+    if (const auto status = file().status(); !status) {
       discard();
       if (std::exchange(slot_.has_failed, true))
         slot_.rounds_to_rest = limits::index_retry_rounds;
       ++owner_.failures_;
-      owner_.options_.on_failure(slot_.shard, error);
+      owner_.options_.on_failure(slot_.shard, status.error());
     }
     slot_.is_behind = slot_.index.has_work();
     slot_.has_failed = slot_.has_failed && slot_.is_behind;
@@ -118,7 +118,7 @@ segment_list node_index::list_segments(shard_id shard,
   for (const auto& conv : convs)
     for (const auto& each : locked.file().segments_of(conv))
       found.segments.emplace_back(conv, each);
-  found.is_complete = is_current && locked.file().error().empty();
+  found.is_complete = is_current && locked.file().status();
   return found;
 }
 
@@ -138,10 +138,10 @@ bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
       return true;
     if (locked.may_write()) {
       if (locked->index.purge_step(cursor, limits::index_step_messages)
-          && file.error().empty())
+          && file.status())
         continue;
       file.empty_log();
-      if (file.error().empty())
+      if (file.status())
         return true;
     }
     // Deleting the whole index file removes the deleted words too.

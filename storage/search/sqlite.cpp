@@ -26,7 +26,7 @@ sqlite_connection::~sqlite_connection() {
 }
 
 void sqlite_connection::run_script(const std::string& sql) {
-  if (error_.empty())
+  if (status_)
     check(sqlite3_exec(db_, sql.c_str(), nullptr, nullptr, nullptr));
 }
 
@@ -34,9 +34,9 @@ sqlite3_stmt*
 sqlite_connection::bind(const std::string& sql,
                         std::initializer_list<argument> arguments) {
   auto& statement = statements_[sql];
-  if (error_.empty() && statement == nullptr)
+  if (status_ && statement == nullptr)
     check(sqlite3_prepare_v2(db_, sql.c_str(), -1, &statement, nullptr));
-  if (!error_.empty())
+  if (!status_)
     return nullptr;
   int number = 0;
   for (const auto& value : arguments)
@@ -78,12 +78,12 @@ sqlite_connection::read_blobs(const std::string& sql,
 }
 
 bool sqlite_connection::is_in_transaction() const {
-  return error_.empty() && sqlite3_get_autocommit(db_) == 0;
+  return status_ && sqlite3_get_autocommit(db_) == 0;
 }
 
 void sqlite_connection::fail(std::string reason) {
-  if (error_.empty())
-    error_ = std::move(reason);
+  if (status_)
+    status_ = unexpected{std::move(reason)};
 }
 
 /// Avoids `sqlite3_errmsg`, which may quote message text: errors are logged.

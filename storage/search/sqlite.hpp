@@ -1,6 +1,8 @@
 // A minimal SQLite wrapper for the search index.
 #pragma once
 
+#include "support/expected.hpp"
+
 #include <cstdint>
 #include <filesystem>
 #include <initializer_list>
@@ -16,7 +18,7 @@ struct sqlite3_stmt;
 
 namespace caucus::search {
 
-/// After the first failure every call does nothing, so callers check `error`
+/// After the first failure every call does nothing, so callers check `status`
 /// once, at the end. For one thread at a time.
 class sqlite_connection {
 public:
@@ -41,8 +43,10 @@ public:
 
   [[nodiscard]] bool is_in_transaction() const;
 
-  /// Returns the first error, or an empty string if all calls have succeeded.
-  [[nodiscard]] const std::string& error() const noexcept { return error_; }
+  /// Returns the first error, if any call has failed.
+  [[nodiscard]] const expected<void>& status() const noexcept {
+    return status_;
+  }
   void fail(std::string reason);
 
 private:
@@ -53,7 +57,7 @@ private:
 
   sqlite3* db_ = nullptr;
   std::unordered_map<std::string, sqlite3_stmt*> statements_;
-  std::string error_;
+  expected<void> status_;
 };
 
 } // namespace caucus::search

@@ -45,7 +45,7 @@ public:
       {shard, {entry_of(index, 1, commands)}}};
     std::vector<std::vector<storage::applied_entry>> out;
     auto status = db_.writer().apply(requests, out);
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     return out.at(0).at(0).results;
   }
 

@@ -62,8 +62,9 @@ frame::upload_terms find_upload_terms(const node_services& node,
   const auto settings = node.settings.get();
   return {.max_file = settings.max_file,
           .quota = role == user_role::service ? 0 : settings.file_quota,
-          .off = settings.max_file != 0 ? node.file_store->why_uploads_are_off()
-                                        : "file uploads are disabled",
+          .off = settings.max_file != 0
+                   ? node.file_store->check_uploads_enabled().error_or("")
+                   : "file uploads are disabled",
           .thumbnails = true};
 }
 

@@ -45,8 +45,8 @@ private:
         self_->send(services_->actors.backup_source,
                     truncation_notice{task.shard, task.through, true});
     if (!ready_.empty() && ready_.size() <= before) {
-      if (const auto status = store_->begin(ready_); !status.ok())
-        return fail(status.error);
+      if (const auto status = store_->begin(ready_); !status)
+        return fail(status.error().message);
       // Erase deleted text from the search index before the database, because
       // the database's last step marks the whole purge as done.
       for (const auto& task : ready_)
@@ -73,8 +73,8 @@ private:
     using progress = storage::purge_store::progress;
     auto now = progress::working;
     if (const auto status = store_->step(services_->status.stopping, now);
-        !status.ok())
-      return fail(status.error);
+        !status)
+      return fail(status.error().message);
     // Backup snapshots keep the replaced files on disk. Later snapshots do not,
     // so each purge interrupts a backup at most once.
     const bool is_pinned

@@ -92,23 +92,23 @@ expected<void> save_identity(storage::node_store& facts,
   if (identity.map.format.version == 0)
     if (auto status = storage::save_format(
           facts, {storage::load_cluster_version(facts), this_program().shards});
-        !status.ok())
-      return unexpected{status.error};
+        !status)
+      return unexpected{status.error().message};
   if (identity.map.version != 0)
     if (auto saved = save_map(facts, identity.map); !saved)
       return saved;
   const auto cluster = std::to_string(identity.cluster.value());
-  if (auto status = facts.put(cluster_key, cluster); !status.ok())
-    return unexpected{status.error};
-  return to_expected(
+  if (auto status = facts.put(cluster_key, cluster); !status)
+    return unexpected{status.error().message};
+  return drop_damage_flag(
     facts.put(node_key, std::to_string(identity.node.value().value())));
 }
 
 expected<void> save_map(storage::node_store& facts, const cluster_map& map) {
   if (map.format.version != 0)
-    if (auto status = storage::save_format(facts, map.format); !status.ok())
-      return unexpected{status.error};
-  return to_expected(facts.put(map_key, to_bytes(map)));
+    if (auto status = storage::save_format(facts, map.format); !status)
+      return unexpected{status.error().message};
+  return drop_damage_flag(facts.put(map_key, to_bytes(map)));
 }
 
 std::uint64_t join_attempt(storage::node_store& facts) {
@@ -116,7 +116,7 @@ std::uint64_t join_attempt(storage::node_store& facts) {
     if (const auto number = parse_number<std::uint64_t>(*kept))
       return *number;
   const auto fresh = random_number();
-  return facts.put(attempt_key, std::to_string(fresh)).ok() ? fresh : 0;
+  return facts.put(attempt_key, std::to_string(fresh)) ? fresh : 0;
 }
 
 cluster::disk_report load_disk_report(storage::node_store& facts) {
@@ -131,16 +131,17 @@ expected<void> save_disk_report(storage::node_store& facts,
                                 const cluster::disk_report& report,
                                 bool is_synced) {
   const auto bytes = to_bytes(report);
-  return to_expected(is_synced ? facts.put(disk_report_key, bytes)
-                               : facts.put_unsynced(disk_report_key, bytes));
+  return drop_damage_flag(is_synced
+                            ? facts.put(disk_report_key, bytes)
+                            : facts.put_unsynced(disk_report_key, bytes));
 }
 
 expected<void> forget_groups(storage::log_store& log) {
   std::vector<log_write> jobs;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
-    if (auto status = log.load(shard_id{i}, found); !status.ok())
-      return unexpected{status.error};
+    if (auto status = log.load(shard_id{i}, found); !status)
+      return unexpected{status.error().message};
     if (found.replica == replica_id{})
       continue;
     if (found.snapshot
@@ -151,9 +152,9 @@ expected<void> forget_groups(storage::log_store& log) {
   }
   if (jobs.empty())
     return {};
-  if (auto status = log.write(jobs); !status.ok())
-    return unexpected{status.error};
-  return to_expected(log.sync());
+  if (auto status = log.write(jobs); !status)
+    return unexpected{status.error().message};
+  return drop_damage_flag(log.sync());
 }
 
 expected<void> begin_raft_groups(storage::log_store& log, node_id node) {
@@ -161,7 +162,7 @@ expected<void> begin_raft_groups(storage::log_store& log, node_id node) {
     const shard_id shard{i};
     shard_log found;
     auto status = log.load(shard, found);
-    if (status.ok() && found.replica == replica_id{}) {
+    if (status && found.replica == replica_id{}) {
       const auto self = make_replica_id(node, random_number());
       const log_entry first{
         log_index{1}, log_term{1}, entry_kind::change,
@@ -169,8 +170,8 @@ expected<void> begin_raft_groups(storage::log_store& log, node_id node) {
           replication::encode_configuration({{self, true}}))};
       status = log.create(shard, self, &first);
     }
-    if (!status.ok())
-      return unexpected{shard_label(i) + status.error};
+    if (!status)
+      return unexpected{shard_label(i) + status.error().message};
   }
   return {};
 }
@@ -202,9 +203,9 @@ expected<void> begin_initial_groups(storage::log_store& log,
     if (job.shard == control_shard)
       append(entry_kind::command, encode_initial_commands(initial));
   }
-  if (auto status = log.write(jobs); !status.ok())
-    return unexpected{status.error};
-  return to_expected(log.sync());
+  if (auto status = log.write(jobs); !status)
+    return unexpected{status.error().message};
+  return drop_damage_flag(log.sync());
 }
 
 cluster::founding_vote load_vote(const std::filesystem::path& data,

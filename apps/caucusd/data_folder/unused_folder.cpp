@@ -66,11 +66,11 @@ bool is_batch_used(std::string_view payload) {
 /// entries, because only they show whether settings were changed.
 bool is_log_used(storage::database& db, shard_id shard) {
   shard_log log; // loaded without command payloads
-  if (!db.log().load(shard, log).ok())
+  if (!db.log().load(shard, log))
     return true;
   const log_index first{shard == control_shard ? 1 : log.applied.value() + 1};
   std::vector<log_entry> entries;
-  if (!db.log().read(shard, first, log_index{~0ULL}, SIZE_MAX, entries).ok())
+  if (!db.log().read(shard, first, log_index{~0ULL}, SIZE_MAX, entries))
     return true;
   const bool is_cut = entries.empty() && first <= log.applied;
   return is_cut || std::ranges::any_of(entries, [](const log_entry& entry) {

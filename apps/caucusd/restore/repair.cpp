@@ -184,11 +184,11 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
 bool passes_store_checks(const fs::path& data) {
   const auto db = storage::database::open({.dir = data, .read_only = true})
                     .value_or(nullptr);
-  if (!db || !db->verify_tables().ok())
+  if (!db || !db->verify_tables())
     return false;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log log;
-    if (!db->log().load(shard_id{i}, log).ok())
+    if (!db->log().load(shard_id{i}, log))
       return false;
   }
   return true;

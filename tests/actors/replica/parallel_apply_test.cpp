@@ -55,12 +55,12 @@ TEST_CASE("parallel appliers write the same rows as a single applier") {
       threads.emplace_back([&, i] { apply_groups(*parallel, i); });
     // Dropping a replica locks out all appliers, and clears their caches.
     for (int i = 0; i < 20; ++i)
-      CHECK(parallel->log().drop(control_shard).ok());
+      CHECK(parallel->log().drop(control_shard));
   }
   CHECK(read_all_rows(*parallel) == read_all_rows(*serial));
   const std::vector<apply_request> mixed{{shard_id{0}}, {shard_id{1}}};
   std::vector<std::vector<applied_entry>> out;
-  CHECK_FALSE(parallel->writer().apply(mixed, out).ok());
+  CHECK_FALSE(parallel->writer().apply(mixed, out));
 }
 
 TEST_CASE("shards are divided evenly between appliers") {

@@ -31,7 +31,7 @@ void write_unapplied(test::shard_disk& disk, std::uint64_t count) {
       {log_index{++index}, found.state.term, entry_kind::command,
        std::make_shared<const std::string>(encode_batch(commands))});
   }
-  REQUIRE(disk.db->log().write(std::span{&write, 1}).ok());
+  REQUIRE(disk.db->log().write(std::span{&write, 1}));
 }
 
 } // namespace
@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(replica_node, "a long log is replayed in parts") {
     write.entries.push_back(
       {log_index{++index}, found.state.term, entry_kind::command,
        std::make_shared<const std::string>(encode_batch(commands))});
-    REQUIRE(disk.db->log().write(std::span{&write, 1}).ok());
+    REQUIRE(disk.db->log().write(std::span{&write, 1}));
   }
   disk.log->reads = 0;
   restart();

@@ -39,7 +39,7 @@ struct fixture : caucus::test::deterministic {
                                       services->status, &to.db->snapshots(),
                                       to.fatal.handler()));
     fill.converse(group, {ann});
-    if (!to.log->create(shard, replica_id{9}, nullptr).ok())
+    if (!to.log->create(shard, replica_id{9}, nullptr))
       throw std::runtime_error("no replica");
   }
 
@@ -81,7 +81,7 @@ struct fixture : caucus::test::deterministic {
 
   std::size_t install(const snapshot_meta& meta) {
     std::vector<log_write> job{{.shard = shard, .install = meta}};
-    REQUIRE(to.log->write(job).ok());
+    REQUIRE(to.log->write(job));
     constexpr message_seq end{std::numeric_limits<std::uint64_t>::max()};
     return to.db->state().messages(group, {}, end, 100'000, false).size();
   }
@@ -224,7 +224,7 @@ TEST_CASE_FIXTURE(fixture,
                   "a replica that was dropped in the meantime gets no data") {
   fill.talk(group, ann, 40, 64 * 1024);
   const auto heard = pull(offer());
-  REQUIRE(to.log->drop(shard).ok());
+  REQUIRE(to.log->drop(shard));
   advance(1s);
   CHECK(*heard == errc::unavailable);
   CHECK_FALSE(to.db->snapshots().staged(shard));

@@ -28,7 +28,7 @@ public:
   storage::io_status put(std::string_view key,
                          std::string_view value) override {
     if (fail)
-      return {"no space"};
+      return unexpected{storage::io_error{"no space"}};
     ++puts;
     on_put();
     rows[std::string{key}] = std::string{value};

@@ -46,7 +46,7 @@ TEST_CASE(
     .version = 1, .format = {oldest_served_version - 1, limits::shard_count}};
   const cluster_format after{oldest_served_version, limits::shard_count};
   REQUIRE(save_map(db->node(), before));
-  REQUIRE(storage::save_format(db->node(), after).ok());
+  REQUIRE(storage::save_format(db->node(), after));
   identity found;
   REQUIRE(load_identity(db->node(), found));
   CHECK(found.map.format == after);
@@ -56,17 +56,17 @@ TEST_CASE("a damaged identity is reported with the damaged part") {
   const auto db = open_memory();
   identity found;
   SUBCASE("number") {
-    REQUIRE(db->node().put("node_id", "1024").ok());
+    REQUIRE(db->node().put("node_id", "1024"));
     CHECK(load_identity(db->node(), found).error()
           == "the stored node id is damaged");
   }
   SUBCASE("cluster") {
-    REQUIRE(db->node().put("cluster_id", "x").ok());
+    REQUIRE(db->node().put("cluster_id", "x"));
     CHECK(load_identity(db->node(), found).error()
           == "the stored cluster id is damaged");
   }
   SUBCASE("map") {
-    REQUIRE(db->node().put("cluster_map", "x").ok());
+    REQUIRE(db->node().put("cluster_map", "x"));
     CHECK(load_identity(db->node(), found).error()
           == "the stored cluster map is damaged");
   }
@@ -85,14 +85,14 @@ TEST_CASE("a new node creates its groups once") {
   std::map<std::uint16_t, replica_id> made;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
-    REQUIRE(db->log().load(shard_id{i}, found).ok());
+    REQUIRE(db->log().load(shard_id{i}, found));
     CHECK(node_of(found.replica) == node_id{5});
     made[i] = found.replica;
   }
   REQUIRE(begin_raft_groups(db->log(), node_id{5}));
   for (const auto& [i, replica] : made) {
     shard_log found;
-    REQUIRE(db->log().load(shard_id{i}, found).ok());
+    REQUIRE(db->log().load(shard_id{i}, found));
     CHECK(found.replica == replica);
   }
 }
@@ -104,7 +104,7 @@ TEST_CASE("groups of an interrupted start are deleted") {
   CHECK(forget_groups(db->log()));
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
-    REQUIRE(db->log().load(shard_id{i}, found).ok());
+    REQUIRE(db->log().load(shard_id{i}, found));
     CHECK(found.replica == replica_id{});
     CHECK(found.entries.empty());
   }
@@ -116,11 +116,11 @@ TEST_CASE("groups that were in use are kept") {
   log_write used{.shard = shard_id{3}};
   used.entries.push_back({log_index{2}, log_term{2}, entry_kind::barrier,
                           std::make_shared<const std::string>()});
-  REQUIRE(db->log().write(std::span{&used, 1}).ok());
+  REQUIRE(db->log().write(std::span{&used, 1}));
   CHECK(forget_groups(db->log()).error()
         == "shard 3 has a Raft log, but no node id is stored");
   shard_log found;
-  REQUIRE(db->log().load(shard_id{3}, found).ok());
+  REQUIRE(db->log().load(shard_id{3}, found));
   CHECK(found.entries.size() == 2);
 }
 

@@ -57,7 +57,7 @@ struct backups {
     self.map.version = 1;
     self.map.nodes = {{node_id{1}}, {node_id{2}}, {node_id{3}}};
     REQUIRE(save_identity(db->node(), self));
-    REQUIRE(db->node().put(fact_sequencer_high_water_mark, horizon).ok());
+    REQUIRE(db->node().put(fact_sequencer_high_water_mark, horizon));
     for (const auto i : groups)
       begin(*db, number, shard_id{i});
     if (std::count(groups.begin(), groups.end(), home_shard.value()) > 0)
@@ -76,10 +76,10 @@ struct backups {
       1, 1, entry_kind::change,
       replication::encode_configuration(
         {{replica_on(1)}, {replica_on(2)}, {replica_on(3)}}));
-    REQUIRE(db.log().create(shard, self, &first).ok());
+    REQUIRE(db.log().create(shard, self, &first));
     std::vector<storage::apply_request> requests{{shard, {first}}};
     std::vector<std::vector<storage::applied_entry>> out;
-    REQUIRE(db.writer().apply(requests, out).ok());
+    REQUIRE(db.writer().apply(requests, out));
   }
 
   static void talk(storage::database& db, int said) {
@@ -180,14 +180,12 @@ TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
   REQUIRE(run({backup, newest}).error_or("") == "");
   const auto db = open(fresh);
   shard_log log;
-  REQUIRE(db->log().load(control_shard, log).ok());
+  REQUIRE(db->log().load(control_shard, log));
   std::vector<storage::apply_request> requests{{control_shard, {}}};
-  REQUIRE(db->log()
-            .read(control_shard, log_index{1}, log.entries.back().index,
-                  1'000'000, requests[0].entries)
-            .ok());
+  REQUIRE(db->log().read(control_shard, log_index{1}, log.entries.back().index,
+                         1'000'000, requests[0].entries));
   std::vector<std::vector<storage::applied_entry>> out;
-  REQUIRE(db->writer().apply(requests, out).ok());
+  REQUIRE(db->writer().apply(requests, out));
   CHECK(db->state().cluster().keys == std::vector{key});
   CHECK(db->state().cluster().cluster == cluster_id{});
   CHECK(db->state().setting("webhooks") == to_bytes(webhooks));
@@ -203,7 +201,7 @@ TEST_CASE_FIXTURE(old_node,
   const auto db = open(fresh);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
-    REQUIRE(db->log().load(shard_id{i}, found).ok());
+    REQUIRE(db->log().load(shard_id{i}, found));
     CHECK(node_of(found.replica) == node_id{3});
     CHECK(found.replica != make_replica_id(node_id{3}, 1000U + i));
     const auto bytes = found.snapshot ? found.snapshot->configuration
@@ -243,7 +241,7 @@ TEST_CASE_FIXTURE(backups,
   CHECK(db->node().get(fact_sequencer_high_water_mark) == "1800000000020");
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     shard_log found;
-    REQUIRE(db->log().load(shard_id{i}, found).ok());
+    REQUIRE(db->log().load(shard_id{i}, found));
     CHECK(node_of(found.replica) == node_id{1});
   }
 }
@@ -258,9 +256,8 @@ TEST_CASE_FIXTURE(
   check_nothing();
   { // a replica without its tables does not count
     const auto db = open(one);
-    REQUIRE(db->log()
-              .create(shard_id{7}, make_replica_id(node_id{1}, 5), nullptr)
-              .ok());
+    REQUIRE(
+      db->log().create(shard_id{7}, make_replica_id(node_id{1}, 5), nullptr));
     db->snapshots().begin(shard_id{7}, {log_index{9}, log_term{1}});
   }
   CHECK(run({one}).error() == "no restore source contains these shards: 7");
@@ -329,7 +326,7 @@ TEST_CASE_FIXTURE(
     const log_write settings{
       .shard = control_shard,
       .entries = {test::entry_of(2, 1, {set_setting{"server", "new"}})}};
-    REQUIRE(db->log().write(std::vector{messages, settings}).ok());
+    REQUIRE(db->log().write(std::vector{messages, settings}));
   }
   recover_with({.survivors = {survivor}, .backups = {backup}});
   CHECK(reports("64 of 64 shards: from a surviving node"));
@@ -411,8 +408,7 @@ TEST_CASE_FIXTURE(
   const auto copy = make(1, all_groups(), 1, "1000");
   const auto restore_at = [&](version_number version) {
     REQUIRE(
-      storage::save_format(open(copy)->node(), {version, limits::shard_count})
-        .ok());
+      storage::save_format(open(copy)->node(), {version, limits::shard_count}));
     return run({copy.parent_path()});
   };
   SUBCASE("the previous version") {

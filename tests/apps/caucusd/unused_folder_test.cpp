@@ -16,7 +16,7 @@ bool is_payload_used(const std::string& payload) {
     = storage::database::open({.dir = "/caucus", .in_memory = true}).value();
   const log_entry entry{log_index{1}, log_term{1}, entry_kind::command,
                         std::make_shared<const std::string>(payload)};
-  REQUIRE(db->log().create(control_shard, replica_id{1}, &entry).ok());
+  REQUIRE(db->log().create(control_shard, replica_id{1}, &entry));
   return node::is_shard_used(*db, control_shard);
 }
 

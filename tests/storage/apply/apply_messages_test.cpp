@@ -310,14 +310,14 @@ TEST_CASE_FIXTURE(chat, "a damaged row is an error, not an absent row") {
   auto key = keys.dedupe(group, ann, "c1");
   rows.committed[key].back() ^= 1;
   apply(said(ann, "c1", "{}"));
-  CHECK(view.error() == "damaged row in table 5");
+  CHECK(view.status().error() == "damaged row in table 5");
 }
 
 TEST_CASE_FIXTURE(chat, "a failed read is an error, not an absent row") {
   rows.fail_reads = true;
-  CHECK(view.error().empty());
+  CHECK(view.status());
   apply(said(ann, "c1", "{}"));
-  CHECK_FALSE(view.error().empty());
+  CHECK_FALSE(view.status());
 }
 
 TEST_CASE_FIXTURE(

@@ -98,8 +98,8 @@ struct rig {
     const log_write job{.shard = shard, .entries = {entry}};
     const storage::apply_request request{shard, {entry}};
     std::vector<std::vector<storage::applied_entry>> applied;
-    REQUIRE(db->log().write({&job, 1}).ok());
-    REQUIRE(db->writer().apply({&request, 1}, applied).ok());
+    REQUIRE(db->log().write({&job, 1}));
+    REQUIRE(db->writer().apply({&request, 1}, applied));
     REQUIRE(applied.at(0).at(0).results.at(0).error == errc::none);
   }
 
@@ -135,7 +135,7 @@ struct rig {
   void cut_log() {
     const log_write job{.shard = shard_of(group),
                         .compact_to = db->state().applied(shard_of(group))};
-    REQUIRE(db->log().write({&job, 1}).ok());
+    REQUIRE(db->log().write({&job, 1}));
   }
 
   /// Takes a backup. Returns the number of bytes uploaded.
@@ -151,7 +151,7 @@ struct rig {
       if (query.shard == shard_of(group))
         before_read();
       storage::frozen_page page;
-      if (!frozen->read(query, page).ok())
+      if (!frozen->read(query, page))
         FAIL("cannot read");
       return page;
     };
@@ -182,8 +182,7 @@ struct rig {
     const storage::frozen_store frozen{from};
     std::string rows;
     for (storage::frozen_page page; !page.rows.complete; rows += page.rows.rows)
-      REQUIRE(
-        frozen.read({shard_of(group), {}, page.rows.last + '\0'}, page).ok());
+      REQUIRE(frozen.read({shard_of(group), {}, page.rows.last + '\0'}, page));
     return rows;
   }
 

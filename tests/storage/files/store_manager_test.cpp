@@ -105,7 +105,7 @@ TEST_CASE_FIXTURE(rig,
   start(1);
   settle();
   CHECK(!put(at(0), "new"));
-  CHECK(at(1).why_uploads_are_off() != "");
+  CHECK(at(1).check_uploads_enabled().error() != "");
   CHECK(!at(1).remove(name_for("old")).ok());
   CHECK(has(0, "old"));
   start(0, "shared");
@@ -122,7 +122,7 @@ TEST_CASE_FIXTURE(rig,
   settle();
   for (const auto& node : nodes) {
     auto& store = at(node.first);
-    CHECK(store.why_uploads_are_off() != "");
+    CHECK(store.check_uploads_enabled().error() != "");
     CHECK(!put(store, "new"));
     CHECK(!store.remove(name_for("old")).ok());
   }

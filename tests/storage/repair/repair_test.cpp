@@ -37,7 +37,7 @@ struct damaged_node : test::folder {
   damaged_node() {
     const auto db = open_good();
     const auto first = test::entry_with(1, 1, entry_kind::change, "voters");
-    REQUIRE(db->log().create(shard, replica_id{1}, &first).ok());
+    REQUIRE(db->log().create(shard, replica_id{1}, &first));
     apply(*db, first);
     write(*db, 2,
           create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
@@ -57,14 +57,14 @@ struct damaged_node : test::folder {
   static void apply(database& db, const log_entry& entry) {
     const apply_request work{shard, {entry}};
     std::vector<std::vector<applied_entry>> out;
-    REQUIRE(db.writer().apply({&work, 1}, out).ok());
+    REQUIRE(db.writer().apply({&work, 1}, out));
   }
 
   static void write(database& db, std::uint64_t index, const command& command) {
     const auto entry = entry_of(index, 1, {command});
     const log_write job{.shard = shard, .entries = {entry}};
-    REQUIRE(db.log().write({&job, 1}).ok());
-    REQUIRE(db.log().sync().ok());
+    REQUIRE(db.log().write({&job, 1}));
+    REQUIRE(db.log().sync());
     apply(db, entry);
   }
 
@@ -112,7 +112,7 @@ struct damaged_node : test::folder {
     auto opened = database::open({.dir = to}).value();
     shard_log log;
     const auto status = opened->log().load(shard, log);
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     // The Raft log restarts from a snapshot of the tables.
     REQUIRE(log.snapshot);
     CHECK((log.entries.empty() ? log.snapshot->index : log.entries.back().index)
@@ -348,7 +348,7 @@ TEST_CASE_FIXTURE(damaged_node,
   repair_report report;
   repair_logs(handles, report);
   shard_log log;
-  REQUIRE(db->log().load(shard, log).ok());
+  REQUIRE(db->log().load(shard, log));
   REQUIRE(log.snapshot);
   CHECK(log.snapshot->index == log_index{count + 2});
   CHECK(log.snapshot->configuration == "voters");

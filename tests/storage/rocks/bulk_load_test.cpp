@@ -46,12 +46,12 @@ struct receiver {
       to.bytes(table + std::to_string(100'000 + i));
       to.bytes(value);
       snapshot_store::staging how{};
-      REQUIRE(db->snapshots().stage(shard, chunk, how).ok());
+      REQUIRE(db->snapshots().stage(shard, chunk, how));
     }
-    REQUIRE(db->snapshots().complete(shard).ok());
+    REQUIRE(db->snapshots().complete(shard));
     const log_write install{.shard = shard, .install = meta};
-    REQUIRE(db->log().write({&install, 1}).ok());
-    REQUIRE(db->log().sync().ok());
+    REQUIRE(db->log().write({&install, 1}));
+    REQUIRE(db->log().sync());
   }
 
   std::size_t count_rows(shard_id shard) {
@@ -98,7 +98,7 @@ TEST_CASE_FIXTURE(receiver,
                   "a dropped replica's tombstone hides no later snapshot") {
   const shard_id shard{2};
   receive(shard, 12);
-  REQUIRE(db->log().drop(shard).ok());
+  REQUIRE(db->log().drop(shard));
   SUBCASE("in the memtable") {}
   SUBCASE("in an SST file") {
     restart();

@@ -64,7 +64,7 @@ TEST_CASE_FIXTURE(folder, "data without a schema version is corrupt") {
     auto db = open_good();
     const auto& handles = handles_of(*db);
     auto first = test::entry_with(1, 1, entry_kind::change, "c");
-    REQUIRE(db->log().create(shard_id{0}, replica_id{1}, &first).ok());
+    REQUIRE(db->log().create(shard_id{0}, replica_id{1}, &first));
     REQUIRE(handles.db->Delete({}, handles.node, schema_key()).ok());
   }
   refuses("is damaged");
@@ -84,8 +84,8 @@ TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
   {
     auto db = open_good();
     for (std::uint64_t i = 1; i <= 100; ++i)
-      REQUIRE(db->node().put(std::to_string(i), std::string(50, 'x')).ok());
-    REQUIRE(db->log().sync().ok());
+      REQUIRE(db->node().put(std::to_string(i), std::string(50, 'x')));
+    REQUIRE(db->log().sync());
   }
   const auto log = newest(dir, ".log");
   flip_bit(log, std::filesystem::file_size(log) / 2);
@@ -103,8 +103,8 @@ TEST_CASE_FIXTURE(folder, "an older copy of the database can be opened") {
   std::filesystem::copy(dir.path() / "db", copy);
   {
     auto db = open_good();
-    REQUIRE(db->node().put("later", "x").ok());
-    REQUIRE(db->log().sync().ok());
+    REQUIRE(db->node().put("later", "x"));
+    REQUIRE(db->log().sync());
   }
   std::filesystem::remove_all(dir.path() / "db");
   std::filesystem::rename(copy, dir.path() / "db");
@@ -123,7 +123,7 @@ TEST_CASE_FIXTURE(folder, "a flipped bit in a table is detected") {
   {
     auto db = open_good();
     auto first = test::entry_with(1, 1, entry_kind::change, "c");
-    REQUIRE(db->log().create(shard, replica_id{1}, &first).ok());
+    REQUIRE(db->log().create(shard, replica_id{1}, &first));
     const auto& handles = handles_of(*db);
     REQUIRE(handles.db->Flush({}, handles.raft).ok());
   }
@@ -131,7 +131,7 @@ TEST_CASE_FIXTURE(folder, "a flipped bit in a table is detected") {
   // Opening succeeds, because SST files are read lazily.
   auto db = open_good();
   shard_log found;
-  CHECK_FALSE(db->log().load(shard, found).ok());
+  CHECK_FALSE(db->log().load(shard, found));
 }
 
 } // namespace damage_test

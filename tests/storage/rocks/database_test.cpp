@@ -45,8 +45,8 @@ TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
     apply(group,
           create_conversation{group, conv_kind::group, ann, "", {ann}, 7});
     apply(group, said("c1", snowflake::epoch_ms));
-    REQUIRE(db->node().put("node_id", "7").ok());
-    REQUIRE(db->log().sync().ok());
+    REQUIRE(db->node().put("node_id", "7"));
+    REQUIRE(db->log().sync());
   }
   auto db = open_good();
   CHECK(db->state().user(ann)->name == "Ann");
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
   CHECK(db->node().get("node_id") == "7");
   CHECK_FALSE(db->node().get("other"));
   shard_log found;
-  REQUIRE(db->log().load(shard_of(group), found).ok());
+  REQUIRE(db->log().load(shard_of(group), found));
   CHECK(found.applied == log_index{2});
   test::applier apply{*db};
   CHECK_FALSE(apply(group, said("c1", snowflake::epoch_ms)).fresh);
@@ -108,11 +108,11 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
 TEST_CASE_FIXTURE(folder,
                   "the data directory of an incompatible cluster is rejected") {
   SUBCASE("a newer version") {
-    REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}).ok());
+    REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}));
     refuses("but the cluster is at version 99");
   }
   SUBCASE("other shards") {
-    REQUIRE(save_format(open_good()->node(), {newest_version, 7}).ok());
+    REQUIRE(save_format(open_good()->node(), {newest_version, 7}));
     refuses("shards, but the cluster has 7");
   }
 }
@@ -128,8 +128,7 @@ TEST_CASE_FIXTURE(
     return files;
   };
   constexpr version_number too_old = oldest_served_version - 1;
-  REQUIRE(
-    save_format(open_good()->node(), {too_old, limits::shard_count}).ok());
+  REQUIRE(save_format(open_good()->node(), {too_old, limits::shard_count}));
   const auto before = read_files();
   refuses("cluster version " + std::to_string(too_old));
   refuses(previous_release);
@@ -142,8 +141,7 @@ TEST_CASE_FIXTURE(
   {
     const auto db = open_good();
     REQUIRE(
-      save_format(db->node(), {oldest_served_version, limits::shard_count})
-        .ok());
+      save_format(db->node(), {oldest_served_version, limits::shard_count}));
     const std::vector commands{
       encode_command(raise_version{{first_version, limits::shard_count}, 0})};
     const auto payload = std::make_shared<const std::string>(
@@ -152,7 +150,7 @@ TEST_CASE_FIXTURE(
       control_shard,
       {{log_index{1}, log_term{1}, entry_kind::command, payload}}};
     std::vector<std::vector<applied_entry>> out;
-    REQUIRE(db->writer().apply({&request, 1}, out).ok());
+    REQUIRE(db->writer().apply({&request, 1}, out));
     REQUIRE(db->state().cluster().format.version == first_version);
   }
   CHECK(load_cluster_version(open_good()->node()) == oldest_served_version);
@@ -166,8 +164,8 @@ TEST_CASE_FIXTURE(folder, "an entry of a newer version is not applied") {
     shard_id{0}, {{log_index{1}, log_term{1}, entry_kind::command, payload}}};
   std::vector<std::vector<applied_entry>> out;
   const auto status = db->writer().apply({&request, 1}, out);
-  CHECK(status.error.ends_with("run a newer Caucus"));
-  CHECK_FALSE(status.damaged);
+  CHECK(status.error().message.ends_with("run a newer Caucus"));
+  CHECK_FALSE(status.error().damaged);
 }
 
 TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {

@@ -118,7 +118,7 @@ TEST_CASE("a failed read of keys fails the batch") {
           .keys_in(some.keys.begin_of(data_table::member),
                    some.keys.end_of_table(data_table::member))
           .empty());
-  CHECK_FALSE(some.view.error().empty());
+  CHECK_FALSE(some.view.status());
 }
 
 } // namespace erase_range_test

@@ -56,7 +56,7 @@ TEST_CASE_FIXTURE(two_nodes, "large tables are read in limited chunks") {
   CHECK(first.rows.size() >= limits::snapshot_chunk_bytes);
   CHECK(first.rows.size() < limits::snapshot_chunk_bytes + 2 * body);
   CHECK(pull(meta) == 4);
-  REQUIRE(to.install(meta).ok());
+  REQUIRE(to.install(meta));
   CHECK(to.messages() == 200);
 }
 

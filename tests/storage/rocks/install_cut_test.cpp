@@ -110,10 +110,10 @@ public:
   void check() {
     auto db = open_on(disk_.env());
     REQUIRE(db);
-    REQUIRE(db->snapshots().sweep().ok()); // cleans up after the crash
+    REQUIRE(db->snapshots().sweep()); // cleans up after the crash
     shard_log found;
     auto status = db->log().load(shard, found);
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     auto tables = tables_of(db->handles());
     if (found.replica == replica_id{}) {
       CHECK((!created_ || dropping_));
@@ -132,7 +132,7 @@ public:
     if (found.replica != replica_id{} && !found.snapshot) {
       REQUIRE(stage(*db));
       REQUIRE(install(*db));
-      REQUIRE(db->snapshots().sweep().ok());
+      REQUIRE(db->snapshots().sweep());
       CHECK(tables_of(db->handles()) == other_.many);
     }
   }
@@ -142,18 +142,18 @@ public:
 
 private:
   bool begin(database& db) {
-    if (!db.log().create(shard, replica_id{9}, nullptr).ok())
+    if (!db.log().create(shard, replica_id{9}, nullptr))
       return false;
     created_ = true;
     log_write job{.shard = shard,
                   .state = hard_state{log_term{1}, replica_id{}},
                   .entries
                   = {test::entry_with(1, 1, entry_kind::change, "conf")}};
-    if (!db.log().write(std::span{&job, 1}).ok() || !db.log().sync().ok())
+    if (!db.log().write(std::span{&job, 1}) || !db.log().sync())
       return false;
     std::vector<apply_request> requests{{shard, job.entries}};
     std::vector<std::vector<applied_entry>> out;
-    if (!db.writer().apply(requests, out).ok())
+    if (!db.writer().apply(requests, out))
       return false;
     for (int i = 0; i < 4; ++i) { // entries 2 to 5, as on the other node
       auto entry
@@ -161,8 +161,8 @@ private:
                  : snapshot_side::saying(i + 2, std::to_string(i), 16 * 1024);
       job = {.shard = shard, .entries = {entry}};
       requests = {{shard, {entry}}};
-      if (!db.log().write(std::span{&job, 1}).ok() || !db.log().sync().ok()
-          || !db.writer().apply(requests, out).ok())
+      if (!db.log().write(std::span{&job, 1}) || !db.log().sync()
+          || !db.writer().apply(requests, out))
         return false;
     }
     return true;
@@ -172,20 +172,20 @@ private:
     db.snapshots().begin(shard, other_.meta);
     snapshot_store::staging how{};
     for (const auto& chunk : other_.chunks)
-      if (!db.snapshots().stage(shard, chunk, how).ok())
+      if (!db.snapshots().stage(shard, chunk, how))
         return false;
-    return db.snapshots().complete(shard).ok();
+    return db.snapshots().complete(shard).has_value();
   }
 
   // Syncs the received snapshot rows first, as a write to another shard might.
   // The power cut can then lose only the writes that install the snapshot.
   bool install(database& db) {
-    if (!db.log().sync().ok())
+    if (!db.log().sync())
       return false;
     install_begin = disk_.steps();
     installing_ = true;
     std::vector<log_write> job{{.shard = shard, .install = other_.meta}};
-    if (!db.log().write(job).ok() || !db.log().sync().ok())
+    if (!db.log().write(job) || !db.log().sync())
       return false;
     installed_ = true;
     install_end = disk_.steps();
@@ -193,22 +193,22 @@ private:
   }
 
   bool go_on(database& db) {
-    if (!db.snapshots().sweep().ok())
+    if (!db.snapshots().sweep())
       return false;
     const auto index = other_.meta.index.value() + 1;
     std::vector<log_write> job{{.shard = shard, .entries = {barrier(index)}}};
-    if (!db.log().write(job).ok() || !db.log().sync().ok())
+    if (!db.log().write(job) || !db.log().sync())
       return false;
     appended_ = true;
     std::vector<apply_request> requests{{shard, {barrier(index)}}};
     std::vector<std::vector<applied_entry>> out;
-    return db.writer().apply(requests, out).ok()
+    return db.writer().apply(requests, out)
            && db.handles().db->Flush({}, db.handles().data).ok();
   }
 
   bool drop(database& db) {
     dropping_ = true;
-    if (!db.log().drop(shard).ok())
+    if (!db.log().drop(shard))
       return false;
     dropped_ = true;
     return true;

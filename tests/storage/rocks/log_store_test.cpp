@@ -24,28 +24,27 @@ log_entry entry(std::uint64_t index, std::uint64_t term, std::string payload) {
 struct log_fixture {
   log_fixture() {
     auto first = entry_with(1, 1, entry_kind::change, "conf");
-    REQUIRE(log.create(shard, replica_id{42}, &first).ok());
+    REQUIRE(log.create(shard, replica_id{42}, &first));
   }
 
   void write(log_write write) {
     write.shard = shard;
     std::vector<log_write> all{std::move(write)};
-    REQUIRE(log.write(all).ok());
-    REQUIRE(log.sync().ok());
+    REQUIRE(log.write(all));
+    REQUIRE(log.sync());
   }
 
   shard_log load() {
     shard_log found;
     auto status = log.load(shard, found);
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     return found;
   }
 
   std::string read(std::uint64_t from, std::uint64_t to,
                    std::size_t bytes_max = 1 << 20) {
     std::vector<log_entry> found;
-    REQUIRE(
-      log.read(shard, log_index{from}, log_index{to}, bytes_max, found).ok());
+    REQUIRE(log.read(shard, log_index{from}, log_index{to}, bytes_max, found));
     std::string text;
     for (const auto& one : found)
       text += std::to_string(one.index.value()) + *one.payload + " ";
@@ -71,14 +70,14 @@ TEST_CASE_FIXTURE(log_fixture, "a new replica finds its first entry") {
 
 TEST_CASE_FIXTURE(log_fixture, "a shard can be created only once") {
   auto first = entry_with(1, 1, entry_kind::change, "other");
-  CHECK_FALSE(log.create(shard, replica_id{43}, &first).ok());
+  CHECK_FALSE(log.create(shard, replica_id{43}, &first));
   CHECK(load().replica == replica_id{42});
 }
 
 TEST_CASE_FIXTURE(log_fixture, "a shard that never started is empty") {
   shard_log found;
   found.replica = replica_id{1};
-  REQUIRE(log.load(shard_id{8}, found).ok());
+  REQUIRE(log.load(shard_id{8}, found));
   CHECK(found.replica == replica_id{0});
   CHECK(found.entries.empty());
 }
@@ -133,12 +132,12 @@ TEST_CASE_FIXTURE(log_fixture, "shards in one batch do not affect each other") {
   std::vector<log_write> all{
     {.shard = shard, .entries = {entry(2, 1, "a")}},
     {.shard = shard_id{8}, .entries = {entry(1, 1, "z")}}};
-  REQUIRE(log.write(all).ok());
+  REQUIRE(log.write(all));
   all = {{.shard = shard, .truncate_from = log_index{1}}};
-  REQUIRE(log.write(all).ok());
+  REQUIRE(log.write(all));
   CHECK(read(1, 9).empty());
   shard_log found;
-  REQUIRE(log.load(shard_id{8}, found).ok());
+  REQUIRE(log.load(shard_id{8}, found));
   CHECK(found.entries.size() == 1);
 }
 
@@ -146,28 +145,28 @@ TEST_CASE_FIXTURE(log_fixture,
                   "a gap in the log is refused when writing and when loading") {
   std::vector<log_write> hole{
     {.shard = shard, .entries = {entry(2, 1, "a"), entry(4, 1, "b")}}};
-  CHECK_FALSE(log.write(hole).ok());
+  CHECK_FALSE(log.write(hole));
   CHECK(load().entries.size() == 1);
   // A gap between two writes is detected only on loading, because the store
   // does not track where the Raft log ends.
   write({.entries = {entry(5, 1, "x")}});
   shard_log found;
   auto status = log.load(shard, found);
-  CHECK(status.error
+  CHECK(status.error().message
         == "the Raft log of shard 7 is damaged: an entry is missing before 5");
 }
 
 TEST_CASE_FIXTURE(log_fixture, "an empty replica has only its id") {
-  REQUIRE(log.create(shard_id{8}, replica_id{43}, nullptr).ok());
+  REQUIRE(log.create(shard_id{8}, replica_id{43}, nullptr));
   write({.entries = {entry(2, 1, "a")}});
   shard_log found;
-  REQUIRE(log.load(shard_id{8}, found).ok());
+  REQUIRE(log.load(shard_id{8}, found));
   CHECK(found.replica == replica_id{43});
   CHECK(found.state == hard_state{});
   CHECK_FALSE(found.snapshot);
   CHECK(found.entries.empty());
   CHECK(found.applied == log_index{});
-  CHECK_FALSE(log.create(shard_id{8}, replica_id{44}, nullptr).ok());
+  CHECK_FALSE(log.create(shard_id{8}, replica_id{44}, nullptr));
 }
 
 TEST_CASE_FIXTURE(log_fixture, "a dropped replica leaves nothing behind") {
@@ -180,8 +179,8 @@ TEST_CASE_FIXTURE(log_fixture, "a dropped replica leaves nothing behind") {
          .entries = {entry(2, 2, "a")},
          .snapshot = snapshot_meta{log_index{1}, log_term{1}, "conf"}});
   apply(ann, create_user{ann, "Ann", "hash", 1});
-  REQUIRE(log.create(shard_id{8}, replica_id{43}, nullptr).ok());
-  REQUIRE(log.drop(shard).ok());
+  REQUIRE(log.create(shard_id{8}, replica_id{43}, nullptr));
+  REQUIRE(log.drop(shard));
   auto found = load();
   CHECK(found.replica == replica_id{});
   CHECK(found.state == hard_state{});
@@ -190,9 +189,9 @@ TEST_CASE_FIXTURE(log_fixture, "a dropped replica leaves nothing behind") {
   CHECK(state.applied(shard) == log_index{});
   CHECK_FALSE(state.user(ann));
   // The neighbouring shard keeps its data, and a new replica sees no old data.
-  REQUIRE(log.load(shard_id{8}, found).ok());
+  REQUIRE(log.load(shard_id{8}, found));
   CHECK(found.replica == replica_id{43});
-  REQUIRE(log.create(shard, replica_id{45}, nullptr).ok());
+  REQUIRE(log.create(shard, replica_id{45}, nullptr));
   CHECK(apply(ann, create_user{ann, "Eve", "hash", 2}).fresh);
   CHECK(state.user(ann)->name == "Eve");
   CHECK(state.applied(shard) == log_index{1});
@@ -209,7 +208,7 @@ TEST_CASE_FIXTURE(log_fixture, "caches forget a dropped shard") {
   apply(conv, make);
   CHECK(test::position_in(apply(conv, say)).seq
         == message_seq{1}); // now the row is in the cache
-  REQUIRE(log.drop(shard).ok());
+  REQUIRE(log.drop(shard));
   CHECK(apply(conv, say).error == errc::conv_not_found);
 }
 
@@ -219,27 +218,28 @@ TEST_CASE_FIXTURE(log_fixture,
                              {.shard = shard, .drop = true},
                              {.shard = shard, .create = replica_id{43}},
                              {.shard = shard_id{8}, .create = replica_id{44}}};
-  REQUIRE(log.write(all).ok());
+  REQUIRE(log.write(all));
   CHECK(load().replica == replica_id{43});
   CHECK(load().entries.empty());
   // Creating the shard's replica a second time fails.
   all = {{.shard = shard_id{8}, .create = replica_id{45}}};
-  CHECK(log.write(all).error == "shard 8: already exists as replica 44");
+  CHECK(log.write(all).error().message
+        == "shard 8: already exists as replica 44");
 }
 
 TEST_CASE_FIXTURE(log_fixture, "a snapshot that was not staged is refused") {
   std::vector<log_write> all{
     {.shard = shard,
      .install = snapshot_meta{log_index{9}, log_term{1}, "conf"}}};
-  CHECK(log.write(all).error
+  CHECK(log.write(all).error().message
         == "shard 7: the snapshot to install has not been fully received");
   CHECK(load().entries.size() == 1);
 }
 
 TEST_CASE("an empty write succeeds") {
   auto db = test::open_in_memory();
-  CHECK(db->log().write({}).ok());
-  CHECK(db->log().sync().ok());
+  CHECK(db->log().write({}));
+  CHECK(db->log().sync());
 }
 
 } // namespace log_store_test

@@ -99,18 +99,18 @@ public:
       check_shard(*db, story, prefix, whole, missing);
     CHECK(tables_of(*db) == prefix);
     std::vector<std::vector<applied_entry>> out;
-    REQUIRE(db->writer().apply(missing, out).ok());
+    REQUIRE(db->writer().apply(missing, out));
     CHECK(tables_of(*db) == whole);
   }
 
 private:
   bool begin(database& db) {
-    if (!db.node().put("name", "n1").ok())
+    if (!db.node().put("name", "n1"))
       return false;
     named = true;
     for (auto& story : stories) {
       auto first = story.next(1, "first");
-      if (!db.log().create(story.shard(), replica_id{9}, &first).ok())
+      if (!db.log().create(story.shard(), replica_id{9}, &first))
         return false;
       story.certain = 1;
     }
@@ -127,7 +127,7 @@ private:
       write.state = hard_state{log_term{term}, replica_id{9}};
       write.entries.push_back(story.next(term, std::to_string(round)));
     }
-    return db.log().write(writes).ok() && sync(db);
+    return db.log().write(writes) && sync(db);
   }
 
   // Replaces the last Raft log entry unless it is applied, as a follower does
@@ -143,7 +143,7 @@ private:
 
   bool sync(database& db) {
     const auto written = db.handles().db->GetLatestSequenceNumber();
-    if (!db.log().sync().ok())
+    if (!db.log().sync())
       return false;
     synced = written;
     for (auto& story : stories) {
@@ -162,7 +162,7 @@ private:
         request.entries.push_back(story.log[i]);
     }
     std::vector<std::vector<applied_entry>> out;
-    if (!db.writer().apply(requests, out).ok())
+    if (!db.writer().apply(requests, out))
       return false;
     for (std::size_t i = 0; i < stories.size(); ++i)
       stories[i].applied += requests[i].entries.size();
@@ -187,7 +187,7 @@ private:
          .snapshot = snapshot_meta{applied, log_term{1}, "c", log_index{1}},
          .compact_to = applied});
     }
-    return db.log().write(writes).ok() && purge(db);
+    return db.log().write(writes) && purge(db);
   }
 
   // Purges deleted data before the Raft log compaction and the table writes
@@ -200,16 +200,16 @@ private:
     // Stop after the `working` phase: the purge then only waits for RocksDB to
     // delete the old files.
     auto now = purge_store::progress::working;
-    while (status.ok() && now == purge_store::progress::working)
+    while (status && now == purge_store::progress::working)
       status = db.purges().step(stop, now);
-    return status.ok();
+    return status.has_value();
   }
 
   static void check_shard(database& db, const shard_story& story, rows& prefix,
                           rows& whole, std::vector<apply_request>& missing) {
     shard_log found;
     auto status = db.log().load(story.shard(), found); // detects gaps
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     if (story.certain > 0)
       CHECK(found.replica == replica_id{9});
     auto applied = found.applied.value();
@@ -236,10 +236,8 @@ private:
     std::vector<log_entry> log{story.log.begin(),
                                story.log.begin() + compacted};
     std::vector<log_entry> rest;
-    REQUIRE(db.log()
-              .read(story.shard(), log_index{compacted + 1}, log_index{last},
-                    1 << 20, rest)
-              .ok());
+    REQUIRE(db.log().read(story.shard(), log_index{compacted + 1},
+                          log_index{last}, 1 << 20, rest));
     REQUIRE(log.size() + rest.size() == last);
     for (auto& entry : rest) {
       auto index = entry.index.value();
@@ -305,7 +303,7 @@ TEST_CASE("a power cut between a new WAL and its flush damages nothing") {
     {
       const auto db = open_on(disk.env());
       const auto& handles = db->handles();
-      REQUIRE(db->node().put("name", "n1").ok());
+      REQUIRE(db->node().put("name", "n1"));
       REQUIRE(handles.db->Flush({}, handles.node).ok());
       REQUIRE(handles.db->PauseBackgroundWork().ok());
       REQUIRE(handles.db->Delete({}, handles.raft, std::string(500, 'x')).ok());

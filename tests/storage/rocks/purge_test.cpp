@@ -47,7 +47,7 @@ struct as_of final : rocksdb::Snapshot {
 /// A replica on a real disk. Its first message contains `secret`.
 struct purged_node : test::folder {
   purged_node() {
-    REQUIRE(db->log().create(shard, replica_id{1}, nullptr).ok());
+    REQUIRE(db->log().create(shard, replica_id{1}, nullptr));
     commit(create_conversation{group, conv_kind::group, ann, "", {ann}, 1});
     commit(append_message{group, ann, "1", secret, {}, id});
     commit(append_message{group, ann, "2", harmless, {}, id});
@@ -60,7 +60,7 @@ struct purged_node : test::folder {
   }
   void write(log_write job) {
     job.shard = shard;
-    REQUIRE(db->log().write({&job, 1}).ok());
+    REQUIRE(db->log().write({&job, 1}));
   }
   void delete_secret() {
     commit(delete_message{group, ann, message_seq{1}, id});
@@ -79,13 +79,13 @@ struct purged_node : test::folder {
     REQUIRE(tasks.size() == 1);
     write({.compact_to = tasks[0].through});
     REQUIRE(db->purges().is_ready(tasks[0]));
-    REQUIRE(db->purges().begin(tasks).ok());
+    REQUIRE(db->purges().begin(tasks));
   }
   progress step() {
     std::atomic<bool> stop{false};
     auto now = progress::working;
     const auto status = db->purges().step(stop, now);
-    REQUIRE_MESSAGE(status.ok(), status.error);
+    REQUIRE_MESSAGE(status, status.error_or({}).message);
     return now;
   }
   void finish_purge() {
@@ -145,7 +145,7 @@ struct purged_node : test::folder {
   void crash() {
     const auto live = dir.path() / "db";
     const auto saved = dir.path() / "crashed";
-    REQUIRE(db->log().sync().ok());
+    REQUIRE(db->log().sync());
     REQUIRE(db->handles().db->PauseBackgroundWork().ok());
     std::filesystem::copy(live, saved);
     REQUIRE(db->handles().db->ContinueBackgroundWork().ok());
@@ -305,20 +305,20 @@ TEST_CASE_FIXTURE(
   REQUIRE(other->snapshots().read(shard, meta.index, "", 0, chunk));
   db->snapshots().begin(shard, meta);
   snapshot_store::staging how{};
-  REQUIRE(db->snapshots().stage(shard, chunk.rows, how).ok());
+  REQUIRE(db->snapshots().stage(shard, chunk.rows, how));
   delete_secret();
   const auto task = db->purges().tasks().at(0);
   write({.compact_to = task.through});
   // The purge must wait, because a snapshot transfer is still in progress.
   CHECK_FALSE(db->purges().is_ready(task));
-  REQUIRE(db->snapshots().complete(shard).ok());
+  REQUIRE(db->snapshots().complete(shard));
   purge();
   CHECK_FALSE(has(secret));
 }
 
 TEST_CASE_FIXTURE(purged_node, "a node purges a replica that has moved away") {
   compact();
-  REQUIRE(db->log().drop(shard).ok());
+  REQUIRE(db->log().drop(shard));
   CHECK(has(secret));
   CHECK(db->purges().states() == std::vector{purge_state{shard, {}, true}});
   purge();
@@ -336,7 +336,7 @@ TEST_CASE_FIXTURE(purged_node, "an interrupted purge is repeated") {
     restart();
   }
   SUBCASE("by the end of the replica") {
-    REQUIRE(db->log().drop(shard).ok());
+    REQUIRE(db->log().drop(shard));
     finish_purge();
   }
   purge();
@@ -476,7 +476,7 @@ TEST_CASE_FIXTURE(deep_node, "an old message's edit rewrites only its level") {
 }
 
 TEST_CASE_FIXTURE(deep_node, "a dropped replica is fully purged") {
-  REQUIRE(db->log().drop(shard).ok());
+  REQUIRE(db->log().drop(shard));
   purge();
   CHECK_FALSE(has(secret));
   CHECK_FALSE(has("ormername"));
@@ -512,14 +512,14 @@ TEST_CASE_FIXTURE(purged_node, "a deletion during a purge stays on the list") {
 
 TEST_CASE_FIXTURE(purged_node, "merging a long list loses no stale row") {
   const auto records_after_merge = [this](std::size_t records_max) {
-    REQUIRE(db->purges().merge_stale_list(shard, records_max).ok());
+    REQUIRE(db->purges().merge_stale_list(shard, records_max));
     const raft_keys keys{shard};
     int count = 0;
     const auto status = visit_rows(
       db->handles(), db->handles().raft, keys.stale_rows(0),
       keys.stale_rows(UINT64_MAX),
       [&](std::string_view, std::string_view) { return ++count > 0; });
-    REQUIRE(status.ok());
+    REQUIRE(status);
     return count;
   };
   compact();
@@ -541,7 +541,7 @@ TEST_CASE_FIXTURE(purged_node, "a new replica has nothing to purge") {
   const test::folder other;
   offline_store{*other.open_good()}.copy_shard(*db, shard);
   const auto copy = other.open_good();
-  REQUIRE(copy->snapshots().sweep().ok());
+  REQUIRE(copy->snapshots().sweep());
   CHECK(
     stale_list{copy->handles(), shard}.read(UINT64_MAX).keys.spans().empty());
 }

@@ -62,7 +62,7 @@ TEST_CASE_FIXTURE(with_user,
   rename("Anna");
   CHECK(store.user(ann)->name == "Anna");
   const log_write drop{.shard = shard_of(ann), .drop = true};
-  REQUIRE(db->log().write({&drop, 1}).ok());
+  REQUIRE(db->log().write({&drop, 1}));
   CHECK(!store.user(ann));
 }
 

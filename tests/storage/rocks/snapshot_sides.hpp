@@ -24,7 +24,7 @@ struct snapshot_side {
       {shard,
        {entry_with(applied() + 1, 3, entry_kind::change, configuration)}}};
     std::vector<std::vector<storage::applied_entry>> out;
-    REQUIRE(db->writer().apply(requests, out).ok());
+    REQUIRE(db->writer().apply(requests, out));
   }
 
   static log_entry making(std::uint64_t index) {
@@ -44,7 +44,7 @@ struct snapshot_side {
   apply_result put(log_entry entry) {
     std::vector<storage::apply_request> requests{{shard, {std::move(entry)}}};
     std::vector<std::vector<storage::applied_entry>> out;
-    REQUIRE(db->writer().apply(requests, out).ok());
+    REQUIRE(db->writer().apply(requests, out));
     return out.at(0).at(0).results.at(0);
   }
 
@@ -67,12 +67,12 @@ struct snapshot_side {
   storage::io_status install(const snapshot_meta& meta) {
     std::vector<log_write> job{{.shard = shard, .install = meta}};
     auto status = db->log().write(job);
-    return status.ok() ? db->log().sync() : status;
+    return status ? db->log().sync() : status;
   }
 
   shard_log load() {
     shard_log found;
-    REQUIRE(db->log().load(shard, found).ok());
+    REQUIRE(db->log().load(shard, found));
     return found;
   }
 
@@ -87,7 +87,7 @@ struct snapshot_sides {
   snapshot_sides() {
     from.change("three voters");
     from.make_group();
-    REQUIRE(to.db->log().create(shard, replica_id{5}, nullptr).ok());
+    REQUIRE(to.db->log().create(shard, replica_id{5}, nullptr));
   }
 
   /// Copies all rows of a snapshot. Returns the number of chunks.
@@ -99,11 +99,11 @@ struct snapshot_sides {
       auto after = rows.last;
       REQUIRE(from.snapshots.read(shard, meta.index, after, 0, rows));
       storage::snapshot_store::staging how{};
-      REQUIRE(to.snapshots.stage(shard, rows.rows, how).ok());
+      REQUIRE(to.snapshots.stage(shard, rows.rows, how));
       REQUIRE(how == storage::snapshot_store::staging::good);
       ++chunks;
     }
-    REQUIRE(to.snapshots.complete(shard).ok());
+    REQUIRE(to.snapshots.complete(shard));
     return chunks;
   }
 

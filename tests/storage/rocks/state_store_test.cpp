@@ -188,7 +188,7 @@ TEST_CASE_FIXTURE(ten_messages,
   std::vector<apply_request> again{
     {shard, {entry_of(applied.value(), 1, {said(group, "new")})}}};
   std::vector<std::vector<applied_entry>> out;
-  REQUIRE(db->writer().apply(again, out).ok());
+  REQUIRE(db->writer().apply(again, out));
   REQUIRE(out.size() == 1);
   REQUIRE(out[0].size() == 1);
   CHECK(out[0][0].index == applied);
@@ -211,7 +211,7 @@ TEST_CASE_FIXTURE(ten_messages,
     {two, {entry_of(store.applied(two).value() + 1, 1, {})}},
     {one, {entry_of(next + 3, 1, {said(group, "b")})}}};
   std::vector<std::vector<applied_entry>> out;
-  REQUIRE(db->writer().apply(requests, out).ok());
+  REQUIRE(db->writer().apply(requests, out));
   REQUIRE(out.size() == 3);
   REQUIRE(out[0].size() == 3);
   REQUIRE(out[0][0].results.size() == 2);
@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(ten_messages, "an unreadable entry stops the apply") {
      {entry_of(next, 1, {said(group, "a")}),
       entry_with(next + 1, 1, entry_kind::command, "not a batch")}}};
   std::vector<std::vector<applied_entry>> out;
-  CHECK_FALSE(db->writer().apply(requests, out).ok());
+  CHECK_FALSE(db->writer().apply(requests, out));
   CHECK(store.applied(shard) == log_index{next - 1});
   CHECK(store.conversation(group)->head == message_seq{10});
   // The caches must not keep what is not on disk.
@@ -246,7 +246,7 @@ TEST_CASE_FIXTURE(ten_messages, "entries after a gap are refused") {
   std::vector<apply_request> requests{
     {shard, {entry_of(applied + 2, 1, {said(group, "a")})}}};
   std::vector<std::vector<applied_entry>> out;
-  CHECK_FALSE(db->writer().apply(requests, out).ok());
+  CHECK_FALSE(db->writer().apply(requests, out));
   CHECK(store.applied(shard) == log_index{applied});
 }
 
@@ -301,7 +301,7 @@ TEST_CASE_FIXTURE(state_fixture, "each shard lists its online users") {
 TEST_CASE_FIXTURE(state_fixture, "an invalid shard number is an error") {
   std::vector<apply_request> requests{{shard_id{limits::raft_group_count}, {}}};
   std::vector<std::vector<applied_entry>> out;
-  CHECK_FALSE(db->writer().apply(requests, out).ok());
+  CHECK_FALSE(db->writer().apply(requests, out));
 }
 
 TEST_CASE_FIXTURE(state_fixture, "readers never see a gap while others write") {

@@ -255,7 +255,7 @@ TEST_CASE_FIXTURE(rig, "an index of another store is built again") {
 TEST_CASE_FIXTURE(rig, "the index is deleted with its replica") {
   say("tea");
   run_round();
-  REQUIRE(db->log().drop(shard_of(club)).ok());
+  REQUIRE(db->log().drop(shard_of(club)));
   run_round();
   CHECK(std::filesystem::is_empty(dir.path()));
 }
