@@ -30,6 +30,7 @@ set(CMAKE_UNITY_BUILD_BATCH_SIZE 32) # source files per unity group
 
 include(compiler)
 include(dependencies)
+include(unity)
 include(layers)
 
 # Libraries in layer order: each may depend only on those above it.
@@ -108,8 +109,9 @@ set_source_files_properties(
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Each unity group instantiates the same templates again, so the large libraries
 # use fewer, larger groups.
-set_target_properties(caucus_storage caucus_net caucus_actors caucus_node
-                      PROPERTIES UNITY_BUILD_BATCH_SIZE 48)
+foreach(name storage net actors node)
+  caucus_unity_groups(caucus_${name} 48)
+endforeach()
 
 include(install)
 if(CAUCUS_TESTS)

@@ -36,6 +36,7 @@ function(caucus_library name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "PUBLIC;PRIVATE")
   caucus_sources(sources ${name} "${PROJECT_SOURCE_DIR}")
   add_library(caucus_${name} STATIC ${sources})
+  caucus_unity_groups(caucus_${name} ${CMAKE_UNITY_BUILD_BATCH_SIZE})
   target_include_directories(caucus_${name} PUBLIC "${PROJECT_SOURCE_DIR}")
   target_link_libraries(caucus_${name}
                         PUBLIC ${arg_PUBLIC} PRIVATE ${arg_PRIVATE})

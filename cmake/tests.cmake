@@ -2,6 +2,9 @@
 # libraries that use CAF, CAUCUS_TEST_WITH_CAF=1 makes tests/main.cpp register our message types.
 enable_testing()
 add_custom_target(unit_tests) # builds all NAME_test binaries
+# `./dev test FILE` links the selected files into binaries of their own, so that it compiles no other tests.
+add_custom_target(selected_tests)
+caucus_read_build_list(selected_tests)
 
 # Each sanitizer reads only its own variable. scripts/check/tsan.sh sets TSAN_OPTIONS.
 set(caucus_sanitizer_environment
@@ -29,18 +32,40 @@ function(caucus_test_main name)
     ${name} INTERFACE "-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=")
 endfunction()
 
-function(caucus_tests name main)
-  caucus_sources(sources ${name} "${PROJECT_SOURCE_DIR}/tests")
+# Defines the binary NAME_test, and the ctest test NAME. The target LABEL_tests builds the binary.
+# Usage: caucus_test_binary(NAME LABEL SOURCES LIBRARY... [PCH TARGET])
+function(caucus_test_binary name label sources)
+  cmake_parse_arguments(PARSE_ARGV 3 arg "" PCH "")
   add_executable(${name}_test ${sources})
-  add_dependencies(unit_tests ${name}_test)
-  target_link_libraries(${name}_test PRIVATE ${main} caucus_${name} ${ARGN})
+  add_dependencies(${label}_tests ${name}_test)
+  target_link_libraries(${name}_test PRIVATE ${arg_UNPARSED_ARGUMENTS})
+  if(arg_PCH)
+    target_precompile_headers(${name}_test REUSE_FROM ${arg_PCH})
+  endif()
   # With sanitizers, optimising the tests takes longer than it saves.
   if(CAUCUS_SANITIZE)
     target_compile_options(${name}_test PRIVATE -Og)
   endif()
   add_test(NAME ${name} COMMAND ${name}_test ${caucus_test_options})
-  set_tests_properties(${name} PROPERTIES LABELS unit TIMEOUT ${caucus_test_seconds}
+  set_tests_properties(${name} PROPERTIES LABELS ${label} TIMEOUT ${caucus_test_seconds}
     ENVIRONMENT "${caucus_sanitizer_environment}")
+endfunction()
+
+# Defines the tests of the library caucus_NAME. PCH names the target whose precompiled header they
+# reuse. Usage: caucus_tests(NAME MAIN [LIBRARY]... [PCH TARGET])
+function(caucus_tests name main)
+  caucus_sources(sources ${name} "${PROJECT_SOURCE_DIR}/tests")
+  caucus_test_binary(${name} unit "${sources}" ${main} caucus_${name} ${ARGN})
+  set(selected "")
+  foreach(source ${selected_tests})
+    if(source IN_LIST sources)
+      list(APPEND selected "${source}")
+    endif()
+  endforeach()
+  if(selected)
+    caucus_test_binary(${name}_selected selected "${selected}" ${main} caucus_${name} ${ARGN})
+    set_target_properties(${name}_selected_test PROPERTIES UNITY_BUILD OFF)
+  endif()
 endfunction()
 
 # caucus_mutants is a build of cluster/raft/ for mutation testing, with deliberate bugs that tests
@@ -93,15 +118,15 @@ caucus_test_main(caucus_test_main_caf caucus_actors)
 target_compile_definitions(caucus_test_main_caf PUBLIC CAUCUS_TEST_WITH_CAF=1)
 caucus_tests(support caucus_test_main caucus_model
              nlohmann_json::nlohmann_json)
-caucus_tests(model caucus_test_main)
-caucus_tests(cluster caucus_test_main)
+caucus_tests(model caucus_test_main PCH caucus_model)
+caucus_tests(cluster caucus_test_main PCH caucus_model)
 caucus_tests(replication caucus_test_main)
 caucus_mutants_library()
 caucus_fuzz_programs()
 caucus_tests(mutants caucus_test_main)
 caucus_sim_program()
-caucus_tests(storage caucus_test_main RocksDB::rocksdb)
-caucus_tests(search caucus_test_main)
+caucus_tests(storage caucus_test_main RocksDB::rocksdb PCH caucus_model)
+caucus_tests(search caucus_test_main PCH caucus_model)
 caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt
              OpenSSL::Crypto)
 caucus_tests(net caucus_test_main caucus_auth nlohmann_json::nlohmann_json
@@ -113,7 +138,7 @@ set_source_files_properties(
   ${vector_tests} PROPERTIES COMPILE_DEFINITIONS
   CAUCUS_VECTORS="${PROJECT_SOURCE_DIR}/tests/vectors")
 caucus_tests(files caucus_test_main)
-caucus_tests(backup caucus_test_main)
+caucus_tests(backup caucus_test_main PCH caucus_model)
 caucus_tests(outbound caucus_test_main OpenSSL::Crypto
              nlohmann_json::nlohmann_json)
 caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json
@@ -121,17 +146,11 @@ caucus_tests(cli caucus_test_main nlohmann_json::nlohmann_json
 set_source_files_properties(
   "${PROJECT_SOURCE_DIR}/tests/apps/caucus/import/cases_test.cpp" PROPERTIES
   COMPILE_DEFINITIONS CAUCUS_EXPORTS="${PROJECT_SOURCE_DIR}/tests/exports")
-caucus_tests(actors caucus_test_main_caf OpenSSL::SSL)
+caucus_tests(actors caucus_test_main_caf OpenSSL::SSL PCH caucus_actors)
 caucus_tests(redis caucus_test_main)
-caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json)
+caucus_tests(node caucus_test_main_caf nlohmann_json::nlohmann_json PCH caucus_actors)
 # Start the slowest tests first. A new build directory has no recorded timings.
 set_tests_properties(actors storage PROPERTIES COST 100)
-foreach(name model cluster storage search backup)
-  target_precompile_headers(${name}_test REUSE_FROM caucus_model)
-endforeach()
-foreach(target actors_test node_test)
-  target_precompile_headers(${target} REUSE_FROM caucus_actors)
-endforeach()
 
 add_test(NAME layers COMMAND "${Python3_EXECUTABLE}"
   "${PROJECT_SOURCE_DIR}/scripts/check/layers.py" "${PROJECT_SOURCE_DIR}")

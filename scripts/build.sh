@@ -6,6 +6,15 @@
 # builds only those targets.
 # Usage: build_preset PRESET [INSTALL_SH_ARGUMENT]...
 build_preset() {
+  install_dependencies "$@"
+  record_edited_sources "$1"
+  configure_preset "$1"
+  compile "$1" ${targets[@]+"${targets[@]}"}
+}
+
+# On a system that cannot build Caucus, reruns ./dev in a container instead of returning.
+# Usage: install_dependencies PRESET [INSTALL_SH_ARGUMENT]...
+install_dependencies() {
   local preset="$1" code=0
   shift
   case "$preset" in
@@ -18,12 +27,44 @@ build_preset() {
   [ "$code" != "$unsuitable_system" ] || continue_in_container "$@"
   [ "$code" = 0 ] || exit "$code"
   [ "$preset" != arm64 ] || "$root/scripts/deps/arm64_sysroot.sh" "$root/build/arm64/sysroot"
-  configure_preset "$preset"
-  say "building $preset"
+}
+
+# Usage: compile PRESET [TARGET]...
+compile() {
+  say "building $*"
   # Ninja would start more jobs than cores, which only costs memory.
-  with_progress "$root/build/$preset/build.log" \
-    ninja -j "$(nproc)" -C "$root/build/$preset" ${targets[@]+"${targets[@]}"} \
-    || fail "building $preset failed; the errors are above"
+  with_progress "$root/build/$1/build.log" ninja -j "$(nproc)" -C "$root/build/$1" "${@:2}" \
+    || fail "building $1 failed; the errors are above"
+}
+
+# Passes a list of files to CMake (see cmake/unity.cmake). An unchanged list is not written again,
+# because each write reruns CMake. Usage: save_build_list PRESET NAME [FILE]...
+save_build_list() {
+  local file="$root/build/$1/$2.txt" text
+  text=$(printf '%s\n' "${@:3}" | sort -u)
+  mkdir -p "$root/build/$1"
+  [ "$text" = "$(cat "$file" 2>/dev/null)" ] || echo "$text" >"$file"
+}
+
+# Takes the source files with uncommitted changes out of their unity groups. They stay out after a
+# commit, because returning recompiles the group. Each separate file slows down the build after a
+# header edit, so at the limit the committed files return, and further files stay in their groups.
+# Usage: record_edited_sources PRESET
+record_edited_sources() {
+  [ "$1" = quick ] || return 0
+  local limit=8 uncommitted all
+  # Without a Git repository, no file counts as edited.
+  mapfile -t uncommitted < <({
+    git_here diff --name-only --diff-filter=d HEAD -- '*.cpp' ':!tests'
+    git_here ls-files --others --exclude-standard -- '*.cpp' ':!tests'
+  } 2>/dev/null)
+  mapfile -t all < <(printf '%s\n' "${uncommitted[@]}" \
+    | cat - "$root/build/$1/edited_sources.txt" 2>/dev/null | sort -u | grep .)
+  if [ ${#all[@]} -le "$limit" ]; then
+    save_build_list "$1" edited_sources "${all[@]}"
+  elif [ ${#uncommitted[@]} -le "$limit" ]; then
+    save_build_list "$1" edited_sources "${uncommitted[@]}"
+  fi
 }
 
 # Reruns CMake if CMakePresets.json or CAF_ROOT changed, which Ninja does not detect.

@@ -2,8 +2,9 @@
 # Runs the tests that need a real caucusd: tests/process, and tests/browser with Chromium. Prints
 # progress and failures, and ends with the pass and fail counts.
 #
-# Usage: process_tests.sh [CAUCUSD] [KIND[/FOLDER[/NAME]]]...
+# Usage: process_tests.sh [CAUCUSD | --list] [core | rest | KIND[/DIRECTORY[/NAME]]]...
 # KIND is process or browser. For example, process/messages/talk runs only talk_test.mjs.
+# `core` is what ./dev test runs, and `rest` is every other file. --list only prints the files.
 # CAUCUSD is the path of the binary, and can also be set in the environment.
 # The full output goes to the file TEST_LOG, which defaults to a temporary file.
 set -euo pipefail
@@ -19,13 +20,45 @@ first=(process/protocol/contract process/conformance/conformance
   process/'*'/{bystander,reconnect,entry_points,settings}
   browser/page/{page_written,own_account,page,friends})
 
-# Prints the chosen test files, in the order in which they start.
-# Usage: test_files KIND[/FOLDER[/NAME]]...
+core=(
+  process/cluster/dev_cluster process/protocol/docs # the README; ctest runs its actor benchmark
+  process/faults/failover process/operating/backup
+  process/clients/clients browser/package/{node,package} # the SDKs
+  browser/page/{chat,failover}                           # the web client
+)
+# The case study links each of its steps to a test.
+mapfile -t -O ${#core[@]} core < <(grep -oP '/tests/\K[\w/]+(?=_test\.mjs)' "$root/docs/case_study.md")
+for name in "${core[@]}"; do
+  [ -f "$root/tests/${name}_test.mjs" ] || fail "the core test tests/${name}_test.mjs does not exist"
+done
+
+# Usage: is_chosen KIND/DIRECTORY/NAME CHOICE...
+is_chosen() {
+  local choice suite=rest
+  [[ " ${core[*]} " != *" $1 "* ]] || suite=core
+  for choice in "${@:2}"; do
+    [[ "$choice" != "$suite" && "$1/" != "$choice"/* ]] || return 0
+  done
+  return 1
+}
+
+# Prints the chosen test files, in the order in which they start. Usage: test_files CHOICE...
 test_files() {
-  local name IFS='|'
+  local name file
   for name in "${first[@]}" {process,browser}/'*/*'; do
     compgen -G "$root/tests/${name}_test.mjs" | sort
-  done | awk '!seen[$0]++' | grep -E "/tests/($*)(/.*)?_test\.mjs\$"
+  done | awk '!seen[$0]++' | while read -r file; do
+    name="${file#"$root"/tests/}"
+    if is_chosen "${name%_test.mjs}" "$@"; then echo "$file"; fi
+  done
+}
+
+# Prints how many test files run at once. Tests often wait for timeouts, so each core gets several.
+# A file with a cluster or a browser can need 1 GB of memory. Usage: job_count JOBS_PER_CORE
+job_count() {
+  local jobs=$(($1 * $(nproc))) gigabytes
+  gigabytes=$(awk '/^MemTotal:/ { print int($2 / 1048576) + 1 }' /proc/meminfo)
+  echo $((jobs < gigabytes ? jobs : gigabytes))
 }
 
 # Runs one test file, logs its timing and report, and prints "EXIT_CODE FILE". The timeout only
@@ -76,7 +109,10 @@ show_progress() {
   [ "$ended" = "$total" ] && [ "$failures" = 0 ]
 }
 
-if [ $# -gt 0 ] && [ -f "$1" ]; then
+if [ "${1:-}" = --list ]; then
+  test_files "${@:2}" | xargs -r -d '\n' realpath --relative-to="$root"
+  exit
+elif [ $# -gt 0 ] && [ -f "$1" ]; then
   CAUCUSD="$1"
   shift
 fi
@@ -87,10 +123,10 @@ PATH="$caucus_cache/haproxy/usr/sbin:$caucus_cache/prometheus-alertmanager/usr/b
 use_node
 [ $# -gt 0 ] || set -- process browser
 for choice in "$@"; do
-  [[ "$choice" =~ ^(process|browser)(/|$) && -n "$(test_files "$choice")" ]] \
-    || fail "no tests match '$choice'; use process, browser, a directory such as process/messages, or a file such as process/messages/talk"
-  install_npm_packages "$root/tests/${choice%%/*}"
+  [ -n "$(test_files "$choice")" ] \
+    || fail "no tests match '$choice'; use core, rest, process, browser, a directory such as process/messages, or a file such as process/messages/talk"
 done
+[[ "$(test_files "$@")" != *"$root/tests/browser/"* ]] || install_npm_packages "$root/tests/browser"
 install_npm_packages "$root/tests/process" # browser tests also use tests/process/lib
 # Install the marketplace example's dependencies here, because tests run without NODE_EXTRA_CA_CERTS, which a
 # registry mirror may need.
@@ -105,12 +141,11 @@ trap 'rm -f "$log.failed"' EXIT
 export root log
 export -f run_file
 code=0
-# Run more jobs than cores, because tests often wait for timeouts. overload_test uses all cores and
-# asserts on timing, so it runs alone.
-jobs=6 alone=overload
+# overload_test uses all cores and asserts on timing, so it runs alone.
+jobs=$(job_count 3) alone=overload
 if grep -q __asan_init "$CAUCUSD"; then
   # Sanitizer builds are slow, and these tests assert on timing or need the node to keep up with a fixed load.
-  jobs=4 alone='overload|partition|entry_points|day_counts'
+  jobs=$(job_count 2) alone='overload|partition|entry_points|day_counts'
 fi
 {
   test_files "$@" | sed -E "/\/($alone)_test/d" | run_files "$jobs"

@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: asan-ubsan, command: test --sanitize }
+          - { name: asan-ubsan, command: test --sanitize all }
           - { name: tsan, command: check tsan }
           - { name: fuzz, command: check fuzz 300 }
           - { name: browsers, command: check browsers }

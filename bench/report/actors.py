@@ -2,6 +2,7 @@
 
 import collections
 import json
+import os
 import statistics
 import subprocess
 import sys
@@ -27,7 +28,7 @@ ROWS = (
 )
 
 # The benchmarks run round-robin, so that a brief slowdown of the machine does not skew a median.
-ROUNDS = 5
+ROUNDS = 1 if os.environ.get("CAUCUS_TEST_SMOKE") else 5
 SECONDS_MAX = 30
 
 

@@ -17,7 +17,7 @@ step() {
 step check workflow
 step check bench # builds the release
 step build plain # finds missing includes that the unity build hides
-step test --sanitize
+step test --sanitize all
 step check package
 step check upgrade
 step check browsers

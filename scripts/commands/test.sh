@@ -15,56 +15,96 @@ add_counts() {
   failed=$((failed + f))
 }
 
-run_unit() {
+run_unit_tests() {
   local code=0 log="$root/build/$preset/Testing/Temporary/LastTest.log"
   say "unit tests"
   rm -f "$log"
-  ctest --test-dir "$root/build/$preset" -L unit --progress \
+  ctest --test-dir "$root/build/$preset" -L "$unit_label" --progress \
     --output-on-failure --no-tests=error --parallel "$(nproc)" || code=$?
   add_counts "$code" ctest "$log"
   echo "full log: $(path_on_host "$log")"
-  echo "unit tests: $passed passed, $failed failed"
 }
 
-# Usage: run_node_tests KIND[/NAME]...
 run_node_tests() {
   local code=0 log="$root/build/$preset/node_tests.log"
-  say "$* tests"
+  # CI runs the core tests and then the rest, and keeps both logs.
+  [ "${node_tests[*]}" != rest ] || log="${log%.log}_rest.log"
+  say "process and browser tests: ${node_tests[*]}"
   rm -f "$log"
-  TEST_LOG="$log" "$root/scripts/process_tests.sh" "$root/build/$preset/caucusd" "$@" || code=$?
+  TEST_LOG="$log" "$root/scripts/process_tests.sh" "$root/build/$preset/caucusd" "${node_tests[@]}" || code=$?
   add_counts "$code" node "$log"
 }
 
-preset=quick
-case "${1:-}" in
-  --sanitize) preset=dev && shift ;;
-  --plain) preset=plain && shift ;;
-esac
-[ $# -gt 0 ] || set -- unit process browser
-with_unit=
-node_tests=()
-words=()
-for choice in "$@"; do
-  # tests/process/messages/talk_test.mjs becomes process/messages/talk.
-  if [[ -f "$choice" && "$choice" == *_test.mjs ]]; then
-    choice="$(cd "$(dirname "$choice")" && pwd -P)/${choice##*/}"
-    choice="${choice#"$(cd "$root" && pwd -P)"/tests/}"
-    choice="${choice%_test.mjs}"
-  elif [[ "$choice" == */* ]]; then
-    fail "there is no test file '$choice'; name one such as tests/process/messages/talk_test.mjs"
-  fi
-  case "${choice%%/*}" in
-    unit) with_unit=1 ;;
-    process) node_tests+=("$choice") words+=(node redis servers) ;;
-    browser) node_tests+=("$choice") words+=(node browser redis) ;;
-    *) fail "unknown kind of test '$choice'; use unit, process, browser or a file, and put --sanitize or --plain first" ;;
+# Process tests often wait, so the unit tests compile meanwhile. The compiler has the lowest
+# priority, because some tests assert on timing. The pipe holds its output until they have ended.
+run_node_tests_while_compiling() {
+  exec 5< <(renice -n 19 -p "$BASHPID" >/dev/null && compile "$preset" "${unit_label}_tests" 2>&1)
+  local compiler=$!
+  run_node_tests 5<&-
+  cat <&5
+  wait "$compiler"
+}
+
+# Prints the path of a test file relative to tests/. Usage: path_in_tests FILE
+path_in_tests() {
+  local path tests
+  tests="$(cd "$root/tests" && pwd -P)"
+  [ ! -f "$1" ] || path="$(cd "$(dirname "$1")" && pwd -P)/${1##*/}"
+  case "${path:-}" in
+    "$tests"/*_test.cpp | "$tests"/*_test.mjs) echo "${path#"$tests"/}" ;;
+    *) fail "'$1' is not a test file; name one such as tests/actors/presence/presence_test.cpp or tests/process/messages/talk_test.mjs" ;;
   esac
-done
-targets=()
-[ -z "$with_unit" ] || targets+=(unit_tests)
-[ ${#node_tests[@]} = 0 ] || targets+=(caucusd caucusd-older caucus caucus-redis)
-build_preset "$preset" ${words[@]+"${words[@]}"}
-[ -z "$with_unit" ] || run_unit
-[ ${#node_tests[@]} = 0 ] || run_node_tests "${node_tests[@]}"
+}
+
+preset=quick
+unit_label=    # the ctest label: `unit` for all unit tests, or `selected` for those in `unit_files`
+unit_files=()
+node_tests=()  # the arguments of process_tests.sh
+dependencies=() # the arguments of install.sh
+
+# Usage: select_tests ARGUMENT...
+select_tests() {
+  local choice
+  for choice in "$@"; do
+    [[ "$choice" != *[/.]* ]] || choice="$(path_in_tests "$choice")"
+    case "$choice" in
+      --sanitize) preset=dev ;;
+      --plain) preset=plain ;;
+      -h | --help) usage && exit ;;
+      all) select_tests unit process browser ;;
+      unit) unit_label=unit ;;
+      *.cpp) unit_label="${unit_label:-selected}" unit_files+=("tests/$choice") ;;
+      core | rest) node_tests+=("$choice") dependencies+=(node redis servers browser) ;;
+      process | process/*) node_tests+=("${choice%_test.mjs}") dependencies+=(node redis servers) ;;
+      browser | browser/*) node_tests+=("${choice%_test.mjs}") dependencies+=(node redis browser) ;;
+      *) fail "unknown tests '$choice'; use all, unit, core, rest, process, browser or a test file" ;;
+    esac
+  done
+}
+
+select_tests "$@"
+[ -n "$unit_label" ] || [ ${#node_tests[@]} != 0 ] || select_tests unit core
+install_dependencies "$preset" ${dependencies[@]+"${dependencies[@]}"}
+[ "$unit_label" != selected ] || save_build_list "$preset" selected_tests "${unit_files[@]}"
+if [[ " $* " == *" all "* ]]; then
+  # Build as CI does: two files' local names conflict only if both are in their unity group.
+  save_build_list "$preset" edited_sources
+else
+  record_edited_sources "$preset"
+fi
+configure_preset "$preset"
+
+if [ ${#node_tests[@]} = 0 ]; then
+  compile "$preset" "${unit_label}_tests"
+else
+  compile "$preset" caucusd caucusd-older caucus caucus-redis
+  if [ -n "$unit_label" ]; then run_node_tests_while_compiling; else run_node_tests; fi
+fi
+[ -z "$unit_label" ] || run_unit_tests
+if [ "${node_tests[*]}" = core ]; then
+  echo "Left out: these process and browser test files. ./dev test rest runs them, and ./dev test all runs everything."
+  "$root/scripts/process_tests.sh" --list rest | cut -d/ -f2,3 | sort | uniq -c \
+    | awk '{ printf "%s%s in %s", (NR > 1 ? ", " : ""), $1, $2 } END { print "" }' | fold -s -w 100
+fi
 echo "$passed passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" = 0 ]
