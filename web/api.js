@@ -157,10 +157,7 @@ export async function login(user, password) {
  * actions require.
  */
 export function confirmPassword({ user, token }, password) {
-  const logInWith = fields =>
-    askForToken(user, account.login, { user, password, ...fields }, { bad_credentials: t("Incorrect password.") });
-  // During a rolling upgrade, nodes that still run 1.0.0 reject the `token` field.
-  return logInWith({ token }).catch(error => (error.code === "bad_request" ? logInWith({}) : Promise.reject(error)));
+  return askForToken(user, account.login, { user, password, token }, { bad_credentials: t("Incorrect password.") });
 }
 
 /** Changes the password. Remembers and returns the new session. */

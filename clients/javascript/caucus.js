@@ -50,7 +50,7 @@ import { Outbox } from "./client/outbox.js";
 import { OutboxStore } from "./client/outbox_store.js";
 import { requestPersistently } from "./client/persistent.js";
 import { Rights } from "./client/rights.js";
-import { Preconditions } from "./client/rollback.js";
+import { addTargetId } from "./client/rollback.js";
 import { Sender } from "./client/sender.js";
 import { CLIENT_EVENTS, CLIENT_SIGNATURES } from "./client/signatures.js";
 import { Choice, Status } from "./client/status.js";
@@ -60,7 +60,6 @@ import { ALL_THREADS, findRepliesReadInTimeline, findThreadMark, raiseThreadMark
 import { TokenManager } from "./client/token_manager.js";
 import { Typists } from "./client/typists.js";
 import { Upload } from "./client/upload.js";
-import { hasVersion11 } from "./client/versions.js";
 import { checkCalls, checkOptionTypes, checkSuperseded, checkType, warnOnce } from "./client/warnings.js";
 
 export * from "./client/account.js";
@@ -104,7 +103,6 @@ export class CaucusClient extends BatchCommands {
   #inbox;
   #outboxStore;
   #sender;
-  #preconditions;
   #catchUp;
   #tokenManager;
   #status;
@@ -141,7 +139,6 @@ export class CaucusClient extends BatchCommands {
       });
     this.outbox = new Outbox(this.#outboxStore);
     this.#socket = this.#makeSocket();
-    this.#preconditions = new Preconditions(this, this.#socket, () => this.#catchUp.isVerified);
     const shared = { outbox: this.outbox, socket: this.#socket, timers: this.#timers, onError: this.#report };
     this.#status = new Status({ ...shared, random: this.#options.random });
     this.#active = new Choice("session.set", "active", { ...shared, random: this.#options.random });
@@ -164,7 +161,6 @@ export class CaucusClient extends BatchCommands {
       onMarked: conv => this.#onMarked(conv),
       hasAll: () => this.#catchUp.hasAll,
       syncNow: () => this.#catchUp.syncNow(),
-      reportsPins: () => hasVersion11(this),
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({
@@ -177,7 +173,6 @@ export class CaucusClient extends BatchCommands {
     this.#sender = new Sender({
       ...shared,
       random: this.#options.random,
-      preconditions: this.#preconditions,
       onChange: (conv, cid) => this.emit("outbox", { conv, cid }),
       onAck: (entry, ack) => {
         this.#inbox.takeAck(entry, ack);
@@ -373,11 +368,10 @@ export class CaucusClient extends BatchCommands {
   async persist(op, fields = {}) {
     toJson(checkedFields(fields)); // throws for invalid fields immediately, even when offline
     const { random } = this.#options;
-    const preconditions = this.#preconditions;
     const answer = await requestPersistently(
-      { socket: this.#socket, preconditions, timers: this.#timers, random },
+      { socket: this.#socket, timers: this.#timers, random },
       op,
-      preconditions.add(op, fields),
+      addTargetId(this, op, fields),
     );
     checkSuperseded(this, fields, answer);
     if (op === "msg.send") this.#checkApprovers(fields.conv, fields.for);
@@ -442,7 +436,7 @@ export class CaucusClient extends BatchCommands {
     );
     if (this.#outboxStore?.loading) await this.#outboxStore.loading; // saved messages are sent first
     const promise = this.outbox.add({
-      ...this.#preconditions.add("msg.send", entry),
+      ...addTargetId(this, "msg.send", entry),
       at: this.#timers.now(),
       hasChosenCid: cid === options.cid,
     });

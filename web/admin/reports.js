@@ -1,6 +1,5 @@
 // The admin Reports tab, which lists the messages that users have reported.
 
-import { acceptsIds } from "../client/rollback.js";
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
@@ -18,10 +17,10 @@ function dropReports({ conv, seq }, list) {
 }
 
 /** Identifies the reported message by id too, because a rollback of the server's data can reassign its seq. */
-const preconditionOf = (report, client) => (acceptsIds(client) ? { id: report.message.id } : {});
+const preconditionOf = report => ({ id: report.message.id });
 
 async function closeReport(report, client, list) {
-  await client.closeReport(report.conv, report.seq, preconditionOf(report, client));
+  await client.closeReport(report.conv, report.seq, preconditionOf(report));
   dropReports(report, list);
 }
 
@@ -34,7 +33,7 @@ async function deleteMessage(report, client, list) {
     }))
   )
     return;
-  await client.closeReport(report.conv, report.seq, { ...preconditionOf(report, client), delete_message: true });
+  await client.closeReport(report.conv, report.seq, { ...preconditionOf(report), delete_message: true });
   dropReports(report, list);
 }
 

@@ -1,6 +1,5 @@
 // The bell button and menu that set a conversation's notification level.
 
-import { hasVersion11 } from "../client/versions.js";
 import { t } from "../i18n/i18n.js";
 import { icon, iconButton } from "../ui/dom.js";
 import { clockOf } from "../ui/format.js";
@@ -34,7 +33,7 @@ function itemsOf(store, alerts) {
   const now = Math.round(client.nodeTime());
   const hasEnd = one.notify?.until > now;
   const level = one.levelAt(now);
-  const hasDefault = one.kind === "group" && hasVersion11(client);
+  const hasDefault = one.kind === "group";
   const isDefault = hasDefault && one.followsDefaultAt(now);
   const choose = (wanted, until) => () => store.attempt(() => client.setNotify(one.conv, wanted, { until }));
   const items = Object.entries(levels()).map(([name, item]) => ({

@@ -2,7 +2,6 @@
 
 import { click } from "../client/buttons.js";
 import { bodyTextOf, isOpen } from "../client/entries.js";
-import { hasVersion11 } from "../client/versions.js";
 import { numberText, t, tn } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
@@ -111,9 +110,8 @@ class ButtonsView {
     });
     const text = statusText(message, this.#store);
     if (this.#status.textContent !== text) this.#status.textContent = text;
-    const { client } = this.#store;
     // An import has the vote counts, but not the voters.
-    this.#viewVotes.hidden = sum(counts) === 0 || Boolean(message.imported) || !(client.hello && hasVersion11(client));
+    this.#viewVotes.hidden = sum(counts) === 0 || Boolean(message.imported);
     this.#original.hidden = !decided?.body;
     if (decided?.body) this.#approved.textContent ||= bodyTextOf(decided) || JSON.stringify(decided.body);
   }

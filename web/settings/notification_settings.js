@@ -1,7 +1,6 @@
 // Notification settings, both for this browser and for the whole account.
 
 import { levels } from "../alerts/level_menu.js";
-import { hasVersion11 } from "../client/versions.js";
 import { t, tc } from "../i18n/i18n.js";
 import { field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -88,19 +87,16 @@ export function sharedSettings({ client }, alerts) {
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
     hours.element.hidden = !isQuiet.checked;
     element.prepend(
+      field(
+        t("Default for groups"),
+        level,
+        t("Use the bell in a group to override this. Direct messages are not affected."),
+      ),
       checkRow(showsText, t("Show message previews")),
       checkRow(isQuiet, t("Quiet hours")),
       hours.element,
       h("p", { class: "hint" }, t("Notifications are paused during quiet hours and “Do not disturb”.")),
     );
-    if (hasVersion11(client))
-      element.prepend(
-        field(
-          t("Default for groups"),
-          level,
-          t("Use the bell in a group to override this. Direct messages are not affected."),
-        ),
-      );
     element.addEventListener("change", ({ target }) =>
       problem.attempt(async () => {
         hours.element.hidden = !isQuiet.checked;

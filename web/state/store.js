@@ -4,7 +4,6 @@
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { countReplies, isInTimeline, withoutReplies } from "../client/threads.js";
 import { randomId } from "../client/timers.js";
-import { hasVersion11 } from "../client/versions.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
@@ -107,7 +106,7 @@ export class Store extends People {
 
   /** Whether the server supports following threads. */
   get hasFollowedThreads() {
-    return hasVersion11(this.client) && this.client.knows("thread.list");
+    return this.client.knows("thread.list");
   }
 
   /** Whether the user has a permission in the open conversation. Falls back to the account-wide

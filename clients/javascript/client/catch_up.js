@@ -81,11 +81,6 @@ export class CatchUp {
     this.#inbox = options.inbox;
   }
 
-  /** Whether the client has finished checking that the server's data was not rolled back, for example to a backup. */
-  get isVerified() {
-    return this.#unverified.length === 0 && this.#unconfirmed.size === 0;
-  }
-
   /**
    * Remembers the newest conversation events, to check later that the server has not lost them in a data rollback. Call
    * it before the `hello` handshake: only events from earlier connections can reveal a rollback.

@@ -82,7 +82,7 @@ function withClick({ chosen, ...message }, { from, action, ts, once, counts, cre
 
 /**
  * When a message is first edited after a click has approved it, saves the approved body in `decided`, as the server
- * does. Older servers, whose `decided` has no `credential` field, do not save the body.
+ * does. The server saves no body for a decision from before release 1.1, which has no `credential` field.
  */
 function withApprovedBody(message, edit) {
   const { decided, body, edited = 0 } = message;

@@ -37,7 +37,6 @@ export class Inbox {
   #emit;
   #hasAll;
   #syncNow;
-  #reportsPins;
   #holes;
   #streams;
   /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
@@ -50,10 +49,8 @@ export class Inbox {
    * `onMarked(conv)` is called after sending a receipt, because the server does not echo it as an event.
    * `hasAll()` returns whether all conversations are loaded, in which case any unknown conversation is new.
    * `syncNow()` fetches all changes since the sync cursor.
-   * `reportsPins()` returns whether the server sets `has_pins` in conversation summaries.
    */
-  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, syncNow, reportsPins, longestHole }) {
-    this.#reportsPins = reportsPins;
+  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, syncNow, longestHole }) {
     this.#hasAll = hasAll;
     this.#syncNow = syncNow;
     this.#socket = socket;
@@ -206,7 +203,7 @@ export class Inbox {
     this.#takeFirstSeq(one, row);
     const known = unreadMentions(one).map(({ seq }) => seq);
     one.absorb(row);
-    one.mayHavePins ||= row.has_pins ?? !this.#reportsPins();
+    one.mayHavePins ||= Boolean(row.has_pins);
     one.log.noteHead(head);
     // A response without `changed` omits edits to older messages, so appending it to an existing log would lose those
     // edits. In that case, holes.js fetches the missing events.

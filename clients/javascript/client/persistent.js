@@ -6,11 +6,11 @@ import { retryWaitMs } from "./backoff.js";
 const WITHIN_MS = 30_000;
 
 /** Resolves with the response's `ok` field, or rejects with a CaucusError. */
-export async function requestPersistently({ socket, preconditions, timers, random }, op, fields) {
+export async function requestPersistently({ socket, timers, random }, op, fields) {
   const until = timers.now() + WITHIN_MS;
   for (let tries = 1; ; ++tries) {
     try {
-      return await preconditions.request(op, fields);
+      return await socket.request(op, fields);
     } catch (error) {
       const delayMs = retryWaitMs(error, tries, random);
       if (!error.retry || timers.now() + delayMs > until || socket.state === "stopped") throw error;

@@ -25,7 +25,6 @@ const isRejection = ({ code, retry }) => code === "rate_limited" || (retry === f
 export class Sender {
   #outbox;
   #socket;
-  #preconditions;
   #timers;
   #random;
   #handlers;
@@ -34,10 +33,9 @@ export class Sender {
    * `onChange(conv, cid)`: the state of an outbox entry has changed. `onAck(entry, ack)`: the node has stored the
    * message. `onError(error)`: a message is waiting for a retry.
    */
-  constructor({ outbox, socket, preconditions, timers, random, onChange, onAck, onError }) {
+  constructor({ outbox, socket, timers, random, onChange, onAck, onError }) {
     this.#outbox = outbox;
     this.#socket = socket;
-    this.#preconditions = preconditions;
     this.#timers = timers;
     this.#random = random;
     this.#handlers = { onChange, onAck, onError };
@@ -118,7 +116,7 @@ export class Sender {
         "expired",
         "The message was queued too long to retry safely. Check whether it was already delivered.",
       );
-    return this.#preconditions.request("msg.send", {
+    return this.#socket.request("msg.send", {
       conv,
       cid,
       body,

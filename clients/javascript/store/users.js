@@ -3,7 +3,6 @@
 
 import { Emitter } from "../client/emitter.js";
 import { Loader } from "../client/loader.js";
-import { hasVersion11 } from "../client/versions.js";
 import { Members } from "./members.js";
 import { Presence } from "./presence.js";
 import { Profiles } from "./profiles.js";
@@ -74,7 +73,7 @@ export class Users extends Emitter {
   /** Subscribes to a group. If a view has just left another group, the same command ends that subscription. */
   #subscribe(conv) {
     const replaces = [...this.#groups.keys()].find(other => other !== conv && this.groupWatches.isEnding(other));
-    if (!replaces || !hasVersion11(this.#client)) return this.#client.request("presence.watch", { conv });
+    if (!replaces) return this.#client.request("presence.watch", { conv });
     this.#groups.delete(replaces);
     this.groupWatches.reload(replaces); // in case a view watches that group again before it is unloaded
     return this.#client.request("presence.watch", { conv, replaces }).catch(error => {

@@ -55,11 +55,11 @@ class Writing(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(writer.text, "éa😀\ufffd")
             self.assertEqual(end, {"conv": "g", "seq": 1, "status": "done", "length": 10})
 
-    async def test_names_the_message_by_id_unless_the_server_rejects_it(self) -> None:
-        answers = [{"seq": 1, "id": "7"}, CaucusError("upgrade_pending"), {}, {"status": "done", "length": 1}]
+    async def test_names_the_message_by_id(self) -> None:
+        answers = [{"seq": 1, "id": "7"}, {}, {"status": "done", "length": 1}]
         with mock.patch.object(self.writer, "_persist", side_effect=answers) as persist:
             await self.writer.stream("g", self.source("a"))
-        self.assertEqual([call.kwargs.get("id") for call in persist.call_args_list], [None, "7", None, None])
+        self.assertEqual([call.kwargs.get("id") for call in persist.call_args_list], [None, "7", "7"])
 
     async def test_joins_small_pieces_and_cuts_large_ones(self) -> None:
         await self.writer.stream("g", self.source(*"a" * 300, "😀" * 6000))

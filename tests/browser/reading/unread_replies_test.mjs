@@ -46,14 +46,9 @@ it("a reply that is also in the timeline counts once, and is read with the timel
 });
 
 it("a thread that did not fit in unreadReplies opens at its read position, and can be read", async () => {
-  const { client, timers, store, requests, reply } = await followThread({ following: true, read: 2, unread: 2 });
+  const { timers, store, requests, reply } = await followThread({ following: true, read: 2, unread: 2 });
   for (let i = 0; i < 3; ++i) reply({ participants: [] });
   store.openHash("#/c/c/thread/1");
-  store.reading.prepareReplies();
-  await settled();
-  assert.deepEqual(requests, [], "a server of 1.0.0 receives no new command");
-
-  client.hello.cluster_version = 4;
   store.reading.prepareReplies();
   await settled();
   const state = store.reading.threadState;

@@ -45,15 +45,10 @@ describe("a writer", () => {
     assert.equal(status, "done");
   });
 
-  it("names the message by its id, unless the server rejects the field", async () => {
-    const answer = node.intercept;
-    node.intercept = (command, socket) => {
-      refusal = command.id && command.offset > 0 && { code: "upgrade_pending" };
-      return answer(command, socket);
-    };
+  it("names the message by its id", async () => {
     await client.stream("c", slowly("a", "b"));
     const hasId = node.heard.filter(({ op }) => op === "msg.append").map(command => "id" in command);
-    assert.deepEqual(hasId, [true, true, false]);
+    assert.deepEqual(hasId, [true, true]);
   });
 
   it("splits a long chunk between characters", async () => {

@@ -52,12 +52,11 @@ function formOf(settings, { client, operate }) {
   }
 
   for (const setting of settings) {
-    // During a rolling upgrade, a 1.0.0 node may respond. It sends no `form`.
-    const { name, form = { label: name, description: setting.help, control: {} } } = setting;
+    const { name, form } = setting;
     const title = form.section ? declaredText(form.section) : t("General");
     if (!sections.has(title))
       sections.set(title, h("section", { class: "setting-section" }, h("h3", { tabindex: -1 }, title)));
-    rows.set(name, new SettingRow({ ...setting, form }, { client, save: change => save(name, change) }));
+    rows.set(name, new SettingRow(setting, { client, save: change => save(name, change) }));
     sections.get(title).append(rows.get(name).element);
   }
   return [sectionLinks([...sections.values()]), ...sections.values()];

@@ -92,16 +92,7 @@ class TextSource {
 function commandsFor(persist, conv, options) {
   const shared = { conv, ...authorOf(options) };
   let id; // of the message sent last; unlike its seq, not reused after a server rollback
-  async function write(op, fields) {
-    try {
-      if (id) return await persist(op, { ...shared, ...fields, id });
-    } catch (error) {
-      // A server rejects `id` until its upgrade from 1.0 is finished.
-      if (error.code !== "bad_request" && error.code !== "upgrade_pending") throw error;
-      id = undefined;
-    }
-    return persist(op, { ...shared, ...fields });
-  }
+  const write = (op, fields) => persist(op, { ...shared, ...fields, ...(id && { id }) });
   return {
     async send(fields) {
       const body = { ...options.body, text: "" };

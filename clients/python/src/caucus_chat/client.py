@@ -301,7 +301,10 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 for tries in itertools.count(1):
                     try:
                         connection = await self._connection()
-                        return await self._preconditions.request(connection, self.hello, op, fields)
+                        response = await connection.request(op, fields)
+                        if op == "msg.send":
+                            self._preconditions.note(response)
+                        return response
                     except CaucusError as error:
                         if is_removed_already(op, error, tries):
                             return {}

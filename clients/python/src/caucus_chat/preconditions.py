@@ -6,15 +6,8 @@ A server that was rolled back, for example to a VM snapshot, reuses seqs but nev
 from collections import OrderedDict
 from typing import Any
 
-from .connection import Connection
-from .errors import CaucusError
-
 _IDS_MAX = 10_000
 """The size of the id cache. Commands on evicted messages are protected only if the caller passes `id`."""
-_VERSION = 4
-"""From this cluster version (the feature level of all nodes), the server can verify the id of the message that a
-command targets.
-"""
 _FIELDS = {"msg.send": ("reply_to", "reply_to_id")} | {
     f"msg.{verb}": ("seq", "id") for verb in ("edit", "delete", "react", "pin", "act", "close", "report")
 }
@@ -38,19 +31,3 @@ class Preconditions:
         seq_field, id_field = _FIELDS.get(op, ("", ""))
         id_ = seq_field in fields and self._ids.get((fields.get("conv"), fields[seq_field]))
         return {id_field: id_, **fields} if id_ else fields
-
-    async def request(
-        self, connection: Connection, hello: dict[str, Any], op: str, fields: dict[str, Any]
-    ) -> dict[str, Any]:
-        """Sends a command once. If the server cannot verify the target message's id, the client does so first."""
-        seq_field, id_field = _FIELDS.get(op, ("", ""))
-        if fields.keys() >= {"conv", seq_field, id_field} and hello.get("cluster_version", 0) < _VERSION:
-            fields = dict(fields)
-            id_ = fields.pop(id_field)
-            page = await connection.request("msg.get", {"conv": fields["conv"], "seqs": [fields[seq_field]]})
-            if any(message["id"] != id_ for message in page["messages"]):
-                raise CaucusError("message_not_found", "the message no longer exists")
-        response = await connection.request(op, fields)
-        if op == "msg.send":
-            self.note(response)
-        return response

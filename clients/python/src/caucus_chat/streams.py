@@ -115,14 +115,7 @@ class _Message:
         self._author = author
 
     async def call(self, command: Callable[..., Awaitable[_Result]], *args: Any, **options: Any) -> _Result:
-        try:
-            return await command(self.conv, self.seq, *args, id=self._id, author=self._author, **options)
-        except CaucusError as error:
-            # A server rejects `id` until its upgrade from 1.0 is finished.
-            if self._id is None or error.code not in ("bad_request", "upgrade_pending"):
-                raise
-        self._id = None
-        return await self.call(command, *args, **options)
+        return await command(self.conv, self.seq, *args, id=self._id, author=self._author, **options)
 
 
 class StreamCommands(Commands):
