@@ -58,7 +58,7 @@ check_shell() {
     echo "scripts: skipped, because shellcheck is not installed"
     return 0
   fi
-  (cd "$root" && git_here ls-files -z -- dev .ci/run '*.sh' 'deploy/packaging/deb/p*rm' deploy/packaging/deb/postinst \
+  (cd "$root" && git_here ls-files -z -- dev .ci/run '*.sh' 'deploy/packaging/deb/p*rm' 'deploy/packaging/deb/p*inst' \
     | xargs -0 -r shellcheck --severity=warning --exclude=SC2154)
 }
 

@@ -115,15 +115,11 @@ a_wrong_option_fails_the_restart() {
 an_upgrade_restarts_the_node_and_keeps_all_settings() {
   local before
   before=$(print_node_pid)
-  # Simulate a 1.0.0-rc.1 installation, which used a systemd timer for backups.
-  sed -i /^backup-to/d "$machine/etc/caucus/caucus.conf"
-  in_machine mkdir -p /etc/systemd/system/timers.target.wants
-  in_machine ln -s /lib/systemd/system/caucus-backup.timer /etc/systemd/system/timers.target.wants/
   cp "$work/next.deb" "$machine/root/"
   expect_output '1 upgraded' in_machine apt-get install -y ./next.deb
   [ "$(print_node_pid)" != "$before" ] || fail "the old node still runs"
   expect_old_message
-  expect_output "is in $backups" in_machine caucus admin backup
+  expect_output 'is in /srv/caucus/backups' in_machine caucus admin backup
 }
 
 removing_stops_the_node_and_keeps_the_data() {
@@ -175,10 +171,11 @@ the_previous_release_is_in_use() {
 
 finds_old_message() { [[ "$(key=$token send_command '{"op":"msg.search","text":"still"}')" = *'still here'* ]]; }
 
-# Installs a .deb over the running one, keeping the edited caucus.conf. Usage: switch_to FILE
+# Installs a .deb over the running one, keeping the edited caucus.conf. Usage: install_over FILE
+install_over() { in_machine apt-get install -y --allow-downgrades -o Dpkg::Options::=--force-confold "./$1"; }
+
 switch_to() {
-  expect_output 'Setting up caucus' in_machine apt-get install -y --allow-downgrades \
-    -o Dpkg::Options::=--force-confold "./$1"
+  expect_output 'Setting up caucus' install_over "$1"
   in_machine cmp /usr/bin/caucusd "/proc/$(print_node_pid)/exe"
   expect_old_message
   wait_until finds_old_message
@@ -195,6 +192,21 @@ an_upgrade_and_a_rollback_keep_data_logins_and_options() {
   in_machine caucus admin backup verify --from "$backups" >/dev/null
 }
 
+# The previous release serves the data of 1.0.0, in a directory that only caucus.conf names.
+an_unfinished_upgrade_is_rejected_before_unpacking() {
+  in_machine systemctl stop caucus
+  mkdir "$machine/var/lib/caucus/old"
+  tar -C "$machine/var/lib/caucus/old" -xf "$root/tests/releases/1.0.0/logs.tar.xz" data
+  sed -i 's|^data .*|data = /var/lib/caucus/old/data|' "$machine/etc/caucus/caucus.conf"
+  expect_output 'Setting up caucus' install_over previous.deb
+  wait_until request readyz
+  expect_error 'cluster version 3.*caucus admin upgrade finish' install_over "${deb##*/}"
+  expect_output "$(dpkg-deb --field "$previous_deb" Version)" in_machine caucusd --version
+  wait_until in_machine caucus admin upgrade finish
+  expect_output 'Setting up caucus' install_over "${deb##*/}"
+  wait_until request readyz
+}
+
 boot_for_tests() {
   say "booting Debian $1"
   boot_machine "$@"
@@ -209,6 +221,7 @@ for suite in $(list_suites); do
   boot_for_tests "$suite"
   run_test the_previous_release_is_in_use
   run_test an_upgrade_and_a_rollback_keep_data_logins_and_options
+  run_test an_unfinished_upgrade_is_rejected_before_unpacking
   stop_machine
 
   boot_for_tests "$suite"

@@ -1,6 +1,6 @@
 // ./dev check helm: installs and updates the chart, while a backend sends messages.
 import assert from "node:assert/strict";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -206,17 +206,6 @@ const steps = {
     kubelet.runsHooks = false; // a hook could keep a pod running
     await replacePods(3, () => api.ask("DELETE", "pods"));
     await sendNext();
-  },
-
-  async "a release that set no update strategy, like 1.0.0, switches to OnDelete"() {
-    const oldChart = join(dir, "old-chart");
-    cpSync(chart, oldChart, { recursive: true });
-    const template = join(oldChart, "templates/stateful_set.yaml");
-    writeFileSync(template, readFileSync(template, "utf8").replace(/updateStrategy:.*/g, ""));
-    await api.helm("install", "old", oldChart); // no volume is left, so its pods never start
-    await api.helm("upgrade", "old", chart, "--server-side=false");
-    const { spec } = await api.ask("GET", statefulSet.replace("chat", "old"));
-    assert.deepEqual(spec.updateStrategy, { type: "OnDelete" });
   },
 };
 

@@ -1,4 +1,4 @@
-{{- /* `helm upgrade --reuse-values` from 1.0.0 provides no networkPolicy value. */}}
+{{- /* A release first installed with 1.0.0 has no networkPolicy value, if every upgrade used --reuse-values. */}}
 {{- $policy := .Values.networkPolicy | default dict }}
 {{- if dig "enabled" true $policy }}
 # Egress is unrestricted, because webhooks, push services and link previews can be at any address.

@@ -16,8 +16,7 @@ spec:
   # State the default, because Helm can remove only fields that it has set.
   updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
   {{- else }}
-  # The null removes the default that Kubernetes added to the StatefulSet of 1.0.0.
-  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  updateStrategy: {type: OnDelete}
   {{- end }}
   selector:
     matchLabels: {{ include "caucus.labels" . }}
