@@ -3,6 +3,20 @@
 
 previous_commit=a8925417c0a0ddd65ea7a086ad0cadb2ab530363 # 1.1.0
 previous_release="$caucus_cache/releases/$previous_commit"
+oldest_sdk_commit=b9fe023947201e6686c14f61738b30a1a2c1ad77 # 1.0.0
+oldest_sdk="$caucus_cache/releases/$oldest_sdk_commit"
+
+require_commit() {
+  git_here cat-file -e "$1" 2>/dev/null \
+    || fail "this clone lacks commit $1, an earlier release; run: git fetch --unshallow"
+}
+
+# Puts the oldest JavaScript SDK that must keep working into $oldest_sdk.
+unpack_oldest_sdk() {
+  require_commit "$oldest_sdk_commit"
+  mkdir -p "$oldest_sdk"
+  git_here archive "$oldest_sdk_commit" clients/javascript | tar -C "$oldest_sdk" -x
+}
 
 # Puts the release's sources into $previous_release, and its binaries into DIRECTORY
 # there. A second call does nothing, and an interrupted build resumes.
@@ -10,8 +24,7 @@ previous_release="$caucus_cache/releases/$previous_commit"
 build_previous_release() {
   local bin="$previous_release/$2"
   [ ! -d "$bin" ] || return 0
-  git_here cat-file -e "$previous_commit" 2>/dev/null \
-    || fail "this clone lacks commit $previous_commit, the previous release; run: git fetch --unshallow"
+  require_commit "$previous_commit"
   say "building the previous release; this is needed only once"
   mkdir -p "$bin.partial"
   git_here archive "$previous_commit" | tar -C "$previous_release" -x

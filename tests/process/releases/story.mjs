@@ -1,7 +1,7 @@
 // The user and backend actions that generate a release's test data. For a new type of database row, add
 // a step that writes the row, and a recorded request that depends on it. For a new export field, add a
 // step that sets the field. The rollback test runs these steps before `upgrade finish`, so a step that
-// uses a new feature must check the cluster version.
+// uses a new feature must check `cluster_version` in the response to `hello`.
 import assert from "node:assert/strict";
 import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd } from "../lib/back_end.mjs";
@@ -41,7 +41,6 @@ export const storyArgs = [
 
 export class Story {
   #node;
-  #clusterVersion;
   #tokens = {};
   /// Requests whose whole responses are recorded.
   #reads = [];
@@ -67,7 +66,7 @@ export class Story {
   /// Sends a message. Returns the fields with which later commands select it: { seq, id }.
   async #post(user, fields) {
     const { seq, id } = await this.#ask(user, "msg.send", fields);
-    return this.#clusterVersion >= 4 ? { seq, id } : { seq };
+    return { seq, id };
   }
 
   #read(user, op, fields) {
@@ -119,16 +118,16 @@ export class Story {
     if (purges) await this.#operate("purge");
     await this.#meet();
     await this.#talk();
-    if (this.#clusterVersion >= 4) await this.#followThreads();
+    await this.#followThreads();
     await this.#askQuestions();
     await this.#shareFiles();
     await this.#moderate();
     await this.#setRules();
     await this.#openDoors();
     await this.#gatherCrowd();
-    if (this.#clusterVersion >= 4) await this.#linkIdentities();
+    await this.#linkIdentities();
     await this.#setPreferences();
-    if (this.#clusterVersion >= 4) await this.#setDefaultLevels();
+    await this.#setDefaultLevels();
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
@@ -144,9 +143,7 @@ export class Story {
     for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay", "kim", "lou"))
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
-    const client = await Client.open(node, await signOn(node, Date.now())); // stays online
-    this.#clusterVersion = client.session.cluster_version;
-    assert(this.#clusterVersion > 0);
+    await Client.open(node, await signOn(node, Date.now())); // stays online
     await this.#ask("shop", "user.put", {
       user: "buyer",
       name: "A Buyer",
@@ -295,7 +292,7 @@ export class Story {
     await this.#ask("shop", "msg.act", { as: "ann", conv, seq: seqs[0], action: "n", cid: "vote" });
     await this.#ask("ann", "msg.edit", { conv, seq: seqs[1], body: { text: "Tea!" } });
     this.#read("bob", "msg.get", { conv, seqs });
-    if (this.#clusterVersion >= 4) this.#read("bob", "msg.votes", { conv, seq: seqs[0] });
+    this.#read("bob", "msg.votes", { conv, seq: seqs[0] });
   }
 
   async #shareFiles() {
@@ -323,7 +320,7 @@ export class Story {
     await this.#ask("dan", "conv.leave", { conv });
     await this.#ask("ann", "conv.remove", { conv, members: ["dan"] });
     await this.#ask("shop", "conv.remove", { conv, members: ["dan", "lou"] }); // lou never joined
-    if (this.#clusterVersion >= 4) await this.#ask("ann", "conv.unban", { conv, user: "lou" });
+    await this.#ask("ann", "conv.unban", { conv, user: "lou" });
     this.#read("ann", "conv.bans", { conv });
     this.#read("shop", "report.list");
     this.#writes.push(this.#exchange("ann", "conv.add", { conv, members: ["dan"] }), {
@@ -396,7 +393,7 @@ export class Story {
       hide_text: true,
     });
     this.#read("ann", "notifications.get");
-    if (this.#clusterVersion >= 4) await this.#set("mobile-push-text", "on");
+    await this.#set("mobile-push-text", "on");
     // The read receipt copies the notification to the user's shard (the table `pushed`).
     await this.#ask("lou", "mark.read", { conv: "a:pushed", seq: await this.#pushTo("lou", "a:pushed") });
     await replay(this.#node, this.#exchange("dan", "conv.list", {}, { conversations: [] }));

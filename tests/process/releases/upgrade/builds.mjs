@@ -4,14 +4,13 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { binary } from "../../lib/node.mjs";
 
-async function load(name, sources, binaries) {
+async function loadSdk(sources) {
   const sdkModule = file => import(pathToFileURL(join(sources, "clients/javascript", file)));
-  return {
-    name,
-    caucusd: join(binaries, "caucusd"),
-    caucus: join(binaries, "caucus"),
-    sdk: { ...(await sdkModule("caucus.js")), ...(await sdkModule("server.js")) },
-  };
+  return { ...(await sdkModule("caucus.js")), ...(await sdkModule("server.js")) };
+}
+
+async function load(name, sources, binaries) {
+  return { name, caucusd: join(binaries, "caucusd"), caucus: join(binaries, "caucus"), sdk: await loadSdk(sources) };
 }
 
 const release = process.env.PREVIOUS_RELEASE ?? assert.fail("run this with ./dev check upgrade");
@@ -19,3 +18,6 @@ const release = process.env.PREVIOUS_RELEASE ?? assert.fail("run this with ./dev
 /// Each build has the paths of `caucusd` and `caucus`, and its JavaScript SDK module in `sdk`.
 export const previous = await load("previous", release, join(release, "bin"));
 export const current = await load("current", fileURLToPath(new URL("../../../..", import.meta.url)), dirname(binary));
+
+/// Only the SDK of 1.0.0, whose clients every release must serve.
+export const oldest = { name: "oldest", sdk: await loadSdk(process.env.OLDEST_SDK) };

@@ -36,12 +36,8 @@ function copyData(folder) {
   return join(work, folder);
 }
 
-/// Response fields that this build derives from old data, and that the previous release does not have.
-const NEW_FIELDS = ["has_pins"];
-
 async function expectResponses(node) {
-  const omitNewField = (name, value) => (NEW_FIELDS.includes(name) ? undefined : value);
-  for (const exchange of JSON.parse(JSON.stringify(exchanges, omitNewField))) await replay(node, exchange);
+  for (const exchange of exchanges) await replay(node, exchange);
 }
 
 before(async () => {

@@ -1,5 +1,5 @@
 // ./dev check upgrade: follows docs/guides/upgrade.md from the previous release to this
-// build, while the SDKs of both releases write.
+// build, while the SDKs of both releases and of 1.0.0 write.
 //
 // Usage: node rolling_upgrade.mjs MESSAGES
 import assert from "node:assert/strict";
@@ -19,7 +19,7 @@ import { LongHistory } from "../../lib/traffic/long_history.mjs";
 import { Traffic } from "../../lib/traffic/traffic.mjs";
 import { longMs, parallel, rest, until } from "../../lib/wait.mjs";
 import { command, replay, send } from "../exchanges.mjs";
-import { current, previous } from "./builds.mjs";
+import { current, oldest, previous } from "./builds.mjs";
 import { SdkUser } from "./sdk_user.mjs";
 
 const messageCount = Number(process.argv[2]);
@@ -42,7 +42,7 @@ before(async () => {
   message = (await ask(nodes[0], "msg.send", { conv, cid: "1", body: { text: "Lunch?" } })).ok;
   await issueAt(nodes[0]);
   const key = await addKey(nodes[0], "shop");
-  sdkUsers = await parallel([previous, current], 1, build => SdkUser.start(build, nodes, key));
+  sdkUsers = await parallel([oldest, previous, current], 1, build => SdkUser.start(build, nodes, key));
   // Use a long client timeout, because a client that failed over early would hide a rejection.
   traffic = await Traffic.begin(cluster, { pause: 100, patience: longMs });
 });
@@ -136,24 +136,20 @@ async function install(node, build, afterStart = () => {}) {
   await expectCompatibility();
 }
 
-/// Returns a node's response to a field that the previous release lacks.
-async function tryNewField(node) {
-  const answer = await ask(node, "msg.pin", { conv, seq: message.seq, id: message.id });
-  return answer.ok ? "ok" : (answer.err ?? answer).code;
-}
+/// Returns the cluster version at which a node serves its clients.
+const servedVersion = async node => Number(/^caucus_cluster_version (\d+)$/m.exec(await node.metrics())[1]);
 
-test("two nodes are upgraded, one crashes after its first start, and new features must wait", async () => {
+test("two nodes are upgraded, one crashes after its first start, and the cluster version stays", async () => {
   await install(nodes[0], current);
   await install(nodes[1], current, crash);
-  assert.equal(await tryNewField(nodes[0]), "upgrade_pending");
-  assert.equal(await tryNewField(nodes[2]), "bad_request");
+  for (const node of nodes) assert.equal(await servedVersion(node), version);
   const { code, text } = await adminAt(nodes[0], "upgrade", "finish");
   assert.notEqual(code, 0, text);
 });
 
 test("a node rolls back after all were upgraded, and reads what they wrote", async () => {
   await install(nodes[2], current);
-  assert.equal(await tryNewField(nodes[2]), "upgrade_pending");
+  assert.equal(await servedVersion(nodes[2]), version);
   const sent = await ask(nodes[1], "msg.send", { conv, cid: "plain", body: { text: "Hi" } });
   await install(nodes[1], previous);
   const { ok } = await ask(nodes[1], "msg.get", { conv, seqs: [sent.ok.seq] });
@@ -186,9 +182,9 @@ test("the controller crashes during `upgrade finish`, and repeating the command 
   if (reached === version) assert.match(text, RegExp(`from version ${version} to ${version + 1}`));
 });
 
-test("after `upgrade finish`, every node has the new features, and nobody is logged out", async () => {
+test("after `upgrade finish`, every node has the new version, and nobody is logged out", async () => {
   for (const node of nodes)
-    await until("the node to learn the new version", async () => (await tryNewField(node)) === "ok");
+    await until("the node to learn the new version", async () => (await servedVersion(node)) === version + 1);
   await install(nodes[0], current); // a restart, so that clients reconnect
 });
 

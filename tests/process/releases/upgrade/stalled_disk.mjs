@@ -1,4 +1,4 @@
-// ./dev check upgrade: the checks in docs/guides/upgrade.md must not pass while a 1.0.0 node has a
+// ./dev check upgrade: the checks in docs/guides/upgrade.md must not pass while a node of either release has a
 // stalled disk. The cluster is idle, so only the checks' own writes can reveal the stall.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -33,9 +33,9 @@ async function expectDetection(check) {
   }
 }
 
-test("before the first node is upgraded, a purge succeeds only if no disk is stalled", () =>
+test("the upgrade check of the previous release passes only if no disk is stalled", () =>
   expectDetection(seconds =>
-    runCli("timeout", seconds, previous.caucus, "admin", "purge", "--data", cluster.nodes[1].data),
+    runCli(previous.caucus, "admin", "upgrade", "check", "--wait", seconds, "--data", cluster.nodes[1].data),
   ));
 
 test("the upgrade check of the first upgraded node passes only if no disk is stalled", async () => {
