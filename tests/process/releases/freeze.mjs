@@ -2,7 +2,7 @@
 // Usage: freeze.mjs FOLDER
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { adminAt } from "../lib/caucus.mjs";
 import { readText } from "../lib/contract/contract_files.mjs";
@@ -11,6 +11,7 @@ import { Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { rest, until } from "../lib/wait.mjs";
 import { WebSites, article } from "../lib/web_sites.mjs";
+import { pack } from "./archives.mjs";
 import { checkFields, checkUserFields, exportKinds, readExport, writeExports } from "./exports.mjs";
 import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
 import { startProvider } from "./sign_on.mjs";
@@ -78,23 +79,12 @@ async function catchWork(node, story) {
 /// Kills the node, and archives `folders`, which are siblings of its data directory.
 async function writeArchive(name, node, folders, session) {
   await node.kill();
-  const parent = dirname(node.data);
-  writeFileSync(
-    join(parent, "session.json"),
-    JSON.stringify({ nowMs: Date.now(), args, operator: adminToken(node), ...session }, null, 1),
-  );
-  execFileSync("tar", [
-    "-C",
-    parent,
-    "--owner=0",
-    "--group=0",
-    "--sort=name",
-    "--hard-dereference",
-    "-cJf",
-    join(release, name),
-    "session.json",
-    ...folders,
-  ]);
+  pack(join(release, name), dirname(node.data), folders, {
+    nowMs: Date.now(),
+    args,
+    operator: adminToken(node),
+    ...session,
+  });
 }
 
 /// Writes a full backup, and enough incremental ones to exceed `limits::backup_inline_segments_max`. Returns requests

@@ -3,14 +3,11 @@
 // exceptions.
 import assert from "node:assert/strict";
 import { wordsIn } from "../lib/files.mjs";
+import { aged } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
-import { send } from "./exchanges.mjs";
+import { command, send } from "./exchanges.mjs";
 
 export const version = "1.0.0-rc.1";
-
-/// Restoring an rc.1 backup raises the cluster version, which determines the enabled features, to that
-/// of 1.0.0.
-export const restoredClusterVersion = 3;
 
 const tokenOfAnn = exchanges => exchanges.find(({ body }) => body?.op === "conv.pins").token;
 
@@ -53,9 +50,15 @@ export async function hideSecrets(folder, { operator, exchanges }, start) {
 }
 
 /// Checks the session list for a token issued by rc.1: the token has its own session, and one more
-/// item, with id "0", stands for all earlier sessions.
+/// item, with id "0", stands for all earlier sessions. Ending that item revokes only the other tokens of rc.1.
 export async function expectEarlierLogins(node, exchanges) {
-  const { answer } = await send(node, { token: tokenOfAnn(exchanges), method: "GET", path: "/api/v1/logins" });
+  const own = tokenOfAnn(exchanges);
+  const { answer } = await send(node, { token: own, method: "GET", path: "/api/v1/logins" });
   assert(answer.logins[0].current);
   assert.equal(answer.logins.at(-1).id, "0");
+  const other = aged(node, own, -1);
+  const statusOf = async token => (await send(node, command(token, "conv.list"))).status;
+  assert.equal(await statusOf(other), 200);
+  await send(node, { token: own, method: "DELETE", path: "/api/v1/logins/0" });
+  assert.deepEqual([await statusOf(own), await statusOf(other)], [200, 401]);
 }

@@ -1,19 +1,21 @@
 // Tests that this build opens the data directory and the backup of every release, and gives the
 // same responses to that release's recorded requests. Also tests that the build reads and writes
-// each release's export format.
+// each release's export format. The data of older releases than the previous one has first passed
+// through that release (upgrade_fixtures.mjs).
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { caucus } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { Importer } from "../lib/importer.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
+import { unpack } from "./archives.mjs";
 import { replay } from "./exchanges.mjs";
 import { expectExport, exportKinds, readExport, writeExports } from "./exports.mjs";
 import * as rc1 from "./rc1.mjs";
-import { releases } from "./releases.mjs";
+import { fixturesAt, previousVersion, releases } from "./releases.mjs";
 import { dropTables, isTransient, missingRows } from "./rows.mjs";
 import { signOn, startProvider } from "./sign_on.mjs";
 
@@ -25,14 +27,13 @@ after(() => {
   rmSync(work, { recursive: true });
 });
 
-/// Unpacks an archive. Returns its session.json, and a function `path` that locates its files.
-function unpack({ version, dir }, archive) {
-  const folder = mkdtempSync(join(work, "release-"));
-  execFileSync("tar", ["-C", folder, "-xf", join(dir, archive)]);
-  const path = name => join(folder, name);
-  const parse = version === rc1.version ? rc1.parseSession : JSON.parse;
-  return { ...parse(readFileSync(path("session.json"))), version, path };
-}
+const unpackOriginal = ({ dir }, archive) => unpack(join(dir, archive), work);
+
+/// Unpacks the release's data at a cluster version that this build serves.
+const unpackServed = (release, archive) => ({
+  ...unpack(join(fixturesAt(release, previousVersion), archive), work),
+  version: release.version,
+});
 
 /// Sets the node's clock to the time at which the archive was written, so that nothing has expired.
 const wrapOf = ({ nowMs }) => [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
@@ -58,16 +59,29 @@ async function expectAnswers(node, { version, nowMs, operator, exchanges }, more
   if (version === rc1.version) await rc1.expectEarlierLogins(node, exchanges);
 }
 
+/// Verifies the backup `name`, and restores it. Returns the name of the new data directory.
+async function restore({ path, crashes }, name) {
+  const restored = `restored-${name}`;
+  for (const words of [
+    ["backup", "verify"],
+    ["restore", "--data", path(restored)],
+  ]) {
+    const { code, text } = await caucus("admin", ...words, "--from", path(name));
+    assert.equal(code, 0, text);
+  }
+  copyFileSync(path(`${Object.keys(crashes)[0]}/token.key`), path(`${restored}/token.key`));
+  return restored;
+}
+
 for (const release of releases) {
-  const { version, dir } = release;
-  const session = unpack(release, "data.tar.xz");
+  const { version, formats, clusterVersion } = release;
+  const session = unpackServed(release, "data.tar.xz");
   const { path } = session;
   const crashes = Object.keys(session.crashes);
-  const formats = readFileSync(join(dir, "formats.txt"), "utf8");
-  const releasedVersion = Number([...formats.matchAll(/^\[version (\d+)\]/gm)].at(-1)[1]);
 
   test(`the data of ${version} has every kind of row`, () => {
-    const missing = crashes.map(name => missingRows(path(name), formats));
+    const original = unpackOriginal(release, "data.tar.xz");
+    const missing = crashes.map(name => missingRows(original.path(name), formats));
     assert.deepEqual(
       missing[0].filter(kind => missing.every(kinds => kinds.includes(kind))),
       [],
@@ -75,59 +89,88 @@ for (const release of releases) {
   });
 
   test(`the backup of ${version} is restored, with every kind of persistent row`, async t => {
-    for (const words of [
-      ["backup", "verify"],
-      ["restore", "--data", path("restored")],
-    ]) {
-      const { code, text } = await caucus("admin", ...words, "--from", path("backup"));
-      assert.equal(code, 0, text);
-    }
+    const restored = await restore(session, "backup");
     // Node and shard placement records may be missing, because a restore creates a new cluster.
     assert.deepEqual(
-      missingRows(path("restored"), formats).filter(
+      missingRows(path(restored), formats).filter(
         kind => !isTransient(kind) && !/^node_table|^data_table (control|node|placement)$/.test(kind),
       ),
       [],
     );
-    copyFileSync(path(`${crashes[0]}/token.key`), path("restored/token.key"));
-    const startNode = () => start(t, session, "restored");
     // A restore must not raise the cluster version. That is left to `caucus admin upgrade finish`.
-    await expectAnswers(
-      await (version === rc1.version ? rc1.hideSecrets(path("restored"), session, startNode) : startNode()),
-      session,
-      [
-        {
-          token: session.operator,
-          method: "GET",
-          path: "/api/v1/admin/cluster",
-          status: 200,
-          answer: { cluster_version: Math.max(releasedVersion, rc1.restoredClusterVersion) },
-        },
-      ],
-    );
+    await expectAnswers(await start(t, session, restored), session, [
+      {
+        token: session.operator,
+        method: "GET",
+        path: "/api/v1/admin/cluster",
+        status: 200,
+        answer: { cluster_version: Math.max(clusterVersion, previousVersion) },
+      },
+    ]);
   });
+
+  if (clusterVersion === previousVersion - 1)
+    test(`a backup whose chain began with ${version} is restored`, async t => {
+      await expectAnswers(await start(t, session, await restore(session, "chain")), session, session.chain);
+      // Prove that the restore needed the release's own backup, which has the number 1.
+      for (const name of readdirSync(path("chain"), { recursive: true }))
+        if (/shard-\d+\/0+1-/.test(name)) rmSync(path(`chain/${name}`));
+      assert.match((await caucus("admin", "backup", "verify", "--from", path("chain"))).text, /0+1-\w+ is missing/);
+    });
 
   for (const name of crashes)
     test(`the folder ${name} of ${version} opens, and its interrupted work is finished`, async t =>
       expectAnswers(await start(t, session, name), session, session.crashes[name]));
 
   test(`the log entries of ${version} are applied with the same result`, async t => {
-    const logs = unpack(release, "logs.tar.xz");
+    const logs = unpackServed(release, "logs.tar.xz");
     dropTables(logs.path("data"));
     await expectAnswers(await start(t, logs, "data"), logs);
   });
 
-  if (version === rc1.version) continue; // rc.1's archives have no export
+  // The new node replays the control group's log, which passes through versions that it does not serve.
+  if (clusterVersion < previousVersion)
+    test(`a new node joins a cluster that began with ${version}, and restarts`, async t => {
+      const logs = unpackServed(release, "logs.tar.xz");
+      const cluster = new Cluster();
+      t.after(() => cluster.remove());
+      const options = { args: logs.args, wrap: wrapOf(logs), files: null };
+      const first = await cluster.launch({ ...options, data: logs.path("data") });
+      await first.ready();
+      const joiner = await cluster.launch(options);
+      const hasAllReplicas = { replicas: 65 };
+      await replay(first, {
+        token: logs.operator,
+        method: "GET",
+        path: "/api/v1/admin/cluster",
+        status: 200,
+        answer: { unsettled: 0, nodes: [hasAllReplicas, hasAllReplicas] },
+      });
+      await joiner.stop();
+      await joiner.up();
+      // Uploads stay on the first node's disk until an operator moves them.
+      const exchanges = logs.exchanges.filter(({ path }) => !path.startsWith("/api/v1/files/"));
+      await expectAnswers(joiner, { ...logs, exchanges });
+    });
+
+  if (version === rc1.version) {
+    test(`a purge removes the plaintext secrets of ${version}`, async t => {
+      const logs = unpackServed(release, "logs.tar.xz");
+      await expectAnswers(await rc1.hideSecrets(logs.path("data"), logs, () => start(t, logs, "data")), logs);
+    });
+    continue; // rc.1's archives have no export
+  }
 
   test(`exports of the data of ${version} contain everything that the release exported`, async t => {
-    const logs = unpack(release, "logs.tar.xz");
+    const logs = unpackServed(release, "logs.tar.xz");
     const folder = mkdtempSync(join(work, "exports-"));
     await writeExports(await start(t, logs, "data"), logs.key, folder);
-    for (const name in exportKinds) expectExport(join(folder, name), readExport(logs.path(name)));
+    const original = unpackOriginal(release, "logs.tar.xz");
+    for (const name in exportKinds) expectExport(join(folder, name), readExport(original.path(name)));
   });
 
   test(`an import of the export of ${version} brings all of it`, async t => {
-    const logs = unpack(release, "logs.tar.xz");
+    const logs = unpackOriginal(release, "logs.tar.xz");
     const target = await Importer.start({ wrap: wrapOf(logs) });
     t.after(() => target.remove());
     const { code, text } = await target.run("caucus", logs.path("export"));

@@ -1,15 +1,32 @@
 // The releases in tests/releases/.
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
 const folder = fileURLToPath(new URL("../../releases/", import.meta.url));
 
-/// [{ version, dir }]
+const versionHeader = readFileSync(new URL("../../../model/version.hpp", import.meta.url), "utf8");
+
+/// The two cluster versions that this build serves.
+export const newestVersion = Number(/newest_version = (\d+)/.exec(versionHeader)[1]);
+export const previousVersion = newestVersion - 1;
+
+function readRelease(version) {
+  const dir = folder + version;
+  const formats = readFileSync(`${dir}/formats.txt`, "utf8");
+  const clusterVersion = Number([...formats.matchAll(/^\[version (\d+)\]/gm)].at(-1)[1]);
+  return { version, dir, formats, clusterVersion };
+}
+
+/// [{ version, dir, formats, clusterVersion }]
 export const releases = readdirSync(folder)
   .filter(name => /^\d/.test(name))
-  .map(version => ({ version, dir: folder + version }));
+  .map(readRelease);
 assert(releases.length > 0);
 
 /// For a release candidate, later versions must stay compatible only with its stored data.
 export const isCandidate = version => version.includes("-rc.");
+
+/// Returns the directory whose archives hold the release's data at `clusterVersion` or later.
+export const fixturesAt = (release, clusterVersion) =>
+  release.clusterVersion >= clusterVersion ? release.dir : `${folder}upgraded-to-${clusterVersion}/${release.version}`;
