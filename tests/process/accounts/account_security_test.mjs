@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 import { enroll, wrongCodeOf } from "../lib/authenticator.mjs";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { binary, Node, password } from "../lib/node.mjs";
+import { Node, password } from "../lib/node.mjs";
 import { setupCode } from "../lib/setup.mjs";
 import { adminToken, aged } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
@@ -207,18 +207,4 @@ test("after a signing key is revoked, its sessions are not listed, and a retry f
   assert.equal(await invite(), code);
   const { token } = await node.login("root");
   assert.equal((await backEnd(node, token)("GET", "logins")).logins.length, 1);
-});
-
-test("at the cluster version of 1.0.0, tokens last 7 days and the new features must wait", async t => {
-  const old = await Node.start({ program: `${binary}-older`, wrap: ["env", "PRETEND_VERSION=3"] });
-  t.after(() => old.remove());
-  await old.accounts("ann");
-  assert.equal(daysUntil((await enroll(old, { user: "ann", password })).expires_ms), 7);
-  for (const request of [
-    ["PUT", "admin/settings/session-lifetime", { value: "90d" }],
-    ["PUT", "admin/settings/jwt-issuer", { value: "issuer=id,jwks_url=http://127.0.0.1:1/keys" }],
-    ["GET", "admin/second-factors"],
-    ["POST", "admin/keys", { name: "helper", role: "member" }],
-  ])
-    assert.equal((await call(old, adminToken(old), ...request)).body.code, "upgrade_pending");
 });

@@ -8,7 +8,7 @@ import { Cluster } from "../lib/cluster.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { wordsIn } from "../lib/files.mjs";
-import { binary, Node, password } from "../lib/node.mjs";
+import { Node, password } from "../lib/node.mjs";
 import { adminToken, mint } from "../lib/token.mjs";
 import { laterTimestamp, until } from "../lib/wait.mjs";
 
@@ -135,23 +135,4 @@ test("a purge removes revoked and expired sessions from the node's files", async
     },
     { pause: 200 },
   );
-});
-
-test("a token issued during an unfinished upgrade is revoked with the earlier sessions", async t => {
-  const node = await Node.start({ program: `${binary}-older` });
-  t.after(() => node.remove());
-  const [own] = await node.accounts("fay");
-  const stolen = await backEnd(node, (await node.login("fay")).token)("POST", "token", {});
-  assert.equal((await call(node, own.token, "GET", "logins")).body.code, "upgrade_pending");
-  await node.stop();
-  node.program = binary;
-  await node.up();
-  await until("the upgrade", async () => (await call(node, own.token, "GET", "logins")).status === 200);
-  assert.deepEqual(
-    (await list(node, own)).map(({ id, current }) => current ?? id),
-    [true, "0"],
-  );
-  await end(node, own, "0");
-  await isRefused(node, stolen);
-  await (await Client.open(node, own)).close();
 });

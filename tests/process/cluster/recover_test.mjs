@@ -1,6 +1,7 @@
 // Follows docs/guides/recover.md: two of three nodes are lost, and return later.
 import assert from "node:assert/strict";
-import { existsSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -9,7 +10,7 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { makeKey, readEvents } from "../lib/feed.mjs";
 import { fileStates } from "../lib/files.mjs";
-import { tempDir } from "../lib/node.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
 const guide = readFileSync(new URL("../../../docs/guides/recover.md", import.meta.url), "utf8");
@@ -81,4 +82,23 @@ test("the surviving node has all acknowledged messages, rejects the old nodes, a
   await survivor.kill();
   await album.add(lost[0]);
   await album.check(lost[1]);
+});
+
+test("a symbolic link or a pipe in a surviving node's directory is neither read nor written to", async t => {
+  const node = await Node.start();
+  const work = tempDir();
+  t.after(() => node.remove().finally(() => rmSync(work, { recursive: true })));
+  await node.stop();
+  const outside = join(work, "outside");
+  writeFileSync(outside, "secret");
+  for (const path of ["caucus.lock", "db/LOG", "files/upload"].map(name => join(node.data, name)))
+    for (const [tool, ...args] of [["ln", "-s", outside], ["mkfifo"]]) {
+      rmSync(path, { force: true });
+      execFileSync(tool, [...args, path]);
+      const { code, text } = await caucus("admin", "recover", "--survivor", node.data, "--data", join(work, "data"));
+      assert.equal(code, 1, text);
+      assert(text.includes(`${path} is not a regular file`), text);
+      rmSync(path);
+    }
+  assert.equal(readFileSync(outside, "utf8"), "secret");
 });

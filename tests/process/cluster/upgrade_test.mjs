@@ -1,24 +1,21 @@
 // Tests a rolling upgrade under load. The two binaries differ only in the version that they report (see
-// tests/process/older/). releases/upgrade/rolling_upgrade.mjs tests new commands and fields against a real earlier
-// release.
+// tests/process/older/). releases/upgrade/rolling_upgrade.mjs tests against the real previous release.
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { readText } from "../lib/contract/contract_files.mjs";
 import { fileStates } from "../lib/files.mjs";
 import { binary, freePort, run, tempDir } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { until } from "../lib/wait.mjs";
+import { newestVersion as newer, previousVersion as older } from "../releases/releases.mjs";
 
 const pretender = `${binary}-older`;
-const older = Number(/newest_version = (\d+)/.exec(readText("model/version.hpp"))[1]);
-const newer = older + 1;
 let cluster, traffic;
 
 before(async () => {
-  cluster = await Cluster.start(3);
+  cluster = await Cluster.start(3, { program: pretender });
   traffic = await Traffic.begin(cluster);
 });
 after(async () => {
@@ -28,8 +25,7 @@ after(async () => {
 
 async function restart(node, highest) {
   await node.stop();
-  node.program = pretender;
-  node.wrap = ["env", `PRETEND_VERSION=${highest}`];
+  node.program = highest === older ? pretender : binary;
   await node.up();
   await until("the controller to hear the node's versions", async () =>
     (await cluster.status()).nodes.some(one => one.node === node.number && one.versions?.highest === highest),
@@ -53,8 +49,8 @@ test("the upgrade cannot be finished while a node is older", async () => {
   assert.notEqual(code, 0);
   assert.match(text, RegExp(`node ${cluster.nodes[2].number} does not support version ${newer}`));
   const status = await adminAt(cluster.nodes[0], "status");
-  assert.match(status.text, RegExp(`, version ${older},[^]* 2-${older} [^]*upgrade finish`));
-  assert.match(status.text, RegExp(` 2-${newer} `));
+  assert.match(status.text, RegExp(`, version ${older},[^]* ${older}-${older} [^]*upgrade finish`));
+  assert.match(status.text, RegExp(` ${older}-${newer} `));
 });
 
 test("a node can be downgraded, even after all nodes were upgraded", async () => {
@@ -76,9 +72,9 @@ test("the older binary then rejects the data directory, and leaves it unchanged"
   await node.stop();
   const before = fileStates(node.data);
   for (const args of [node.args, ["--repair"]]) {
-    const { code, stderr } = await run(["--data", node.data, ...args]);
+    const { code, stderr } = await run(["--data", node.data, ...args], { program: pretender });
     assert.equal(code, 2);
-    assert.match(stderr, RegExp(`supports versions 2 to ${older}, but the cluster is at version ${newer}`));
+    assert.match(stderr, RegExp(`supports version ${older}, but the cluster is at version ${newer}`));
   }
   assert.deepEqual(fileStates(node.data), before);
   await node.up();
@@ -86,7 +82,7 @@ test("the older binary then rejects the data directory, and leaves it unchanged"
 
 test("an older node, or one with a different shard count, cannot join", async () => {
   for (const [env, reason] of [
-    [{ PRETEND_VERSION: `${older}` }, /, but the cluster is at version/],
+    [{}, /, but the cluster is at version/],
     [{ PRETEND_SHARDS: "32" }, /has 32 shards, but the cluster has 64/],
   ]) {
     const data = tempDir();

@@ -7,7 +7,7 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { wordsIn } from "../lib/files.mjs";
-import { Node, binary } from "../lib/node.mjs";
+import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const newGroup = async (client, members = []) => (await client.ask("conv.create", { kind: "group", members })).conv;
@@ -94,27 +94,6 @@ test("indexing is charged to the sender, however the text is written", async t =
     );
     assert(tries < 100, `${name}: the tries themselves have used it up`);
   }
-});
-
-test("names and messages of cluster version 2 are found by their parts after the upgrade", async t => {
-  const node = await Node.start({ program: `${binary}-older` });
-  t.after(() => node.remove());
-  const [account] = await node.accounts("taro");
-  let taro = await Client.open(node, account);
-  const count = async text => (await taro.ask("user.search", { text })).profiles.length;
-  await taro.ask("profile.set", { name: "山田太郎" });
-  const conv = await newGroup(taro);
-  await taro.send(conv, "NullPointerException");
-  assert.deepEqual(await find(taro, { conv, text: "null" }), ["NullPointerException"]);
-  assert.deepEqual([await count("山田"), await count("太郎")], [1, 0]);
-  await node.stop();
-  node.program = binary;
-  await node.up();
-  taro = await Client.open(node, account);
-  assert.equal(await count("山田"), 1);
-  await until("the inner terms", () => count("太郎"));
-  assert.deepEqual(await find(taro, { conv, text: "exception" }), ["NullPointerException"]);
-  assert.deepEqual(await node.counters("search_index_failures"), [0]);
 });
 
 test("a search merges the pages of all nodes, also after one has died", async t => {

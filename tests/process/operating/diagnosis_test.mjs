@@ -148,48 +148,18 @@ test("the next node may be stopped only when the last one is back", async () => 
   await until("the node to have caught up", async () => (await stopped.readiness()) === "ready");
 });
 
-/// Runs `caucus admin status`, or another command, against a server with this handler.
-async function askStatusOf(handler, command = ["status"]) {
+/// Runs `caucus admin status` against a server with this handler.
+async function askStatusOf(handler) {
   const server = createServer(handler);
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${server.address().port}`;
-  return caucus("admin", ...command, "--json", "--url", url, "--token", "t").finally(() => server.close());
+  return caucus("admin", "status", "--json", "--url", url, "--token", "t").finally(() => server.close());
 }
 
 test("a moment without a leader is not critical", async () => {
   const answers = ["critical", "warning"];
   const run = await askStatusOf((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
   assert.deepEqual([run.code, answers], [1, []], run.text);
-});
-
-test("a yes from a node of 1.0.0 does not count while another node lags", async () => {
-  const run = await askStatusOf(
-    ({ url }, response) =>
-      response.end(
-        JSON.stringify(
-          url.endsWith("/check")
-            ? { may_stop: true, obstacles: [] }
-            : {
-                controller: 0,
-                nodes: [
-                  { node: 0, lag: 0 },
-                  { node: 1, lag: 9 },
-                ],
-              },
-        ),
-      ),
-    ["upgrade", "check"],
-  );
-  assert.deepEqual([run.code, JSON.parse(run.text).obstacles], [1, ["node 1 is catching up"]]);
-});
-
-test("a 1.0.0 node passes neither the status nor the upgrade check", async () => {
-  const answer = JSON.stringify({ health: "ok", may_stop: true, obstacles: [], controller: 0, nodes: [] });
-  for (const command of [["status"], ["upgrade", "check", "--wait", "600"]]) {
-    const { code, text } = await askStatusOf((_, response) => response.end(answer), command);
-    assert.equal(code, 1, text);
-    assert.match(text, /cannot detect a stalled disk/);
-  }
 });
 
 test("the status does not wait for a node that rejects and then hangs", async () => {

@@ -8,7 +8,7 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { wordsIn } from "../lib/files.mjs";
-import { Node, binary, password, run, tempDir } from "../lib/node.mjs";
+import { Node, password, run, tempDir } from "../lib/node.mjs";
 import { adminToken, claims, sign } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -254,25 +254,4 @@ test("the limits of users and addresses change while they are connected", async 
   );
   await set(node, "user-bytes-per-day", "1G");
   await ann.send(conv, "again");
-});
-
-test("an rc.1 cluster whose nodes disagree removes nothing until an operator chooses", async t => {
-  const cluster = new Cluster();
-  t.after(() => cluster.remove());
-  const rc1 = { program: `${binary}-older`, args: ["--max-file", "1K"] };
-  const first = await cluster.launch({ ...rc1, begins: true });
-  await cluster.launch(rc1);
-  await cluster.ready();
-  await cluster.settled();
-  const [account] = await first.accounts("ann");
-  const convs = await newGroups(await Client.open(first, account), 8);
-  await parallel(cluster.nodes, 2, node => node.kill());
-  first.args.push("--keep-messages", "10s");
-  await parallel(cluster.nodes, 2, node => Object.assign(node, { program: binary }).up());
-  await hasProblem(first, /the nodes disagree about --keep-messages/);
-  assert.match(await set(first), /keep-messages +undecided +forever[^]*max-file +stored +1K/);
-  const ann = await Client.open(first, account);
-  await keepsMessages(ann, convs);
-  await set(first, "keep-messages", "10s", "--yes");
-  await emptied(ann, convs);
 });

@@ -1,18 +1,9 @@
 // Tests that `caucus admin backup verify` detects corruption and has no side effects.
 import assert from "node:assert/strict";
-import { execFile, execFileSync, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import {
-  mkdirSync,
-  readFileSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  unlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -22,15 +13,12 @@ import { Node, binary, tempDir } from "../lib/node.mjs";
 const place = tempDir();
 const [backup, scratch] = [join(place, "backup"), join(place, "scratch")];
 const lacking = join(place, "lacking"); // a backup taken after the node lost an uploaded file
-const old = join(place, "rc.1", "backup");
-const copy = join(old, "node-0");
-const checksums = join(copy, "SHA256SUMS");
 const verifyArgs = ["admin", "backup", "verify", "--from"];
 
 const filesIn = path =>
   statSync(path).isDirectory() ? readdirSync(path).flatMap(name => filesIn(join(path, name))) : [path];
 
-async function verify(from = old, ...args) {
+async function verify(from, ...args) {
   const run = await caucus(...verifyArgs, from, ...args);
   assert.deepEqual(readdirSync(scratch), []);
   return run;
@@ -38,7 +26,7 @@ async function verify(from = old, ...args) {
 
 /// Calls `run` while `file` is replaced by `bytes`, or is missing if `bytes` is null. Returns the
 /// result of `run`.
-async function withDamage(file, bytes, run = verify) {
+async function withDamage(file, bytes, run) {
   const kept = join(place, basename(file));
   renameSync(file, kept);
   if (bytes) writeFileSync(file, bytes);
@@ -60,13 +48,6 @@ before(async () => {
   } finally {
     await node.remove();
   }
-  mkdirSync(dirname(old));
-  execFileSync("tar", [
-    "-C",
-    dirname(old),
-    "-xf",
-    new URL("../../releases/1.0.0-rc.1/data.tar.xz", import.meta.url).pathname,
-  ]);
   mkdirSync(scratch);
   process.env.TMPDIR = scratch;
 });
@@ -144,64 +125,16 @@ test("a bucket is read through the proxy in the node's configuration file", () =
   assert.match(failure('no-proxy = ["a.example", "127.0.0.1"]'), /connect to server\n/);
 });
 
-// -- backups of 1.0.0-rc.1
-
-test("a damaged table or upload is found", async () => {
-  for (const kind of [/sst$/, /[0-9a-f]{64}/]) {
-    const file = filesIn(old).find(name => kind.test(name));
-    const { code, text } = await withDamage(
-      file,
-      readFileSync(file).map((byte, i) => (i === 1 ? byte ^ 1 : byte)),
-    );
-    assert.equal(code, 1, text);
-    assert.match(text, /damaged/);
-  }
+test("an interrupted run removes its temporary folder", async t => {
+  const bucket = createServer(socket => socket.on("error", () => {}).resume()); // never responds
+  await once(bucket.listen(0, "127.0.0.1"), "listening");
+  t.after(() => bucket.close());
+  const env = { ...process.env, AWS_ACCESS_KEY_ID: "id", AWS_SECRET_ACCESS_KEY: "secret" };
+  const from = `s3://backups?endpoint=http://127.0.0.1:${bucket.address().port}`;
+  const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, from], { env });
+  await once(bucket, "connection");
+  const during = readdirSync(scratch);
+  run.kill();
+  assert.deepEqual(await once(run, "close"), [1, null]);
+  assert.deepEqual([during.length, readdirSync(scratch)], [1, []]);
 });
-
-test("a restore rejects a MANIFEST that was cut short", async () => {
-  const manifest = filesIn(old).find(file => file.includes("MANIFEST"));
-  const { code, text } = await withDamage(manifest, readFileSync(manifest).subarray(0, -1), () =>
-    caucus("admin", "restore", "--from", old, "--data", join(place, "data")),
-  );
-  assert.equal(code, 1);
-  assert.match(text, /MANIFEST-\d+ is damaged/);
-});
-
-test("a symbolic link in a backup is neither restored nor written to", async () => {
-  const [outside, lock] = [join(place, "outside"), join(copy, "caucus.lock")];
-  writeFileSync(outside, "secret");
-  const upload = filesIn(old).find(file => /[0-9a-f]{64}/.test(file));
-  const { code, text } = await withDamage(upload, null, () => {
-    symlinkSync(outside, upload);
-    return caucus("admin", "restore", "--from", old, "--data", join(place, "data"));
-  });
-  assert.equal(code, 1);
-  assert.match(text, /is not a regular file/);
-  symlinkSync(outside, lock);
-  const run = await verify().finally(() => rmSync(lock));
-  assert.deepEqual([run.code, readFileSync(outside, "utf8")], [1, "secret"]);
-});
-
-test("no list or folder of a backup may be a symbolic link or a pipe", async () => {
-  for (const path of [checksums, join(copy, "files")])
-    for (const [tool, ...args] of [["ln", "-s", join(place, basename(path))], ["mkfifo"]]) {
-      const { code, text } = await withDamage(path, null, () => {
-        execFileSync(tool, [...args, path]);
-        return verify().finally(() => unlinkSync(path));
-      });
-      assert.equal(code, 1, `${tool} ${path}`);
-      assert(text.includes(`${path} is not a regular file`), text);
-    }
-});
-
-const current = join(copy, "db", "CURRENT");
-test("an interrupted run removes its temporary folder", () =>
-  withDamage(current, null, async () => {
-    execFileSync("truncate", ["--size=1T", current]); // a sparse file that takes long to read
-    const run = execFile(join(dirname(binary), "caucus"), [...verifyArgs, old]);
-    await once(run.stderr, "data");
-    const during = readdirSync(scratch);
-    run.kill();
-    assert.deepEqual(await once(run, "close"), [1, null]);
-    assert.deepEqual([during.length, readdirSync(scratch)], [1, []]);
-  }));

@@ -8,7 +8,7 @@ import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { settledEntries } from "../lib/costs/marks.mjs";
-import { Node, binary } from "../lib/node.mjs";
+import { Node } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
 import { adminToken, mint } from "../lib/token.mjs";
 import { rest, until } from "../lib/wait.mjs";
@@ -232,28 +232,6 @@ test("a notification is sent after a restart if the node is killed first", async
   } while (wasSent && unread < 5);
   assert(!wasSent, "each notification came before the kill");
   await receiver.hears("the push", one => one.unread === unread, "crash");
-});
-
-test("pushes work before an upgrade from rc.1 is finished", async t => {
-  const older = await Node.start({ args, program: `${binary}-older` });
-  t.after(() => older.remove());
-  const [bob, cat] = await Promise.all(
-    ["bob", "cat"].map(async user => {
-      await older.register(user);
-      return Client.open(older, mint(older, user), { active: true });
-    }),
-  );
-  const device = receiver.browser("older");
-  await assert.rejects(cat.ask("push.register", { ...device, clears: true }), { code: "upgrade_pending" });
-  await cat.ask("push.register", device);
-  const { conv } = await bob.ask("conv.create", { kind: "direct", members: ["cat"] });
-  await bob.send(conv, "hi");
-  const waiting = async () => Number(/^caucus_pushes_waiting (\d+)/m.exec(await older.metrics())[1]);
-  await until("the push to wait", waiting);
-  assert.deepEqual(receiver.taken("older"), []);
-  await cat.close();
-  await receiver.hears("the push", ({ from, text }) => from === "bob" && text === "hi", "older");
-  await until("its end", async () => (await waiting()) === 0);
 });
 
 test("phones are rejected if the operator has not configured their service", async () => {
