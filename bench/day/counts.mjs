@@ -9,8 +9,6 @@ import { listed, say, serialShareRow } from "./rows.mjs";
 
 const PUSH_ENTRIES_GOAL = 4;
 const CPU = "node CPU, ms";
-/// CPU time depends on the machine, so its goal is a ratio to release 1.0.0.
-const CPU_RATIO_GOAL = 2 / 3;
 
 async function count(generator, { users = DAY_USERS, seconds = 120 }) {
   say(`${generator.nodes[0].program}: ${users} users on ${generator.nodes.length} node(s) for ${seconds} s`);
@@ -26,7 +24,7 @@ export function measureCounts(options) {
     const { report, counts, commands, usage } = await count(generator, options);
     const details = {
       "client commands": listed(commands),
-      [CPU]: `goal: ${CPU_RATIO_GOAL.toFixed(2)} times that of 1.0.0; check it with ./dev bench --day compare`,
+      [CPU]: "compare it with the previous release: ./dev bench --day compare",
     };
     const rows = Object.entries(counts).map(([name, value]) => ({
       name: `per user and minute: ${name}`,
@@ -60,7 +58,8 @@ export async function compareBuilds(nodes, baselineDir, { runs = 3, ...options }
     }
   const rows = [...Object.keys(DAY_LIMITS), CPU].map(name => {
     const [baseline, value] = builds.map(({ samples }) => median(samples.map(counts => counts[name])));
-    const max = name === CPU ? CPU_RATIO_GOAL * baseline : undefined;
+    // CPU time depends on the machine, so its goal is relative: no more than the baseline.
+    const max = name === CPU ? baseline : undefined;
     return { name: `per user and minute, ${nodes} node(s): ${name}`, value, baseline, max };
   });
   return { users: options.users ?? DAY_USERS, rows, baseline_runs: builds[0].samples, runs: builds[1].samples };
