@@ -141,6 +141,7 @@ export class FakeConversation {
       members: this.people.size || 2,
       ...this.row,
       head: this.log.length,
+      ...(this.pins.length > 0 && { has_pins: true }),
       unread: messages.filter(({ seq, from }) => seq > this.row.read && from !== user).length,
     };
   }

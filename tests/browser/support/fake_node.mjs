@@ -165,7 +165,7 @@ export class FakeNode {
     }
   }
 
-  #tellPeople({ op, user, users, conv, status, after = "", limit = 50 }) {
+  #tellPeople({ op, user, users, conv, replaces, status, after = "", limit = 50 }) {
     const row = name => ({ user: name, status: "online", last_seen: 0 });
     switch (op) {
       case "presence.set":
@@ -195,6 +195,7 @@ export class FakeNode {
       case "presence.get":
         return { presence: users.map(row) };
       case "presence.watch":
+        this.watched.delete(replaces);
         (users ?? [conv]).forEach(name => this.watched.add(name));
         return { presence: users?.map(row) };
       case "presence.unwatch":
