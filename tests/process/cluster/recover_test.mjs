@@ -1,7 +1,7 @@
 // Follows docs/guides/recover.md: two of three nodes are lost, and return later.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Album, succeeds } from "../files/album.mjs";
@@ -89,6 +89,7 @@ test("a symbolic link or a pipe in a surviving node's directory is neither read 
   const work = tempDir();
   t.after(() => node.remove().finally(() => rmSync(work, { recursive: true })));
   await node.stop();
+  mkdirSync(join(node.data, "files"));
   const outside = join(work, "outside");
   writeFileSync(outside, "secret");
   for (const path of ["caucus.lock", "db/LOG", "files/upload"].map(name => join(node.data, name)))

@@ -148,8 +148,10 @@ for (const release of releases) {
       });
       await joiner.stop();
       await joiner.up();
-      // Uploads stay on the first node's disk until an operator moves them.
-      const exchanges = logs.exchanges.filter(({ path }) => !path.startsWith("/api/v1/files/"));
+      // Only the first node serves files, until an operator moves them off its disk.
+      const exchanges = logs.exchanges.filter(
+        ({ path, body }) => !path.startsWith("/api/v1/files/") && body?.op !== "file.begin",
+      );
       await expectAnswers(joiner, { ...logs, exchanges });
     });
 
