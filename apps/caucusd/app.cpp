@@ -67,7 +67,7 @@ int refuse_to_start(std::string_view why) {
 int report_dry_run(const config& settings) {
   if (const auto valid = dry_run(settings); !valid)
     return refuse_to_start(valid.error());
-  std::cout << "The configuration is valid. Not checked: the database, port "
+  std::cout << "The configuration is valid. Not checked: stored data, port "
                "availability, file and backup storage, and remote services.\n"
             << "Resources: "
             << describe_sizing(settings.sizes, settings.allowed) << '\n';

@@ -9,9 +9,9 @@
 namespace caucus::node {
 
 /// Loads every file that `options` names, with the loaders that `node::start`
-/// uses, and checks the listen addresses and the data directory's permissions.
-/// Returns the first error. Opens no port and no database and writes nothing,
-/// so it is safe beside a running node.
+/// uses, and checks the listen addresses and the data directory's permissions
+/// and cluster version. Returns the first error. Opens no port and writes
+/// nothing, so it is safe beside a running node.
 ///
 /// A real start does not call this function, because a private key or secret
 /// may come from a pipe that can be read only once. Add every new startup check

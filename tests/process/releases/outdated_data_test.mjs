@@ -36,6 +36,7 @@ for (const { version, dir, clusterVersion } of releases.filter(one => one.cluste
       const before = contentsOf(path);
       expectRejection(await run(["--data", path, "--listen", `127.0.0.1:${await freePort()}`]));
       expectRejection(await run(["--data", path, "--repair"]));
+      expectRejection(await run(["--data", path, "--check-config"]));
       expectRejection(await caucus("admin", "recover", "--yes", "--survivor", path, "--data", recovered));
       assert.deepEqual(contentsOf(path), before);
     }
