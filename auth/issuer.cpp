@@ -63,11 +63,11 @@ bool is_for(const jwt_ptr& token, const std::string& audience) {
 
 /// Returns the token if one of the issuer's keys has signed it, else null.
 jwt_ptr open_with(const issuer& who, std::string_view token,
-                  const jwt_ptr& unchecked, token_refusal& refusal) {
-  refusal = {token_fault::signature,
-             "no key of issuer " + who.name
-               + " matches the token's `alg` and `kid`; check that the "
-                 "issuer's keys are up to date"};
+                  const jwt_ptr& unchecked, token_rejection& rejection) {
+  rejection = {token_fault::signature,
+               "no key of issuer " + who.name
+                 + " matches the token's `alg` and `kid`; check that the "
+                   "issuer's keys are up to date"};
   // Read the header directly: libjwt reports no algorithm for unverified
   // tokens.
   const auto kind = kind_named(jwt_get_header(unchecked.get(), "alg"));
@@ -79,11 +79,11 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
     auto found = decode_jwt(token, key.bytes, token.size());
     if (found && kind_named(jwt_alg_str(jwt_get_alg(found.get()))) == key.kind)
       return found;
-    refusal.why = "the key of issuer " + who.name
-                  + " does not match the token's signature";
+    rejection.why = "the key of issuer " + who.name
+                    + " does not match the token's signature";
   }
   if (kind && kind != signature_kind::hs256) // a JWKS URL has only public keys
-    refusal.jwks_url = who.jwks_url;
+    rejection.jwks_url = who.jwks_url;
   return nullptr;
 }
 
@@ -98,8 +98,8 @@ unix_ms time_in(const jwt_ptr& token, const char* claim) {
 
 /// Validates `aud`, `nbf`, `iat` and `exp`. The returned `why` is empty on
 /// success.
-token_refusal refusal_of_signed(const jwt_ptr& token, const issuer& who,
-                                unix_ms now) {
+token_rejection rejection_of_signed(const jwt_ptr& token, const issuer& who,
+                                    unix_ms now) {
   const auto its_token = "a token from " + who.name;
   if (!is_for(token, who.audience))
     return {token_fault::audience,
@@ -124,36 +124,36 @@ struct opened_token {
 /// Verifies an external token, except for its user claim.
 opened_token open_external(std::span<const issuer> issuers,
                            std::string_view token, std::size_t bytes_max,
-                           unix_ms now, token_refusal& refusal) {
-  const auto refuse = [&refusal](token_fault fault, std::string why) {
-    refusal = {fault, std::move(why)};
+                           unix_ms now, token_rejection& rejection) {
+  const auto reject = [&rejection](token_fault fault, std::string why) {
+    rejection = {fault, std::move(why)};
     return opened_token{};
   };
   const auto unchecked = decode_jwt(token, {}, bytes_max);
   if (!unchecked)
-    return refuse(token_fault::malformed, "the token is not a JWT");
+    return reject(token_fault::malformed, "the token is not a JWT");
   if (const auto typed = check_claim_types(unchecked); !typed)
-    return refuse(token_fault::malformed, "the token's `" + typed.error()
+    return reject(token_fault::malformed, "the token's `" + typed.error()
                                             + "` claim has the wrong type");
   const auto name = text_in(unchecked, "iss");
   if (name == own_issuer)
-    return refuse(
+    return reject(
       token_fault::signature,
       "the token was not signed with this cluster's signing key (token.key)");
   const auto who = std::ranges::find(issuers, name, &issuer::name);
   if (who == issuers.end())
-    return refuse(token_fault::issuer,
+    return reject(token_fault::issuer,
                   "no --jwt-issuer matches the token's `iss`");
   // `crit` lists mandatory extensions, and we support none (RFC 7515, 4.1.11).
   if (!json_in(&jwt_get_headers_json, unchecked, "crit").is_null())
-    return refuse(token_fault::malformed,
+    return reject(token_fault::malformed,
                   "the token has an unsupported `crit` header");
-  auto found = open_with(*who, token, unchecked, refusal);
+  auto found = open_with(*who, token, unchecked, rejection);
   if (!found)
     return {};
-  refusal = refusal_of_signed(found, *who, now);
-  return refusal.why.empty() ? opened_token{std::move(found), &*who}
-                             : opened_token{};
+  rejection = rejection_of_signed(found, *who, now);
+  return rejection.why.empty() ? opened_token{std::move(found), &*who}
+                               : opened_token{};
 }
 
 /// A shared secret must be at least as long as an HS256 signature (RFC 7518,
@@ -351,18 +351,18 @@ expected<void> check_claim_types(const jwt_ptr& token) {
 }
 
 errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
-                     unix_ms now, claims& out, token_refusal& refusal) {
+                     unix_ms now, claims& out, token_rejection& rejection) {
   const auto [found, who]
-    = open_external(issuers, token, limits::token_bytes_max, now, refusal);
+    = open_external(issuers, token, limits::token_bytes_max, now, rejection);
   if (!found)
-    return refusal.fault == token_fault::expired ? errc::token_expired
-                                                 : errc::bad_token;
+    return rejection.fault == token_fault::expired ? errc::token_expired
+                                                   : errc::bad_token;
   const auto user = text_in(found, who->user_claim.c_str());
   if (!valid_user_id(user)) {
-    refusal = {token_fault::user, '`' + who->user_claim + "` in a token from "
-                                    + who->name
-                                    + " is missing or is not a valid user id: "
-                                      "1 to 64 letters, digits and ._@|+=~-"};
+    rejection = {token_fault::user,
+                 '`' + who->user_claim + "` in a token from " + who->name
+                   + " is missing or is not a valid user id: "
+                     "1 to 64 letters, digits and ._@|+=~-"};
     return errc::bad_token;
   }
   const claim_set fields{json_in(&jwt_get_grants_json, found, nullptr).dump()};
@@ -370,8 +370,8 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   if (allowed && who->user_claim == "email")
     allowed = check_email_verified(who->rules, fields, who->user_claim);
   if (!allowed) {
-    refusal = {token_fault::user,
-               "a token from " + who->name + ": " + allowed.error()};
+    rejection = {token_fault::user,
+                 "a token from " + who->name + ": " + allowed.error()};
     return errc::bad_token;
   }
   out = {user_id{user},
@@ -382,13 +382,13 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
   return errc::none;
 }
 
-expected<std::string, token_refusal>
+expected<std::string, token_rejection>
 verified_claims(const issuer& who, std::string_view token, unix_ms now) {
-  token_refusal refusal;
+  token_rejection rejection;
   const auto found
-    = open_external({&who, 1}, token, token.size(), now, refusal).token;
+    = open_external({&who, 1}, token, token.size(), now, rejection).token;
   if (!found)
-    return unexpected{std::move(refusal)};
+    return unexpected{std::move(rejection)};
   return json_in(&jwt_get_grants_json, found, nullptr).dump();
 }
 

@@ -70,14 +70,14 @@ struct issuer {
 
 /// Verifies a token from one of `issuers`: format, algorithm, signature,
 /// audience, user and validity period. Returns errc::none and fills `out`, or
-/// returns bad_token or token_expired and fills `refusal`.
+/// returns bad_token or token_expired and fills `rejection`.
 [[nodiscard]] errc verify_external(const std::vector<issuer>& issuers,
                                    std::string_view token, unix_ms now,
-                                   claims& out, token_refusal& refusal);
+                                   claims& out, token_rejection& rejection);
 
 /// Like `verify_external`, but checks neither the user nor the token size.
 /// Returns all claims as JSON.
-[[nodiscard]] expected<std::string, token_refusal>
+[[nodiscard]] expected<std::string, token_rejection>
 verified_claims(const issuer& who, std::string_view token, unix_ms now);
 
 /// The current list of issuers. Thread safe: a reload replaces the whole list.

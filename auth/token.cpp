@@ -110,19 +110,19 @@ struct token_authority::grants {
 
 token_authority::token_authority(std::string secret_bytes,
                                  std::shared_ptr<const issuer_registry> others,
-                                 std::shared_ptr<token_refusals> refusals,
+                                 std::shared_ptr<token_rejections> rejections,
                                  std::shared_ptr<key_registry> keys)
   : token_authority(
     std::make_shared<key_ring>(secret_bytes), [] { return false; },
-    std::move(others), std::move(refusals), std::move(keys)) {}
+    std::move(others), std::move(rejections), std::move(keys)) {}
 
 token_authority::token_authority(std::shared_ptr<const key_ring> ring,
                                  std::function<bool()> is_cut_off,
                                  std::shared_ptr<const issuer_registry> others,
-                                 std::shared_ptr<token_refusals> refusals,
+                                 std::shared_ptr<token_rejections> rejections,
                                  std::shared_ptr<key_registry> keys)
   : ring_(std::move(ring)), is_cut_off_(std::move(is_cut_off)),
-    others_(std::move(others)), refusals_(std::move(refusals)),
+    others_(std::move(others)), rejections_(std::move(rejections)),
     keys_(std::move(keys)) {}
 
 unix_ms token_authority::newest_key_id() const {
@@ -196,15 +196,16 @@ errc token_authority::verify_other(std::string_view token, unix_ms now,
                                    claims& out, issuer_keys keys) const {
   static const std::vector<issuer> nobody;
   const auto others = others_ ? others_->get() : nullptr;
-  token_refusal refusal;
+  token_rejection rejection;
   const auto code
-    = verify_external(others ? *others : nobody, token, now, out, refusal);
-  if (keys == issuer_keys::cached && !refusal.jwks_url.empty()) {
-    out.stale_jwks_url = std::move(refusal.jwks_url);
+    = verify_external(others ? *others : nobody, token, now, out, rejection);
+  if (keys == issuer_keys::cached && !rejection.jwks_url.empty()) {
+    out.stale_jwks_url = std::move(rejection.jwks_url);
     return errc::unavailable;
   }
-  return code == errc::none ? code
-                            : note(code, refusal.fault, std::move(refusal.why));
+  return code == errc::none
+           ? code
+           : note(code, rejection.fault, std::move(rejection.why));
 }
 
 errc token_authority::verify_key(std::string_view text, unix_ms now,
@@ -342,7 +343,7 @@ token_authority::decrypt(std::string_view box) const {
   return std::nullopt;
 }
 
-errc token_authority::refuse(errc verdict) const {
+errc token_authority::reject(errc verdict) const {
   if (without_reason(verdict) == errc::bad_token)
     return note(verdict, token_fault::ended,
                 "the token was revoked by a logout or a password change");
@@ -358,8 +359,8 @@ errc token_authority::refuse(errc verdict) const {
 
 errc token_authority::note(errc code, token_fault fault,
                            std::string why) const {
-  if (refusals_)
-    refusals_->add({fault, std::move(why)});
+  if (rejections_)
+    rejections_->add({fault, std::move(why)});
   return code;
 }
 
@@ -477,23 +478,23 @@ expected<void> store_secret(const std::filesystem::path& file,
 }
 
 expected<std::string> load_secret(const std::filesystem::path& file) {
-  const auto refuse = [&file](std::string_view problem) {
+  const auto reject = [&file](std::string_view problem) {
     return unexpected{failure(file, problem)};
   };
   const fd in{::open(file.c_str(), O_RDONLY | O_CLOEXEC)};
   struct stat info {};
   if (in.raw() < 0 || ::fstat(in.raw(), &info) != 0)
-    return refuse(std::strerror(errno));
+    return reject(std::strerror(errno));
   if ((info.st_mode & 077) != 0)
-    return refuse("is accessible to other users; run chmod 600 on it");
+    return reject("is accessible to other users; run chmod 600 on it");
   const auto size = static_cast<std::size_t>(info.st_size);
   if (!key_ring::has_valid_size(size))
-    return refuse("has an invalid size (expected 32 bytes, plus 48 per "
+    return reject("has an invalid size (expected 32 bytes, plus 48 per "
                   "rotation); it is damaged or was not created by Caucus");
   std::string bytes(size, '\0');
   if (::read(in.raw(), bytes.data(), size) != info.st_size
       || !key_ring{}.merge(bytes))
-    return refuse("is damaged");
+    return reject("is damaged");
   return bytes;
 }
 

@@ -88,13 +88,14 @@ enum class issuer_keys : std::uint8_t { cached, refreshed };
 /// a few microseconds.
 class token_authority {
 public:
-  /// `others`: external issuers whose tokens are also accepted. `refusals`:
+  /// `others`: external issuers whose tokens are also accepted. `rejections`:
   /// receives the reason for each rejected token. `keys`: the API keys. All
   /// three may be null.
   explicit token_authority(std::string secret_bytes,
                            std::shared_ptr<const issuer_registry> others
                            = nullptr,
-                           std::shared_ptr<token_refusals> refusals = nullptr,
+                           std::shared_ptr<token_rejections> rejections
+                           = nullptr,
                            std::shared_ptr<key_registry> keys = nullptr);
 
   /// Uses a shared key ring that changes on signing key rotation. `is_cut_off`
@@ -104,7 +105,7 @@ public:
   token_authority(std::shared_ptr<const key_ring> ring,
                   std::function<bool()> is_cut_off,
                   std::shared_ptr<const issuer_registry> others = nullptr,
-                  std::shared_ptr<token_refusals> refusals = nullptr,
+                  std::shared_ptr<token_rejections> rejections = nullptr,
                   std::shared_ptr<key_registry> keys = nullptr);
 
   [[nodiscard]] unix_ms newest_key_id() const;
@@ -146,7 +147,7 @@ public:
   /// Records why the user's shard rejected a correctly signed token: bad_token,
   /// forbidden (the account belongs to another issuer) or user_not_found.
   /// Returns the error code for the client.
-  errc refuse(errc verdict) const;
+  errc reject(errc verdict) const;
 
   /// Returns errc::none for an operator token or an admin API key, and
   /// errc::forbidden for any other API key or user token, regardless of the
@@ -191,7 +192,7 @@ private:
   std::shared_ptr<const key_ring> ring_;
   std::function<bool()> is_cut_off_;
   std::shared_ptr<const issuer_registry> others_;
-  std::shared_ptr<token_refusals> refusals_;
+  std::shared_ptr<token_rejections> rejections_;
   std::shared_ptr<key_registry> keys_;
 };
 

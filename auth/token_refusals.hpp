@@ -33,7 +33,7 @@ inline constexpr std::array<std::string_view, 11> token_fault_names{
   "malformed", "iss",  "signature", "aud",   "user", "nbf",
   "exp",       "role", "ended",     "owner", "key"};
 
-struct token_refusal {
+struct token_rejection {
   token_fault fault = token_fault::malformed;
   /// The log message. It may quote configuration options, but never the token,
   /// whose contents an attacker controls.
@@ -43,17 +43,17 @@ struct token_refusal {
 };
 
 /// Counts rejected tokens and passes each reason to a listener. Thread safe.
-class token_refusals {
+class token_rejections {
 public:
-  using listener = std::function<void(const token_refusal&)>;
+  using listener = std::function<void(const token_rejection&)>;
 
-  explicit token_refusals(listener say = {}) : say_(std::move(say)) {}
+  explicit token_rejections(listener say = {}) : say_(std::move(say)) {}
 
-  void add(const token_refusal& refusal) {
-    counts_[static_cast<std::size_t>(refusal.fault)].fetch_add(
+  void add(const token_rejection& rejection) {
+    counts_[static_cast<std::size_t>(rejection.fault)].fetch_add(
       1, std::memory_order_relaxed);
     if (say_)
-      say_(refusal);
+      say_(rejection);
   }
 
   [[nodiscard]] std::uint64_t count(token_fault fault) const noexcept {

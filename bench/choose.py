@@ -124,20 +124,20 @@ class Person:
                 json.dumps(body),
                 {"Content-Type": "application/json", "Authorization": "Bearer " + self.token},
             )
-            answer = self.link.getresponse()
-            body = json.loads(answer.read())
+            response = self.link.getresponse()
+            body = json.loads(response.read())
         except (OSError, ValueError, http.client.HTTPException):
             self.link = None
             raise
-        if answer.status >= 400:
+        if response.status >= 400:
             raise Refused(body)
         return body
 
     def ask(self, op, **fields):
-        (answer,) = self.post("commands", [{"op": op, **fields}])
-        if "ok" not in answer:
-            raise Refused(answer)
-        return answer["ok"]
+        (response,) = self.post("commands", [{"op": op, **fields}])
+        if "ok" not in response:
+            raise Refused(response)
+        return response["ok"]
 
     @staticmethod
     def retry(action, seconds=20):

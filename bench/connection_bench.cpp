@@ -57,9 +57,9 @@ private:
 void send_through_connection(benchmark::State& state) {
   greeted_connection client;
   for (auto _ : state) {
-    const auto& answer = client.send_frame(sample_send);
-    if (!answer.starts_with(R"({"re":7,"ok":)")) {
-      state.SkipWithError(("unexpected response: " + answer).c_str());
+    const auto& response = client.send_frame(sample_send);
+    if (!response.starts_with(R"({"re":7,"ok":)")) {
+      state.SkipWithError(("unexpected response: " + response).c_str());
       break;
     }
   }

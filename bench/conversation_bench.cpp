@@ -21,9 +21,9 @@ void post_messages(benchmark::State& state) {
   node.disk->add_user("bob");
   node.disk->add_group(conv.value(), {"ann", "bob"});
   const auto post = [&](std::uint64_t number) {
-    const auto answer
+    const auto response
       = node.ask_conv("ann", conv, test::message(conv, std::to_string(number)));
-    if (!answer)
+    if (!response)
       state.SkipWithError("a message was rejected");
   };
   std::uint64_t posted = 0;

@@ -92,7 +92,7 @@ public:
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_conversation&) { return conv_snapshot{}; },
       [](const list_events&) { return frame::reply{frame::event_page{}}; },
-      [](const webhook_call&) { return webhook_answer{}; },
+      [](const webhook_call&) { return webhook_response{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },
       [](const read_user_logins&) { return user_logins{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },

@@ -36,7 +36,7 @@ void batch_commands(benchmark::State& state) {
   const auto command = std::make_shared<const std::string>(200, 'x');
   proposal_batch<std::uint64_t> batch;
   std::uint64_t index = 0;
-  std::uint64_t answered = 0;
+  std::uint64_t responded = 0;
   for (auto _ : state) {
     for (std::size_t i = 0; i < count; ++i)
       batch.add(command, i);
@@ -47,9 +47,9 @@ void batch_commands(benchmark::State& state) {
     }
     for (auto i = first; i <= index; ++i)
       batch.applied(log_index{i},
-                    [&](std::uint64_t, std::size_t) { ++answered; });
+                    [&](std::uint64_t, std::size_t) { ++responded; });
   }
-  if (answered != static_cast<std::uint64_t>(state.iterations()) * count)
+  if (responded != static_cast<std::uint64_t>(state.iterations()) * count)
     state.SkipWithError("some commands got no response");
   state.SetItemsProcessed(state.iterations() * state.range(0));
 }

@@ -14,7 +14,7 @@ import { parallel, rest } from "../tests/process/lib/wait.mjs";
 const WebSocket = createRequire(new URL("../tests/process/", import.meta.url))("ws");
 const results = process.argv[2];
 const [count, seconds] = process.argv.slice(3).map(Number);
-const [rate, word, streamsPerWriter, unansweredMax] = [30, "a word, ", 50, 5];
+const [rate, word, streamsPerWriter, pendingMax] = [30, "a word, ", 50, 5];
 const delays = []; // from a word's scheduled send time until the reader receives it
 const counts = { appends: 0, refused: 0, events: 0 };
 let start;
@@ -44,7 +44,7 @@ async function openStream(node, service, number) {
       delays.push(performance.now() - start - phase - (heard++ * 1000) / rate);
   });
   const { seq } = await service.send(conv, "", { stream: true });
-  return { conv, seq, phase, sent: 0, confirmed: 0, unanswered: 0, isRefused: false };
+  return { conv, seq, phase, sent: 0, confirmed: 0, unanswered: 0, isRejected: false };
 }
 
 /// Connects a backend with its own API key. Returns a function that sends the words that are due.
@@ -63,13 +63,13 @@ async function openWriter(node, first) {
     if (err && !err.retry && err.code !== "gap") throw new Error(err.text);
     if (ok) stream.confirmed = ok.length / word.length;
     else ++counts.refused; // the node is overloaded
-    stream.isRefused ||= !ok;
-    if (--stream.unanswered === 0) Object.assign(stream, { sent: stream.confirmed, isRefused: false });
+    stream.isRejected ||= !ok;
+    if (--stream.unanswered === 0) Object.assign(stream, { sent: stream.confirmed, isRejected: false });
   });
   return () => {
     const appends = streams.flatMap((stream, rid) => {
       const due = Math.ceil(((performance.now() - start - stream.phase) * rate) / 1000);
-      if (stream.sent >= Math.min(due, seconds * rate) || stream.isRefused || stream.unanswered >= unansweredMax)
+      if (stream.sent >= Math.min(due, seconds * rate) || stream.isRejected || stream.unanswered >= pendingMax)
         return [];
       ++stream.unanswered;
       return {

@@ -46,12 +46,12 @@ void disk_health::check_latency(const disk_facts& seen, mono_ms now) noexcept {
 
 void disk_health::check_free_space(std::uint64_t free) noexcept {
   const auto quarter = min_free_ / 4;
-  const auto refuses = space_level_ != disk_space_level::enough;
+  const auto rejects = space_level_ != disk_space_level::enough;
   const auto floor = std::min(quarter, limits::free_bytes_min);
   if (free
       < floor + (space_level_ == disk_space_level::exhausted ? floor / 4 : 0))
     space_level_ = disk_space_level::exhausted;
-  else if (free < min_free_ + (refuses ? quarter : 0))
+  else if (free < min_free_ + (rejects ? quarter : 0))
     space_level_ = disk_space_level::low;
   else
     space_level_ = disk_space_level::enough;

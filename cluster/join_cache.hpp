@@ -23,7 +23,7 @@ public:
   find(std::uint64_t attempt, std::optional<node_id> wanted) const {
     if (const auto i = admitted_.find(attempt); i != admitted_.end())
       return apply_result{.content = admission_result{i->second}};
-    if (refused_.contains({attempt, wanted}))
+    if (rejected_.contains({attempt, wanted}))
       return apply_result{.error = errc::node_taken};
     return std::nullopt;
   }
@@ -34,9 +34,9 @@ public:
         admitted != nullptr && attempt != 0) {
       admitted_[attempt] = admitted->node; // at most one per node id
     } else if (said.error == errc::node_taken) {
-      if (refused_.size() >= limits::node_count_max)
-        refused_.clear(); // evicted requests are simply proposed again
-      refused_.insert({attempt, wanted});
+      if (rejected_.size() >= limits::node_count_max)
+        rejected_.clear(); // evicted requests are simply proposed again
+      rejected_.insert({attempt, wanted});
     }
   }
 
@@ -47,7 +47,7 @@ public:
 
 private:
   std::map<std::uint64_t, node_id> admitted_;
-  std::set<std::pair<std::uint64_t, std::optional<node_id>>> refused_;
+  std::set<std::pair<std::uint64_t, std::optional<node_id>>> rejected_;
 };
 
 } // namespace caucus::cluster

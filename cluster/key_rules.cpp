@@ -25,7 +25,8 @@ std::string encode_key(const service_key& key) {
   return to_bytes(fields); // adds the struct's length prefix
 }
 
-refusal validate_rotation(const service_key& stored, const service_key& given) {
+rejection validate_rotation(const service_key& stored,
+                            const service_key& given) {
   if (stored.old_secrets.size() >= limits::old_secrets_max)
     return {errc::too_large, "retire the key's old secrets first"};
   if (given.expires_ms == 0 && stored.expires_ms != 0
@@ -63,15 +64,15 @@ set_setting change_key(admin_op op, const service_key& given,
   return {setting_of(key.name), encode_key(key), encode_key(stored)};
 }
 
-refusal validate_key_change(admin_op op, const service_key& key,
-                            const cluster_map& map) {
+rejection validate_key_change(admin_op op, const service_key& key,
+                              const cluster_map& map) {
   const auto stored = std::ranges::find(map.keys, key.name, &service_key::name);
   const bool exists = stored != map.keys.end();
   if (exists && op == admin_op::rotate_key)
     return validate_rotation(*stored, key);
   if (op != admin_op::add_key)
-    return exists ? refusal{}
-                  : refusal{errc::user_not_found, "there is no such API key"};
+    return exists ? rejection{}
+                  : rejection{errc::user_not_found, "there is no such API key"};
   if (!valid_own_name(key.name))
     return {errc::bad_request,
             "an API key name must have 1 to 64 characters from a-z 0-9 _ . - "

@@ -23,8 +23,8 @@ namespace caucus::cluster {
                                      const cluster_map& map);
 
 /// Validates an API key operation, using `key.created_ms` as the current time.
-[[nodiscard]] refusal validate_key_change(admin_op op, const service_key& key,
-                                          const cluster_map& map);
+[[nodiscard]] rejection validate_key_change(admin_op op, const service_key& key,
+                                            const cluster_map& map);
 
 /// Returns a command that updates the last-used day of the first API key whose
 /// stored day is out of date. `used` holds the usage that nodes have reported.

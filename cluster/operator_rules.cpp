@@ -11,7 +11,7 @@ namespace caucus::cluster {
 namespace {
 
 /// Rejects the operation if there is no other active node.
-refusal refuse_if_last_active(const operator_facts& facts) {
+rejection reject_if_last_active(const operator_facts& facts) {
   const auto active = active_nodes(facts.map);
   if (std::ranges::any_of(active,
                           [&](node_id one) { return one != facts.node; }))
@@ -32,7 +32,7 @@ bool needs(const placement_row& row, const operator_facts& facts) {
 
 /// Rejects the removal of a dead node while any shard has no leader, because
 /// that shard may need the node's replica.
-refusal refuse_if_leaderless(const operator_facts& facts) {
+rejection reject_if_leaderless(const operator_facts& facts) {
   if (facts.led)
     for (const auto& row : facts.map.placement)
       if (!facts.led(row.shard))
@@ -42,7 +42,7 @@ refusal refuse_if_leaderless(const operator_facts& facts) {
   return {};
 }
 
-refusal may_remove_running(const operator_facts& facts) {
+rejection may_remove_running(const operator_facts& facts) {
   if (is_active(facts.map, facts.node))
     return {errc::conflict,
             node_label(facts.node) + " is active: drain it first"};
@@ -58,20 +58,20 @@ refusal may_remove_running(const operator_facts& facts) {
   return {};
 }
 
-refusal may_remove_dead(const operator_facts& facts) {
+rejection may_remove_dead(const operator_facts& facts) {
   for (const auto& row : facts.map.placement)
     if (needs(row, facts))
       return {errc::conflict, "shard " + std::to_string(row.shard.value())
                                 + " has no quorum without "
                                 + node_label(facts.node)};
-  if (auto no = refuse_if_leaderless(facts); no.code != errc::none)
+  if (auto no = reject_if_leaderless(facts); no.code != errc::none)
     return no;
-  return refuse_if_last_active(facts);
+  return reject_if_last_active(facts);
 }
 
 } // namespace
 
-refusal validate_admin_op(admin_op op, const operator_facts& facts) {
+rejection validate_admin_op(admin_op op, const operator_facts& facts) {
   const auto* row = find_node(facts.map, facts.node);
   // A node that self-healing has replaced holds no replicas, and only the state
   // machine still has a record of it.
@@ -82,7 +82,7 @@ refusal validate_admin_op(admin_op op, const operator_facts& facts) {
   if (row->state == node_state::removed)
     return {errc::node_not_found, node_label(facts.node) + " was removed"};
   switch (op) {
-    case admin_op::drain: return refuse_if_last_active(facts);
+    case admin_op::drain: return reject_if_last_active(facts);
     case admin_op::undrain: return {};
     case admin_op::remove:
       return facts.up ? may_remove_running(facts) : may_remove_dead(facts);

@@ -60,7 +60,7 @@ struct operator_facts {
 };
 
 /// Why a command is rejected. `code` is `errc::none` if the command is allowed.
-struct refusal {
+struct rejection {
   errc code = errc::none;
   std::string text{};
 };
@@ -73,7 +73,7 @@ struct refusal {
 ///   otherwise a shard may still need the node's data. Checking the planned
 ///   placement is not enough, because the old node still holds the data while a
 ///   replica moves.
-[[nodiscard]] refusal validate_admin_op(admin_op op,
-                                        const operator_facts& facts);
+[[nodiscard]] rejection validate_admin_op(admin_op op,
+                                          const operator_facts& facts);
 
 } // namespace caucus::cluster

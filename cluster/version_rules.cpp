@@ -41,8 +41,8 @@ version_number highest_version(const node_formats& programs) {
   return highest;
 }
 
-refusal validate_upgrade(const cluster_map& map, const node_formats& programs,
-                         const std::function<bool(node_id)>& is_up) {
+rejection validate_upgrade(const cluster_map& map, const node_formats& programs,
+                           const std::function<bool(node_id)>& is_up) {
   const auto wanted = highest_version(programs);
   for (const auto& row : map.nodes) {
     if (row.state == node_state::removed)

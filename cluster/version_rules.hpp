@@ -32,7 +32,7 @@ using node_formats = std::map<node_id, program_format>;
 /// Checks whether the cluster version may be raised to `highest_version`. Every
 /// node must be up and support that version, because a node that is down might
 /// return with an older binary.
-[[nodiscard]] refusal
+[[nodiscard]] rejection
 validate_upgrade(const cluster_map& map, const node_formats& programs,
                  const std::function<bool(node_id)>& is_up);
 

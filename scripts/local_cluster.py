@@ -29,7 +29,7 @@ NODES_MAX = 9
 # The smallest cluster that keeps its quorum when one node fails.
 NODES_FOR_A_FAULT = 3
 START_TIMEOUT_S = 300
-ANSWER_TIMEOUT_S = 2
+RESPONSE_TIMEOUT_S = 2
 START_POLL_S = 0.2
 TABLE_POLL_S = 1
 SAFE = "healthy: the cluster tolerates the failure of any one node"
@@ -109,7 +109,7 @@ class Node:
         return news
 
     def answers(self, path):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=ANSWER_TIMEOUT_S)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=RESPONSE_TIMEOUT_S)
         try:
             connection.request("GET", path)
             return connection.getresponse().status == 200
@@ -135,7 +135,7 @@ class Node:
                     ],
                     capture_output=True,
                     check=False,
-                    timeout=ANSWER_TIMEOUT_S,
+                    timeout=RESPONSE_TIMEOUT_S,
                 ).stdout
             )
             return status if "nodes" in status else None
@@ -267,7 +267,7 @@ class Cluster:
             self.nodes.append(node)
         if node.process:
             try:
-                node.process.wait(ANSWER_TIMEOUT_S)  # the node may be exiting right now
+                node.process.wait(RESPONSE_TIMEOUT_S)  # the node may be exiting right now
             except subprocess.TimeoutExpired:
                 return
             self.screen.show(node.read_news())

@@ -250,10 +250,10 @@ private:
 /// all further values are zero, so callers need only one final check.
 class decoder {
 public:
-  /// With `refuses_unknown`, unknown trailing fields are an error unless all
+  /// With `rejects_unknown`, unknown trailing fields are an error unless all
   /// their bytes are 0, which is how default values are encoded.
-  explicit decoder(std::string_view bytes, bool refuses_unknown = false)
-    : rest_(bytes), refuses_unknown_(refuses_unknown) {}
+  explicit decoder(std::string_view bytes, bool rejects_unknown = false)
+    : rest_(bytes), rejects_unknown_(rejects_unknown) {}
 
   /// Decodes into `x`, which must be default-constructed, because fields
   /// missing from the input are left unchanged.
@@ -270,7 +270,7 @@ public:
     } else if constexpr (requires { typename T::types; }) { // large_variant
       get_alternative(x, typename T::types{});
     } else {
-      decoder fields{get_bytes(), refuses_unknown_};
+      decoder fields{get_bytes(), rejects_unknown_};
       fields.get_fields(x);
       if (!fields.ok())
         fail();
@@ -382,7 +382,7 @@ private:
   template <std::size_t First = 0, class T>
   void get_fields(T& x) {
     with_fields(x, field_reader<First>{*this});
-    if (refuses_unknown_ && rest_.find_first_not_of('\0') != rest_.npos)
+    if (rejects_unknown_ && rest_.find_first_not_of('\0') != rest_.npos)
       fail();
     rest_ = {}; // skip unknown fields from a newer version
   }
@@ -438,7 +438,7 @@ private:
   }
 
   std::string_view rest_;
-  bool refuses_unknown_;
+  bool rejects_unknown_;
   bool ok_ = true;
 };
 

@@ -135,8 +135,8 @@ export function whySessionEnded({ token }) {
 
 /** Returns an explanation if `session` ended because of a password reset or account deletion, and otherwise null. */
 export async function accountNoticeFor(session) {
-  const refusal = await whySessionEnded(session);
-  return refusal?.reason ? errorText(refusal) : null;
+  const rejection = await whySessionEnded(session);
+  return rejection?.reason ? errorText(rejection) : null;
 }
 
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */

@@ -34,7 +34,7 @@ import { Written } from "./state/written.js";
 
 /** Retry interval for token requests. The host page may not be listening yet, or its backend may have failed. */
 const ASK_AGAIN_MS = 3000;
-const REFUSED_PAUSE_MS = 60_000;
+const REJECTED_PAUSE_MS = 60_000;
 /** How much of the iframe must be in the viewport, in CSS pixels, for its messages to count as seen. */
 const VISIBLE_HEIGHT_MIN = 200;
 
@@ -82,29 +82,29 @@ function storageOf(user) {
 /** Requests a token from the host page, and repeats the request until one arrives. */
 class Question {
   #timer = null;
-  #answer = null;
+  #response = null;
   #resolve = null;
 
   get isOpen() {
-    return this.#answer !== null;
+    return this.#response !== null;
   }
 
   /** Asks the host page for a token, and resolves with that token. */
   ask(question) {
-    this.#answer ??= new Promise(resolve => {
+    this.#response ??= new Promise(resolve => {
       const post = () => parent.postMessage({ caucus: question }, PAGE_ORIGIN);
       this.#resolve = resolve;
       this.#timer = setInterval(post, ASK_AGAIN_MS);
       post();
     });
-    return this.#answer;
+    return this.#response;
   }
 
   /** Stops asking the host page for a token. If `token` is omitted, the promise from `ask` never resolves. */
   close(token) {
     clearInterval(this.#timer);
     if (token) this.#resolve?.(token);
-    this.#answer = this.#resolve = null;
+    this.#response = this.#resolve = null;
   }
 }
 
@@ -200,7 +200,7 @@ function makeClient(token, written, signal) {
     reportedCodes.add(error.code);
   });
   // The server rejected several tokens in a row, so pause before trying again.
-  client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REFUSED_PAUSE_MS));
+  client.on("unauthorized", () => setTimeout(() => signal.aborted || client.connect(), REJECTED_PAUSE_MS));
   signal.addEventListener("abort", () => client.close());
   return client;
 }

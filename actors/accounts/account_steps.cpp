@@ -79,8 +79,8 @@ void account_steps::announce_profile(const user_id& user) {
   ask(self_, services_->actors.router, profile_changed{user}).detach();
 }
 
-task<admin_answer> account_steps::change_setup(std::string_view before,
-                                               std::string_view after) {
+task<admin_response> account_steps::change_setup(std::string_view before,
+                                                 std::string_view after) {
   admin_call call;
   call.op = admin_op::change_setup;
   call.setting_before = before;

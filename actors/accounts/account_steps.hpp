@@ -13,21 +13,22 @@ namespace caucus {
 
 /// Builds an error response. An empty `text` selects the default message for
 /// `code`.
-[[nodiscard]] inline net::account_answer
-account_refusal(errc code, std::string_view text = {}) {
-  net::account_answer result;
+[[nodiscard]] inline net::account_response
+account_rejection(errc code, std::string_view text = {}) {
+  net::account_response result;
   result.error = code;
   result.text = text.empty() ? describe(code) : text;
   return result;
 }
 
-[[nodiscard]] inline net::account_answer account_success(const user_id& user) {
-  net::account_answer result;
+[[nodiscard]] inline net::account_response
+account_success(const user_id& user) {
+  net::account_response result;
   result.user = user;
   return result;
 }
 
-using account_task = task<net::account_answer>;
+using account_task = task<net::account_response>;
 
 /// The operations shared by the accounts actor's request handlers. Requests to
 /// other actors are retried on transient errors.
@@ -46,7 +47,7 @@ public:
   [[nodiscard]] link_context links() const { return {self_, services_}; }
 
   template <class Message>
-  task<answer_t<router_actor, Message>>
+  task<response_t<router_actor, Message>>
   ask_router(Message message, retry_kind kind = retry_kind::idempotent) {
     return ask_with_retries(self_, services_->actors.router, std::move(message),
                             retry_policy{mono_now(self_), kind});
@@ -91,8 +92,8 @@ public:
   /// Changes the state of the one-time setup link (`setting_setup`) by
   /// compare-and-swap. Fails with errc::conflict if the current state is
   /// neither `before` nor `after`.
-  task<admin_answer> change_setup(std::string_view before,
-                                  std::string_view after);
+  task<admin_response> change_setup(std::string_view before,
+                                    std::string_view after);
 
 private:
   task<> check_sessions_after_commit(user_id user);

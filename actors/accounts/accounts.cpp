@@ -56,10 +56,10 @@ public:
   }
 };
 
-net::account_answer refuse_password(password_queue::verdict checked) {
+net::account_response reject_password(password_queue::verdict checked) {
   if (checked.wait_ms == 0)
-    return account_refusal(errc::bad_credentials);
-  auto result = account_refusal(
+    return account_rejection(errc::bad_credentials);
+  auto result = account_rejection(
     errc::rate_limited, "Too many incorrect passwords. Try again in a moment.");
   result.retry_after_ms = static_cast<std::uint32_t>(checked.wait_ms);
   return result;
@@ -69,9 +69,10 @@ class accounts_state : actor_scoped {
   /// Defined before `make_behavior`, which needs the deduced return type.
   template <class Request>
   auto handler() {
-    return [this](const Request& request) -> caf::result<net::account_answer> {
-      return respond_with(self_, on(request));
-    };
+    return
+      [this](const Request& request) -> caf::result<net::account_response> {
+        return respond_with(self_, on(request));
+      };
   }
 
 public:
@@ -140,7 +141,7 @@ private:
     row.now_ms = services_->now();
     const bool is_created = AWAIT(steps_.create_account(row));
     co_return is_created ? account_success(user)
-                         : account_refusal(errc::user_exists);
+                         : account_rejection(errc::user_exists);
   }
 
   struct password_holder {
@@ -167,7 +168,7 @@ private:
     const auto& who = request.who;
     const auto holder = AWAIT(check_password(who));
     if (!holder.checked.is_right)
-      co_return refuse_password(holder.checked);
+      co_return reject_password(holder.checked);
     const auto& row = holder.credentials;
     if (auth::needs_rehash(row.password_hash))
       renew_hash(row, who).detach(); // on failure, the next login retries
@@ -189,7 +190,7 @@ private:
   account_task on(change_second_factor message) {
     const auto holder = AWAIT(check_password(message.request));
     if (!holder.checked.is_right)
-      co_return refuse_password(holder.checked);
+      co_return reject_password(holder.checked);
     co_return AWAIT(
       change_own_second_factor(steps_, holder.credentials, message.request));
   }
@@ -245,14 +246,14 @@ private:
     if (needs_resolving(who)) {
       const auto resolved = AWAIT_RESULT(resolve_jwt(steps_.links(), who));
       if (!resolved)
-        co_return error_with(tokens.refuse(code_of(resolved)));
+        co_return error_with(tokens.reject(code_of(resolved)));
       who = *resolved;
     }
     const auto credentials = AWAIT_RESULT(steps_.require_credentials(who.user));
     if (!credentials)
-      co_return error_with(tokens.refuse(code_of(credentials)));
+      co_return error_with(tokens.reject(code_of(credentials)));
     if (!credentials->tokens.allows(who.token))
-      co_return error_with(tokens.refuse(
+      co_return error_with(tokens.reject(
         credentials->tokens.issuer == who.token.issuer ? errc::bad_token
                                                        : errc::forbidden));
     const bool must_enroll = AWAIT(lacks_second_factor(steps_, *credentials));
@@ -300,14 +301,14 @@ private:
                            "this token cannot be renewed here: request a new "
                            "token from its issuer");
     const auto check = second_factor_check::of_token(who.credentials, who);
-    auto answer
+    auto response
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
     // Check the old token's signing key after issuing the new token, in case
     // that key was revoked meanwhile. Otherwise an attacker could exchange a
     // token forged with a stolen key for one signed with the new key.
     if (steps_.tokens().has_key_ended(who.key_id, services_->now()))
       co_return error_with(errc::bad_token);
-    co_return answer;
+    co_return response;
   }
 
   account_task on(change_password request) {
@@ -320,7 +321,7 @@ private:
     const auto checked = AWAIT(steps_.passwords().check(
       user, who.credentials.password_hash, request.password));
     if (!checked.is_right)
-      co_return refuse_password(checked);
+      co_return reject_password(checked);
     const auto profile = AWAIT(steps_.read_user(who.user));
     if (const auto valid = auth::validate_password(
           request.new_password, who.user.value(), profile.name);
@@ -346,7 +347,7 @@ private:
     const auto who = AWAIT(authenticate(request.token));
     const auto row = AWAIT(steps_.read_user(who.user));
     co_return row.is_operator ? account_success(row.user)
-                              : account_refusal(errc::forbidden);
+                              : account_rejection(errc::forbidden);
   }
 
   accounts_actor::pointer self_;

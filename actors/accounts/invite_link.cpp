@@ -22,15 +22,15 @@ account_task create_invited_account(account_steps& steps, invite_row invite,
                      reserve_invite{invite.code, use, steps.services().now()}));
   const auto created = AWAIT_RESULT(steps.create_account(row));
   const auto code = created && !*created ? errc::user_exists : code_of(created);
-  auto answer
-    = code == errc::none ? account_success(row.user) : account_refusal(code);
+  auto response
+    = code == errc::none ? account_success(row.user) : account_rejection(code);
   if (code == errc::none && invite.has_group()) {
     // The account exists, so registration succeeds even if joining the invite's
     // group fails.
     const auto joined = AWAIT_RESULT(steps.ask_router(
       conv_call{invite.conv, row.user, {}, frame::invite_accept{invite.code}}));
     if (joined)
-      answer.conv = invite.conv;
+      response.conv = invite.conv;
   } else if (created || code == errc::unavailable || code == errc::overloaded) {
     // It is known whether the account was created, so confirm or release the
     // reserved use of the invite link. If this commit fails, the reservation
@@ -38,7 +38,7 @@ account_task create_invited_account(account_steps& steps, invite_row invite,
     AWAIT_RESULT(
       steps.commit(shard, settle_invite{invite.code, use, code == errc::none}));
   }
-  co_return answer;
+  co_return response;
 }
 
 } // namespace
@@ -61,8 +61,8 @@ task<found_invite> find_invite(account_steps& steps, std::string code,
 
 account_task preview_invite_link(account_steps& steps, std::string code) {
   const auto info = AWAIT(find_invite(steps, code, {}, errc::conv_not_found));
-  auto answer = account_success(info.creator.user);
-  auto& preview = answer.invite;
+  auto response = account_success(info.creator.user);
+  auto& preview = response.invite;
   preview.state = info.state;
   preview.creator_name = info.creator.name;
   // An invite link that is no longer valid must not reveal group details.
@@ -73,7 +73,7 @@ account_task preview_invite_link(account_steps& steps, std::string code) {
     if (info.invite.has_group())
       preview.members = info.members;
   }
-  co_return answer;
+  co_return response;
 }
 
 account_task register_by_invite(account_steps& steps, net::credentials who) {

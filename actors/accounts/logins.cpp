@@ -83,13 +83,14 @@ task<> require_listed(account_steps& steps, auth::claims who,
 
 account_task sign_login(account_steps& steps, auth::claims who, unix_ms now) {
   who.token.is_unlisted = who.token.serial == 0;
-  auto answer = account_success(who.user);
-  answer.expires_ms = who.expires_ms;
-  answer.token = steps.tokens().issue(who, now);
+  auto response = account_success(who.user);
+  response.expires_ms = who.expires_ms;
+  response.token = steps.tokens().issue(who, now);
   // The session list would omit a session that is recorded with a revoked key.
   if (steps.tokens().has_key_ended(who.key_id, now))
     co_return error_with(errc::unavailable);
-  co_return answer.token.empty() ? account_refusal(errc::internal) : answer;
+  co_return response.token.empty() ? account_rejection(errc::internal)
+                                   : response;
 }
 
 /// Records the session and signs its token. File-local, so that callers cannot
@@ -130,10 +131,10 @@ account_task account_steps::issue_token(storage::credentials_row row,
   const auto verdict = AWAIT(pass_gate(*this, row, check));
   if (verdict.error != errc::none)
     co_return verdict;
-  auto answer
+  auto response
     = AWAIT(make_login_token(*this, row, from, renewed, check.passed_ms()));
-  answer.second_factor = verdict.second_factor;
-  co_return answer;
+  response.second_factor = verdict.second_factor;
+  co_return response;
 }
 
 task<> end_own_login(account_steps& steps, auth::claims who,
@@ -159,10 +160,10 @@ account_task read_logins(account_steps& steps, auth::claims who,
                 [now](const login_state& state) { return state.is_over(now); });
   for (auto& state : found.all)
     state.login = state.kept_at(now); // `expire_logins` may lag by hours
-  auto answer = account_success(who.user);
-  answer.logins.assign(found.all.rbegin(), found.all.rend());
-  answer.own_login = who.token.hash;
-  co_return answer;
+  auto response = account_success(who.user);
+  response.logins.assign(found.all.rbegin(), found.all.rend());
+  response.own_login = who.token.hash;
+  co_return response;
 }
 
 account_task end_listed_logins(account_steps& steps, auth::claims who,

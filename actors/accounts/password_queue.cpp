@@ -70,11 +70,11 @@ void password_queue::take_turns() {
   while (!idle_.empty() && !(unauthenticated_.empty() && users_.empty())) {
     auto& first = unauthenticated_next_ ? unauthenticated_ : users_;
     auto& second = unauthenticated_next_ ? users_ : unauthenticated_;
-    start_or_refuse(*(first.empty() ? second : first).pop());
+    start_or_fail(*(first.empty() ? second : first).pop());
   }
 }
 
-void password_queue::start_or_refuse(const job& next) {
+void password_queue::start_or_fail(const job& next) {
   const auto now = mono_now(self_);
   const auto& who = next.who;
   if (who.from.client.has_left() || next.until <= now)

@@ -54,7 +54,7 @@ private:
   task<turn> wait_for_turn(const requester& who, bool is_guess);
   void end_turn(const turn& ended);
   void take_turns();
-  void start_or_refuse(const job& next);
+  void start_or_fail(const job& next);
   void count_wrong_password(const std::string& user, net::address_key address);
 
   caf::scheduled_actor* self_;

@@ -87,9 +87,9 @@ account_task follow_reset_link(account_steps& steps,
   if (!storage::check_may_reset(row, credentials, by_operator))
     co_return reset_is_gone();
   if (!request.password) {
-    auto answer = account_success(link.user);
-    answer.reset_by = link.by;
-    co_return answer;
+    auto response = account_success(link.user);
+    response.reset_by = link.by;
+    co_return response;
   }
   if (const auto valid
       = auth::validate_password(*request.password, link.user.value(), row.name);
@@ -98,7 +98,7 @@ account_task follow_reset_link(account_steps& steps,
   const auto check = AWAIT(second_factor_check::of_code(
     steps, credentials, request.otp, first_factor::reset_link));
   if (!check.has_passed())
-    co_return check.answer();
+    co_return check.response();
   const auto hash = AWAIT(steps.passwords().hash(
     {request.from, link.user.value()}, *request.password));
   const auto changed = AWAIT(commit_reset(

@@ -13,10 +13,10 @@ namespace caucus {
 
 namespace {
 
-net::account_answer setup_is_used() {
-  return account_refusal(errc::forbidden,
-                         "This setup link has been used. Log in, or ask the "
-                         "operator to invite you.");
+net::account_response setup_is_used() {
+  return account_rejection(errc::forbidden,
+                           "This setup link has been used. Log in, or ask the "
+                           "operator to invite you.");
 }
 
 /// Marks the one-time setup link as used. A failure is harmless: the link stays

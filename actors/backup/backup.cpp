@@ -52,7 +52,7 @@ public:
       if (const auto link = actors_.links.find(row.node))
         add_source(row.node, link);
     const auto request_freeze = [this](const caf::actor& source) {
-      return self_->request(source, limits::backup_answer_time,
+      return self_->request(source, limits::backup_response_timeout,
                             freeze_store{actors_.node});
     };
     std::vector<decltype(request_freeze({}))> requests;
@@ -98,8 +98,8 @@ public:
   /// node that misses the hold retains more entries than necessary.
   void announce(const log_hold& hold) {
     for (std::size_t i = 0; i < sources_.size(); ++i) {
-      auto request
-        = self_->request(sources_[i].second, limits::backup_answer_time, hold);
+      auto request = self_->request(sources_[i].second,
+                                    limits::backup_response_timeout, hold);
       if (!copies_[i].empty())
         request.receive([] {}, [](const caf::error&) {});
     }
@@ -112,7 +112,7 @@ private:
     storage::frozen_page page;
     caf::error error;
     self_
-      ->request(source, limits::backup_answer_time,
+      ->request(source, limits::backup_response_timeout,
                 read_frozen{actors_.node, query})
       .receive([&page](storage::frozen_page& got) { page = std::move(got); },
                [&error](const caf::error& why) { error = why; });

@@ -312,7 +312,7 @@ void client_authenticator::finish_hello() {
   if (has_privileged_key(
         client_)) // load the group subscriptions in the background
     recheck_token();
-  commands_.answer(hello->ref, make_hello_response(*hello));
+  commands_.respond(hello->ref, make_hello_response(*hello));
   released_ = std::move(hello->held);
 }
 
@@ -372,7 +372,7 @@ void client_authenticator::on_hello_check_failed(errc why, std::string text) {
   client_.quota = {};
   // An unknown user counts as `bad_token`: the token comes from another cluster
   // with the same signing key.
-  if (const auto code = client_.services->tokens->refuse(why);
+  if (const auto code = client_.services->tokens->reject(why);
       without_reason(code) == errc::bad_token)
     return reject_hello(hello->ref, code, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may retry `hello`
@@ -463,7 +463,7 @@ void client_authenticator::renew_key(command_ref ref, auth::claims key) {
   client_.token = key.token;
   client_.role = key.role;
   client_.provenance = std::move(key.keys);
-  commands_.answer(ref, frame::token_renewed{set_expiry(key.expires_ms)});
+  commands_.respond(ref, frame::token_renewed{set_expiry(key.expires_ms)});
 }
 
 void client_authenticator::on_renew(command_ref ref,
@@ -489,7 +489,7 @@ void client_authenticator::on_renew(command_ref ref,
         renew_with(ref, std::move(*resolved));
       else
         commands_.fail(
-          ref, {client_.services->tokens->refuse(code_of(resolved)), {}});
+          ref, {client_.services->tokens->reject(code_of(resolved)), {}});
       client_.request_dispatch();
     });
 }
@@ -508,7 +508,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
       return commands_.fail(
-        ref, {client_.services->tokens->refuse(to_errc(why)), text_of(why)});
+        ref, {client_.services->tokens->reject(to_errc(why)), text_of(why)});
     client_.key_id = key_id;
     close_if_key_ended();
     if (client_.closing)
@@ -521,7 +521,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
     if (const auto* own = get_if<frame::user_reply>(reply);
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
-    commands_.answer(ref, frame::token_renewed{set_expiry(expires_ms)});
+    commands_.respond(ref, frame::token_renewed{set_expiry(expires_ms)});
   };
   const check_token check{.user = client_.user,
                           .token = claims.token,
@@ -583,7 +583,7 @@ void client_authenticator::recheck_token() {
     if (reply != nullptr) {
       apply_user_row(*reply);
     } else if (code == errc::bad_token || code == errc::forbidden) {
-      (void)client_.services->tokens->refuse(code);
+      (void)client_.services->tokens->reject(code);
       client_.close(net::close_code::unauthorized);
     } else if (was_awaited) {
       client_.close(net::close_code::internal); // permissions are unknown

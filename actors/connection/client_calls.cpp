@@ -219,7 +219,7 @@ bool client_calls::is_backlogged(const conv_id& conv) {
          && scheduler_.is_backlogged(conv.value(), mono_now(client_.self));
 }
 
-void client_calls::answered(ticket id, const frame::reply& reply) {
+void client_calls::on_reply(ticket id, const frame::reply& reply) {
   // A request fails with `gap` if it overtakes an earlier request that is being
   // retried. Retry the later request too.
   if (const auto why = frame::failure_in(reply);
@@ -230,10 +230,10 @@ void client_calls::answered(ticket id, const frame::reply& reply) {
 
 void client_calls::applied(ticket id, const apply_result& result) {
   if (const auto* begun = result.as<file_result>())
-    answered(id,
+    on_reply(id,
              frame::with_units(frame::file_status{begun->file}, result.units));
   else if (result.error == errc::none)
-    answered(id, frame::with_units(frame::done{}, result.units));
+    on_reply(id, frame::with_units(frame::done{}, result.units));
   else
     failed(id, caf::make_error(result.error, result.reason));
 }
@@ -257,7 +257,7 @@ void client_calls::finish(const call& done, const frame::reply* reply,
   if (done.then)
     done.then(reply, why);
   else if (reply != nullptr)
-    commands_.answer(done.ref, *reply);
+    commands_.respond(done.ref, *reply);
   else
     commands_.pass_error(done.ref, why);
 }

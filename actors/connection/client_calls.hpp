@@ -90,10 +90,10 @@ public:
   [[nodiscard]] cancel_token cancellation();
 
   /// Returns the requests to send now, in order. Report each result with
-  /// `answered`, `applied` (for `call_log`) or `failed`.
+  /// `on_reply`, `applied` (for `call_log`) or `failed`.
   [[nodiscard]] std::vector<ticket> take_due();
   [[nodiscard]] const caf::message& message_to_send(ticket id);
-  void answered(ticket id, const frame::reply& reply);
+  void on_reply(ticket id, const frame::reply& reply);
   void applied(ticket id, const apply_result& result);
   void failed(ticket id, const caf::error& why);
 

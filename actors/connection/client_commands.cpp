@@ -89,7 +89,7 @@ void client_commands::audit(command_ref ref, const frame::op& op,
                          std::tie(client_.node().audit, event));
 }
 
-void client_commands::answer(command_ref ref, const frame::reply& reply) {
+void client_commands::respond(command_ref ref, const frame::reply& reply) {
   if (auto why = frame::failure_in(reply))
     return fail(ref, std::move(*why));
   // Encode a paginated result even if the client asked for no response, because
@@ -128,8 +128,8 @@ void client_commands::fail(command_ref ref, frame::failure why) {
     why.retry_after_ms = static_cast<std::uint32_t>(wait(client_.rng));
   }
   if (is_overload
-      && client_.throttle.on_refusal(in_ms(ref.since), why.retry_after_ms,
-                                     mono_now(client_.self)))
+      && client_.throttle.on_rejection(in_ms(ref.since), why.retry_after_ms,
+                                       mono_now(client_.self)))
     ++client_.node().metrics.frames.read_pauses;
   client_.push(net::encode_failure(ref.rid, why));
   end_command(ref, why.code, 0);
@@ -145,7 +145,7 @@ void client_commands::charge_cost(std::size_t units) {
 }
 
 void client_commands::end_command(command_ref ref, errc code,
-                                  std::size_t answer_bytes) {
+                                  std::size_t response_bytes) {
   client_.request_dispatch();
   if (ref.stats != nullptr)
     ref.stats->add(client_.now() - ref.since, code);
@@ -156,7 +156,7 @@ void client_commands::end_command(command_ref ref, errc code,
       request.finish(code);
   audited_.remove_if(
     [&](const auto& entry) { return entry.first == ref.ticket; });
-  charge_cost(reading{.bytes = answer_bytes}.units());
+  charge_cost(reading{.bytes = response_bytes}.units());
   check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
                   "each command must get exactly one response");
   check_invariant(pages_ <= in_flight_,

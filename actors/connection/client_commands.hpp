@@ -28,7 +28,7 @@ struct queued_command {
   std::chrono::nanoseconds since{}; // as in `command_ref`
   /// Set if a service account cannot act on behalf of the user that the command
   /// names.
-  frame::failure refusal{errc::none, {}};
+  frame::failure rejection{errc::none, {}};
   /// If not 0, this is an internal user lookup rather than a client command.
   /// The value identifies the queued command that will run on that user's
   /// behalf.
@@ -69,7 +69,7 @@ public:
 
   /// Each of these sends the response and finishes the command, so call exactly
   /// one. An error without a message gets the default message for its code.
-  void answer(command_ref ref, const frame::reply& reply);
+  void respond(command_ref ref, const frame::reply& reply);
   void fail(command_ref ref, frame::failure why);
   void pass_error(command_ref ref, const caf::error& why);
 
@@ -89,7 +89,7 @@ private:
   [[nodiscard]] bool should_audit_grant(command_ref ref,
                                         const audit_event& event) const;
   [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
-  void end_command(command_ref ref, errc code, std::size_t answer_bytes);
+  void end_command(command_ref ref, errc code, std::size_t response_bytes);
 
   client_context& client_;
   command_order<queued_command> order_;

@@ -44,7 +44,7 @@ void client_watches::unwatch(command_ref ref,
     client_.self->send(client_.services->relay, set_watched(std::move(rest)),
                        connection_actor{client_.self});
   }
-  commands_.answer(ref, frame::done{});
+  commands_.respond(ref, frame::done{});
 }
 
 /// Replaces the users whose presence this client watches. Returns the message
@@ -88,8 +88,8 @@ void client_watches::grant_group(command_ref ref, const conv_id& conv) {
     .then(
       [this, ref](std::uint32_t unchanged_ms) {
         if (unchanged_ms == 0)
-          return commands_.answer(ref, frame::done{});
-        commands_.answer(ref, frame::presence_list{{}, unchanged_ms});
+          return commands_.respond(ref, frame::done{});
+        commands_.respond(ref, frame::presence_list{{}, unchanged_ms});
       },
       [this, ref](const caf::error& why) { commands_.pass_error(ref, why); });
 }

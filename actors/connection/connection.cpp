@@ -164,16 +164,16 @@ private:
   /// returns `errc::none` if the command may proceed. Permissions may change
   /// while the command is queued, so `check_at_start` checks those.
   frame::failure authorise(const frame::command& command) {
-    if (auto why = refusal_by_version(client_.node().settings.cluster_version(),
-                                      command.op);
+    if (auto why = rejection_by_version(
+          client_.node().settings.cluster_version(), command.op);
         why.code != errc::none)
       return why;
     if (const auto code = authenticator_.check_allowed(command);
         code != errc::none)
       return {code, {}};
-    auto denial = refusal_of_as(client_.role, command);
+    auto denial = rejection_of_as(client_.role, command);
     if (denial.code == errc::none)
-      denial = refusal_by_role(client_.role, command.op);
+      denial = rejection_by_role(client_.role, command.op);
     if (denial.code == errc::forbidden)
       commands_.audit_denial(command);
     return denial;
@@ -184,7 +184,7 @@ private:
   /// Counts the command as in flight, if the node and the client have room.
   frame::failure admit(const frame::op& op, std::size_t bytes) {
     if (visit([this](const auto& one) { return is_backlogged(one); }, op)) {
-      ++client_.node().metrics.frames.sends_refused;
+      ++client_.node().metrics.frames.sends_rejected;
       return {errc::rate_limited, "the node is overloaded"};
     }
     if (!client_.may_buffer(commands_.order().bytes() + bytes))
@@ -262,21 +262,21 @@ private:
   [[nodiscard]] frame::failure
   check_at_start(const queued_command& queued) const {
     const auto now = mono_now(client_.self);
-    if (queued.refusal.code != errc::none)
-      return queued.refusal;
+    if (queued.rejection.code != errc::none)
+      return queued.rejection;
     if (client_.now() - queued.since > limits::command_retry_time)
       return {errc::unavailable, "timed out waiting for earlier commands"};
     if (now < commands_.throttled_until())
       return {errc::rate_limited,
               {},
               static_cast<std::uint32_t>(commands_.throttled_until() - now)};
-    if (auto why = refusal_by_rights(queued.by, queued.command.op);
+    if (auto why = rejection_by_rights(queued.by, queued.command.op);
         why.code != errc::none)
       return why;
     if (needs_recent_login(queued.command.op)
         && client_.is_admin_with_old_login())
       return {errc::login_too_old, {}};
-    return refusal_by_role(queued.by.role, queued.command.op);
+    return rejection_by_role(queued.by.role, queued.command.op);
   }
 
   /// Runs the command's handler, if it has one. Otherwise queues one call to
@@ -328,7 +328,7 @@ private:
   /// response and lets the next command start.
   void respond(client_calls::ticket id,
                const caf::expected<frame::reply>& result) {
-    result ? calls_.answered(id, *result) : calls_.failed(id, result.error());
+    result ? calls_.on_reply(id, *result) : calls_.failed(id, result.error());
   }
 
   /// Raft commands that the connection proposes directly bypass the actors that

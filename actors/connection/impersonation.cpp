@@ -15,11 +15,11 @@ void look_up_acting_user(const client_context& client,
       auto& waiting = commands.order().at(id);
       const auto* found = get_if<frame::user_reply>(reply);
       if (found == nullptr) {
-        waiting.refusal = {to_errc(why), text_of(why)};
+        waiting.rejection = {to_errc(why), text_of(why)};
       } else if (found->row.removal) {
-        waiting.refusal = {errc::forbidden, "this user was deleted"};
+        waiting.rejection = {errc::forbidden, "this user was deleted"};
       } else if (found->row.disabled && !waiting.command.as.value().empty()) {
-        waiting.refusal = {errc::forbidden, "this user is disabled"};
+        waiting.rejection = {errc::forbidden, "this user is disabled"};
       } else {
         waiting.by.role = found->row.role;
         waiting.by.rights = rights_of_user(

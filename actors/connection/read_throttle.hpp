@@ -19,16 +19,16 @@ class read_throttle {
 public:
   /// Records that a command received at `arrived` was rejected because of
   /// overload. Returns true if this starts a read pause.
-  bool on_refusal(mono_ms arrived, mono_ms retry_after, mono_ms now) {
+  bool on_rejection(mono_ms arrived, mono_ms retry_after, mono_ms now) {
     if (is_forgotten(now))
       early_commands_ = 0;
-    if (arrived >= refused_at_ + in_ms(limits::refusal_grace_time)
+    if (arrived >= rejected_at_ + in_ms(limits::rejection_grace_time)
         && arrived < retry_at_)
       ++early_commands_;
     const auto retry_at
       = now + std::max(retry_after, in_ms(limits::unavailable_wait_min));
     if (now >= retry_at_) {
-      refused_at_ = now;
+      rejected_at_ = now;
       retry_at_ = retry_at;
     }
     retry_at_ = std::min(retry_at_, retry_at);
@@ -36,7 +36,7 @@ public:
       return false;
     window_ = 1;
     const auto end = std::max(pause_ends_, retry_at_)
-                     + in_ms(limits::read_pause_per_refusal);
+                     + in_ms(limits::read_pause_per_rejection);
     return now >= std::exchange(
              pause_ends_, std::min(end, now + in_ms(limits::read_pause_max)));
   }
@@ -56,15 +56,15 @@ public:
 
 private:
   [[nodiscard]] bool is_forgotten(mono_ms now) const {
-    return now - refused_at_ >= in_ms(limits::read_throttle_time);
+    return now - rejected_at_ >= in_ms(limits::read_throttle_time);
   }
 
   [[nodiscard]] bool is_throttled(mono_ms now) const {
     return early_commands_ > limits::early_commands_max && !is_forgotten(now);
   }
 
-  mono_ms refused_at_ = 0;
-  mono_ms retry_at_ = 0; // the earliest retry time sent since `refused_at_`
+  mono_ms rejected_at_ = 0;
+  mono_ms retry_at_ = 0; // the earliest retry time sent since `rejected_at_`
   mono_ms pause_ends_ = 0;
   std::size_t early_commands_ = 0;
   std::size_t window_ = 0;

@@ -174,7 +174,7 @@ const user_id& named_user(const frame::command& command) noexcept {
   return author != nullptr && command.as.value().empty() ? *author : command.as;
 }
 
-frame::failure refusal_of_as(user_role role, const frame::command& command) {
+frame::failure rejection_of_as(user_role role, const frame::command& command) {
   if (command.as.value().empty())
     return {errc::none, {}};
   if (role != user_role::service)
@@ -187,7 +187,7 @@ frame::failure refusal_of_as(user_role role, const frame::command& command) {
   return {errc::none, {}};
 }
 
-frame::failure refusal_by_role(user_role role, const frame::op& op) {
+frame::failure rejection_by_role(user_role role, const frame::op& op) {
   if (role == user_role::service)
     return {errc::none, {}};
   const auto sender = frame::declaration_of(op).sender;
@@ -204,7 +204,7 @@ frame::failure refusal_by_role(user_role role, const frame::op& op) {
   return {errc::none, {}};
 }
 
-frame::failure refusal_by_rights(const acting_user& by, const frame::op& op) {
+frame::failure rejection_by_rights(const acting_user& by, const frame::op& op) {
   if (!by.rights)
     return {errc::none, {}};
   const auto needed = rights_needed_by(op, by.user);
@@ -215,8 +215,8 @@ frame::failure refusal_by_rights(const acting_user& by, const frame::op& op) {
   return {errc::forbidden, describe_missing(missing)};
 }
 
-frame::failure refusal_by_version(version_number cluster_version,
-                                  const frame::op& op) {
+frame::failure rejection_by_version(version_number cluster_version,
+                                    const frame::op& op) {
   // `version_of` is costly, because it encodes the command. Call it only during
   // an upgrade.
   const auto needed

@@ -34,22 +34,22 @@ struct acting_user {
 /// Checks that a client with this role may act on behalf of another user (the
 /// command's `as` field). Like the checks below, returns `errc::none` if the
 /// command is allowed.
-[[nodiscard]] frame::failure refusal_of_as(user_role role,
-                                           const frame::command& command);
+[[nodiscard]] frame::failure rejection_of_as(user_role role,
+                                             const frame::command& command);
 
 /// Checks the caller's server-wide role. The conversation checks the caller's
 /// role within that conversation.
-[[nodiscard]] frame::failure refusal_by_role(user_role role,
-                                             const frame::op& op);
+[[nodiscard]] frame::failure rejection_by_role(user_role role,
+                                               const frame::op& op);
 
 /// Checks the user's individual permissions, such as searching for users
 /// (`find`).
-[[nodiscard]] frame::failure refusal_by_rights(const acting_user& by,
-                                               const frame::op& op);
+[[nodiscard]] frame::failure rejection_by_rights(const acting_user& by,
+                                                 const frame::op& op);
 
 /// Checks that the cluster version supports the command and all its fields.
-[[nodiscard]] frame::failure refusal_by_version(version_number cluster_version,
-                                                const frame::op& op);
+[[nodiscard]] frame::failure
+rejection_by_version(version_number cluster_version, const frame::op& op);
 
 /// Whether the command requires a recent login, because an attacker with an
 /// admin's token could use it to gain lasting access or lock others out.

@@ -22,7 +22,7 @@ public:
   using promises = std::vector<Promise>;
 
   void add(Promise call, mono_ms now) {
-    drop_answered();
+    drop_completed();
     // Remove completed requests that have accumulated behind a slow request.
     if (calls_.size() >= 2 * limits::conversation_pending_max)
       std::erase_if(calls_, [](const auto& x) { return !x.promise.pending(); });
@@ -50,7 +50,7 @@ public:
 
   /// Returns the earliest deadline, or nothing if no request is pending.
   [[nodiscard]] std::optional<mono_ms> next() {
-    drop_answered();
+    drop_completed();
     if (calls_.empty())
       return std::nullopt;
     return calls_.front().since + age;
@@ -66,7 +66,7 @@ private:
     mono_ms since;
   };
 
-  void drop_answered() {
+  void drop_completed() {
     while (!calls_.empty() && !calls_.front().promise.pending())
       calls_.pop_front();
   }

@@ -70,11 +70,11 @@ public:
 private:
   template <class Command>
   void mark_command(Command& command, const check_verdict& verdict) {
-    const bool is_refused = verdict.action == check_action::refuse;
-    command.checked = check_mark{storage::content_hash(command), is_refused};
-    command.body = is_refused ? "{}" : verdict.body;
+    const bool is_rejected = verdict.action == check_action::refuse;
+    command.checked = check_mark{storage::content_hash(command), is_rejected};
+    command.body = is_rejected ? "{}" : verdict.body;
     if constexpr (std::is_same_v<Command, append_message>) {
-      if (is_refused) {
+      if (is_rejected) {
         command.buttons.reset();
         command.card.reset();
         skip_message(command);
@@ -85,13 +85,13 @@ private:
   /// A message can name its sender's previous message in `follows`, to keep
   /// their order. Removes a rejected message from that chain, so that the next
   /// message does not depend on a message that is never stored.
-  void skip_message(const append_message& refused) {
+  void skip_message(const append_message& rejected) {
     for (auto& waiting : items_) {
       auto* next = get_if<append_message>(&waiting.command);
       if (next != nullptr && next->follows
-          && next->follows->from == refused.from
-          && next->follows->cid == refused.cid)
-        next->follows = refused.follows;
+          && next->follows->from == rejected.from
+          && next->follows->cid == rejected.cid)
+        next->follows = rejected.follows;
     }
   }
 

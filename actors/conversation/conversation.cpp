@@ -29,8 +29,8 @@ public:
                      conv_id conv, shard_actor shard, log_term term)
     : context_(self, std::move(services), conv, std::move(shard), term) {
     context_.before_abandon = [this] {
-      entries_.refuse_drafts(errc::unavailable);
-      refuse_queued(errc::unavailable);
+      entries_.reject_pending_entries(errc::unavailable);
+      reject_queued(errc::unavailable);
     };
   }
 
@@ -56,11 +56,12 @@ private:
       return caf::make_error(errc::unavailable);
     const bool is_within_share
       = call.privileged || calls.is_within_share(call.user);
-    auto answer = context_.self->make_response_promise<frame::reply>();
-    const auto promise = std::make_shared<open_call>(answer, calls, call.user);
+    auto response = context_.self->make_response_promise<frame::reply>();
+    const auto promise
+      = std::make_shared<open_call>(response, calls, call.user);
     if (!is_within_share) {
-      context_.refuse_for_overload(promise);
-      return answer;
+      context_.reject_for_overload(promise);
+      return response;
     }
     if (context_.phase == load_phase::loaded && !lacks_rows(call)) {
       check_invariant(queued_.empty(),
@@ -72,7 +73,7 @@ private:
       if (context_.phase != load_phase::loading)
         load();
     }
-    return answer;
+    return response;
   }
 
   [[nodiscard]] bool lacks_rows(const conv_call& call) const {
@@ -101,13 +102,13 @@ private:
             [this](const caf::error& why) {
               context_.phase
                 = load_phase::unloaded; // the next call tries again
-              refuse_queued(to_errc(why));
+              reject_queued(to_errc(why));
             });
   }
 
-  void refuse_queued(errc why) {
+  void reject_queued(errc why) {
     for (auto& [call, promise] : std::exchange(queued_, {}))
-      context_.refuse(promise, why);
+      context_.reject(promise, why);
   }
 
   /// `found` is the loaded conversation. It includes the members needed by the
@@ -173,13 +174,13 @@ private:
       // A non-member may have caused the conversation to be loaded from disk.
       // Discard that rate-limit cost, or the next caller would be charged.
       context_.unpaid_units = 0;
-      return context_.refuse(promise, errc::conv_not_found);
+      return context_.reject(promise, errc::conv_not_found);
     }
     if (const auto missing = context_.cached
                                ? find_missing_rights(held_rights(call), call)
                                : no_rights;
         !missing.empty())
-      return entries_.refuse_unless_stored(call, missing, promise);
+      return entries_.reject_unless_stored(call, missing, promise);
     visit([&](const auto& request) { on(call, request, promise); }, call.op);
   }
 
@@ -204,7 +205,7 @@ private:
         runs_at_of<Request> != runs_at::conversation
           || compound_command<Request>,
         "this command needs a `make_command`, or an overload of `on`");
-      context_.refuse(promise, errc::bad_request);
+      context_.reject(promise, errc::bad_request);
     }
   }
 
@@ -230,7 +231,7 @@ private:
   void on(const conv_call&, const frame::presence_watch&,
           const reply_promise& promise) {
     if (context_.cached->is_direct())
-      context_.refuse(promise, errc::bad_request,
+      context_.reject(promise, errc::bad_request,
                       "a direct conversation cannot be watched: pass the other "
                       "user in `users`");
     else
@@ -251,12 +252,12 @@ private:
   /// Succeeds only for the group's owners and admins, and for service accounts
   /// and server admins. The connection actor then reads the requested list,
   /// such as the incoming webhooks, itself.
-  void confirm_group_admin(const conv_call& call, const char* refusal,
+  void confirm_group_admin(const conv_call& call, const char* rejection,
                            const reply_promise& promise) {
     if (context_.cached->is_direct()
         || (!call.privileged
             && context_.cached->member(call.user)->role == member_role::member))
-      context_.refuse(promise, errc::forbidden, refusal);
+      context_.reject(promise, errc::forbidden, rejection);
     else
       context_.finish(promise, frame::done{});
   }
@@ -318,7 +319,7 @@ private:
       .then([this, query,
              promise](const apply_result&) { pass_to_reader(query, promise); },
             [this, promise](const caf::error& why) {
-              context_.refuse(promise, to_errc(why));
+              context_.reject(promise, to_errc(why));
             });
   }
 

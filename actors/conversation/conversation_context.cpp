@@ -14,7 +14,7 @@ void conversation_context::finish(const reply_promise& promise,
   promise->take().deliver(std::move(reply));
 }
 
-void conversation_context::refuse(const reply_promise& promise, errc why,
+void conversation_context::reject(const reply_promise& promise, errc why,
                                   std::string text) {
   promise->take().deliver(text.empty() ? caf::make_error(why)
                                        : caf::make_error(why, std::move(text)));
@@ -22,15 +22,15 @@ void conversation_context::refuse(const reply_promise& promise, errc why,
     retire_if_quiet();
 }
 
-void conversation_context::refuse_for_overload(const reply_promise& promise) {
-  ++services->metrics.frames.sends_refused;
-  refuse(promise, errc::rate_limited,
+void conversation_context::reject_for_overload(const reply_promise& promise) {
+  ++services->metrics.frames.sends_rejected;
+  reject(promise, errc::rate_limited,
          "this conversation is receiving messages faster than they can be "
          "delivered");
 }
 
 void conversation_context::start_deadline(const reply_promise& promise) {
-  deadlines_.add(promise->answer, mono_now(self));
+  deadlines_.add(promise->response, mono_now(self));
   arm_timer();
 }
 
@@ -70,7 +70,7 @@ bool conversation_context::is_committed(const apply_result& result,
   if (result.error == errc::timeout)
     abandon_state();
   else if (result.error != errc::none)
-    refuse(promise, result.error, result.reason);
+    reject(promise, result.error, result.reason);
   return result.error == errc::none;
 }
 
@@ -87,7 +87,7 @@ void conversation_context::check_users(find_users query, const user_id& caller,
         if (missing.empty())
           then();
         else
-          refuse(promise, errc::user_not_found,
+          reject(promise, errc::user_not_found,
                  // Keep this format: the 1.0.0 web client parses the user id
                  // after the colon.
                  "no such user: " + missing.front().value());

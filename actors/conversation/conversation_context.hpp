@@ -16,17 +16,17 @@ namespace caucus {
 struct open_call {
   using promise = caf::typed_response_promise<frame::reply>;
 
-  open_call(promise answer, open_calls& calls, const user_id& user)
-    : answer(std::move(answer)), counted(calls, user) {}
+  open_call(promise response, open_calls& calls, const user_id& user)
+    : response(std::move(response)), counted(calls, user) {}
 
   /// Stops counting the request as in flight, and returns the promise on which
   /// to deliver or delegate the response.
   [[nodiscard]] promise take() {
     counted.release();
-    return std::move(answer);
+    return std::move(response);
   }
 
-  promise answer;
+  promise response;
   open_calls::guard counted;
 };
 using reply_promise = std::shared_ptr<open_call>;
@@ -44,8 +44,8 @@ public:
       conv(conv), origin{shard_of(conv), term}, shard_(std::move(shard)) {}
 
   void finish(const reply_promise& promise, frame::reply reply);
-  void refuse(const reply_promise& promise, errc why, std::string text = {});
-  void refuse_for_overload(const reply_promise& promise);
+  void reject(const reply_promise& promise, errc why, std::string text = {});
+  void reject_for_overload(const reply_promise& promise);
   /// The caller gets errc::timeout after limits::command_timeout.
   void start_deadline(const reply_promise& promise);
   /// Fails overdue requests with errc::timeout. Their Raft commands may still
@@ -64,7 +64,7 @@ public:
            F f) {
     self->request(actor, caf::infinite, std::move(message))
       .then(std::move(f), [this, promise](const caf::error& why) {
-        refuse(promise, to_errc(why), text_of(why));
+        reject(promise, to_errc(why), text_of(why));
       });
   }
 

@@ -10,7 +10,7 @@ void conversation_creation::on(const conv_call& call,
                                const reply_promise& promise) {
   const bool named = is_named(context_.conv) || request.restore;
   if (named && !call.privileged)
-    return context_.refuse(promise, errc::forbidden);
+    return context_.reject(promise, errc::forbidden);
   context_.start_deadline(promise);
   const auto creator = creator_of(call);
   auto members = request.members;
@@ -35,9 +35,9 @@ void conversation_creation::on(const conv_call& call,
     .policy = request.policy,
     .topic = request.topic};
   if (direct && members != people_in(context_.conv))
-    return context_.refuse(promise, errc::bad_request);
+    return context_.reject(promise, errc::bad_request);
   if (members.size() > limits::people_list_max)
-    return context_.refuse(promise, errc::too_many_members);
+    return context_.reject(promise, errc::too_many_members);
   if (context_.cached && (named || context_.cached->member(creator) != nullptr))
     return finish_create(command, false, promise);
   context_.check_users({std::move(members), command.adder, request.kind},
@@ -71,7 +71,7 @@ void conversation_creation::cache_created(const create_conversation& command,
   if (changes != nullptr && changes->row)
     context_.cached.emplace(*changes->row, changes->members);
   if (!context_.cached) {
-    context_.refuse(promise, errc::unavailable);
+    context_.reject(promise, errc::unavailable);
     return context_.abandon_state();
   }
   if (changes != nullptr && !changes->row)

@@ -36,7 +36,7 @@ void entry_pipeline::add_entry(
   unix_ms arrived_ms, std::optional<std::string> check_reason,
   const std::optional<frame::author_profile>& author) {
   if (!admit_entry(caller))
-    return context_.refuse_for_overload(promise);
+    return context_.reject_for_overload(promise);
   context_.start_deadline(promise);
   find_users newcomers;
   if (const auto* people = get_if<add_people>(&command)) {
@@ -63,14 +63,14 @@ void entry_pipeline::add_entry(
     context_.check_users(std::move(newcomers), caller, promise, queue_draft);
 }
 
-void entry_pipeline::refuse_unless_stored(const conv_call& call,
+void entry_pipeline::reject_unless_stored(const conv_call& call,
                                           right_set missing,
                                           const reply_promise& promise) {
   const auto* send = get_if<frame::msg_send>(&call.op);
   if (send == nullptr || !send->hook.empty())
-    return context_.refuse(promise, errc::forbidden, describe_missing(missing));
+    return context_.reject(promise, errc::forbidden, describe_missing(missing));
   if (!admit_entry(call.user))
-    return context_.refuse_for_overload(promise);
+    return context_.reject_for_overload(promise);
   context_.start_deadline(promise);
   const auto sent = get<append_message>(make_command(call, *send));
   append_message retry{};
@@ -110,21 +110,21 @@ void entry_pipeline::propose_drafts() {
   }
 }
 
-void entry_pipeline::refuse_drafts(errc why) {
+void entry_pipeline::reject_pending_entries(errc why) {
   for (const auto& waiting : std::exchange(drafts_, {}))
-    context_.refuse(waiting->promise, why);
+    context_.reject(waiting->promise, why);
 }
 
-void entry_pipeline::answer_stream(const stream_outcome& outcome,
-                                   std::size_t units,
-                                   const reply_promise& promise) {
+void entry_pipeline::respond_to_stream(const stream_outcome& outcome,
+                                       std::size_t units,
+                                       const reply_promise& promise) {
   const auto error = outcome.error;
   if (error == errc::none || error == errc::gap || error == errc::closed)
     context_.finish(
       promise,
       frame::with_units(frame::stream_reply{outcome.state, error}, units));
   else
-    context_.refuse(promise, error, outcome.reason);
+    context_.reject(promise, error, outcome.reason);
 }
 
 /// Load shedding: returns false if a new conversation entry would be delayed
@@ -136,11 +136,11 @@ bool entry_pipeline::admit_entry(const user_id& caller) const {
   if (wait == 0)
     return true;
   const auto is_own = [&](const auto& one) { return one->caller == caller; };
-  const bool is_refused = wait > in_ms(limits::pacing_wait_max)
-                          || (wait > in_ms(limits::pacing_wait_busy_max)
-                              && std::ranges::any_of(drafts_, is_own));
-  context_.services->metrics.frames.sends_delayed += is_refused ? 0 : 1;
-  return !is_refused;
+  const bool is_rejected = wait > in_ms(limits::pacing_wait_max)
+                           || (wait > in_ms(limits::pacing_wait_busy_max)
+                               && std::ranges::any_of(drafts_, is_own));
+  context_.services->metrics.frames.sends_delayed += is_rejected ? 0 : 1;
+  return !is_rejected;
 }
 
 /// Reserves the usernames of imported authors who have no account. Otherwise
@@ -170,7 +170,7 @@ void entry_pipeline::reserve_by_shard(std::vector<user_id> names,
                     if (result.error == errc::none)
                       reserve_by_shard(rest, promise, then);
                     else
-                      context_.refuse(promise, result.error, result.reason);
+                      context_.reject(promise, result.error, result.reason);
                   });
 }
 
@@ -181,7 +181,7 @@ void entry_pipeline::propose_later(std::chrono::milliseconds wait) {
     = mono_now(context_.self) - in_ms(limits::pacing_wait_max - wait);
   for (; !drafts_.empty() && drafts_.front()->since < oldest;
        drafts_.pop_front())
-    context_.refuse_for_overload(drafts_.front()->promise);
+    context_.reject_for_overload(drafts_.front()->promise);
   if (!std::exchange(is_paused_, true))
     context_.self->run_delayed(std::max(wait, limits::pacing_step), [this] {
       is_paused_ = false;
@@ -199,13 +199,14 @@ void entry_pipeline::lease_more_ids() {
       [this](const id_lease& got) {
         leasing_ = false;
         if (got.count == 0 || got.first <= context_.cached->floor())
-          return refuse_drafts(errc::internal); // retrying would loop forever
+          return reject_pending_entries(
+            errc::internal); // retrying would loop forever
         ids_.add(got, mono_now(context_.self));
         propose_drafts();
       },
       [this](const caf::error& why) {
         leasing_ = false;
-        refuse_drafts(to_errc(why));
+        reject_pending_entries(to_errc(why));
       });
 }
 
@@ -249,10 +250,10 @@ frame::reply entry_pipeline::reply_of(const draft& made,
 void entry_pipeline::finish_draft(const draft& made,
                                   const apply_result& result) {
   if (result.error == errc::refused && !made.missing_rights.empty())
-    return context_.refuse(made.promise, errc::forbidden,
+    return context_.reject(made.promise, errc::forbidden,
                            describe_missing(made.missing_rights));
   if (result.error == errc::refused)
-    return context_.refuse(made.promise, result.error,
+    return context_.reject(made.promise, result.error,
                            made.check_reason.value_or(""));
   if (!context_.is_committed(result, made.promise))
     return;
@@ -263,7 +264,8 @@ void entry_pipeline::finish_draft(const draft& made,
   if (const auto* imported = result.as<import_result>())
     return finish_import(made, *imported);
   if (const auto* closed = result.as<stream_result>())
-    return answer_stream(closed->outcomes.at(0), result.units, made.promise);
+    return respond_to_stream(closed->outcomes.at(0), result.units,
+                             made.promise);
   // The Raft command was a duplicate or a no-op, so no event is published.
   const auto* first = result.as<duplicate_result>();
   context_.finish(
@@ -300,10 +302,11 @@ void entry_pipeline::finish_entry(const draft& made,
     reply_of(made, entry), std::min<std::size_t>(units, limits::people_list_max)
                              + fan_out_units(row.member_count));
   if (const auto* adds = get_if<add_people>(&made.command))
-    answer_change(made, newcomers, membership_of(row, *adds), std::move(reply));
+    respond_to_change(made, newcomers, membership_of(row, *adds),
+                      std::move(reply));
   else if (!changes.removed.empty())
-    answer_change(made, changes.removed, ended_membership(row.conv, entry),
-                  std::move(reply));
+    respond_to_change(made, changes.removed, ended_membership(row.conv, entry),
+                      std::move(reply));
   else
     context_.finish(made.promise, std::move(reply));
   welcome(std::move(newcomers));
@@ -327,7 +330,7 @@ void entry_pipeline::finish_joins(const draft& made,
   std::vector<user_id> newcomers;
   for (const auto& member : changes.members)
     newcomers.push_back(member.user);
-  answer_change(
+  respond_to_change(
     made, newcomers, membership_of(*changes.row, get<add_people>(made.command)),
     frame::entry_made{
       .conv = context_.conv, .seq = {}, .id = {}, .has_joins = true});
@@ -336,10 +339,10 @@ void entry_pipeline::finish_joins(const draft& made,
 
 /// If the caller is the user who joined or left, updates the caller's
 /// conversation list before responding.
-void entry_pipeline::answer_change(const draft& made,
-                                   const std::vector<user_id>& users,
-                                   membership_row membership,
-                                   frame::reply reply) {
+void entry_pipeline::respond_to_change(const draft& made,
+                                       const std::vector<user_id>& users,
+                                       membership_row membership,
+                                       frame::reply reply) {
   if (users == std::vector{made.caller})
     context_.list_for_caller(made.caller, std::move(membership), made.promise,
                              std::move(reply));

@@ -26,16 +26,16 @@ public:
   /// that others can read. Only the state machine can look up the idempotency
   /// key (`cid`), so the message is proposed to Raft with just that key and a
   /// content hash.
-  void refuse_unless_stored(const conv_call& call, right_set missing,
+  void reject_unless_stored(const conv_call& call, right_set missing,
                             const reply_promise& promise);
   /// Assigns ids to queued conversation entries and proposes them to Raft.
   /// Keeps their arrival order, even when an entry has to wait for more ids to
   /// be leased.
   void propose_drafts();
-  void refuse_drafts(errc why);
+  void reject_pending_entries(errc why);
   /// Responds to `msg.append` or `msg.close` with the streamed message's state.
-  void answer_stream(const stream_outcome& outcome, std::size_t units,
-                     const reply_promise& promise);
+  void respond_to_stream(const stream_outcome& outcome, std::size_t units,
+                         const reply_promise& promise);
 
 private:
   /// A conversation entry, such as a message, that is not committed yet. It
@@ -71,8 +71,8 @@ private:
   void finish_entry(const draft& made, const entry_result& written,
                     std::uint32_t units);
   void finish_joins(const draft& made, const written_rows& changes);
-  void answer_change(const draft& made, const std::vector<user_id>& users,
-                     membership_row membership, frame::reply reply);
+  void respond_to_change(const draft& made, const std::vector<user_id>& users,
+                         membership_row membership, frame::reply reply);
   void finish_import(const draft& made, const import_result& imported);
   void send_edit_or_click(conv_entry entry);
   void send_removal(const entry_result& written, message_seq earlier_removal);

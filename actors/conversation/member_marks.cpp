@@ -38,7 +38,7 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
       && !clears_unread)
     return context_.finish(promise, frame::done{});
   if (pending_ >= limits::marks_pending_max)
-    return context_.refuse(promise, errc::unavailable);
+    return context_.reject(promise, errc::unavailable);
   ++pending_;
   context_.start_deadline(promise);
   advance_mark mark{context_.conv, call.user, tried.delivered,

@@ -37,28 +37,29 @@ void member_state::on(const conv_call& call, const frame::conv_members& request,
         : std::min<std::size_t>(request.limit, limits::list_page_max);
   const auto users = sorted_unique(request.users);
   const auto rights = usable_rights(call);
-  const auto answer = [this, user = call.user, after = request.after, limit,
-                       users, rights, promise](const conversation_cache& rows) {
-    answer_page(user, rows.page(user, after, limit + 1, users), limit, rights,
-                promise);
-  };
+  const auto respond
+    = [this, user = call.user, after = request.after, limit, users, rights,
+       promise](const conversation_cache& rows) {
+        respond_with_page(user, rows.page(user, after, limit + 1, users), limit,
+                          rights, promise);
+      };
   if (context_.cached->is_complete())
-    return answer(*context_.cached);
+    return respond(*context_.cached);
   context_.ask(context_.services->actors.reader(),
                read_conversation{.conv = context_.conv,
                                  .users = users,
                                  .after = request.after,
                                  .limit = static_cast<std::uint32_t>(
                                    users.empty() ? limit + 1 : 0)},
-               promise, [this, answer](const conv_snapshot& found) {
-                 answer({context_.cached->row(), found.members});
+               promise, [this, respond](const conv_snapshot& found) {
+                 respond({context_.cached->row(), found.members});
                });
 }
 
-void member_state::answer_page(const user_id& reader,
-                               std::vector<member_row> members,
-                               std::size_t limit, right_set rights,
-                               const reply_promise& promise) {
+void member_state::respond_with_page(const user_id& reader,
+                                     std::vector<member_row> members,
+                                     std::size_t limit, right_set rights,
+                                     const reply_promise& promise) {
   std::string next;
   if (members.size() > limit) {
     members.pop_back();
@@ -71,7 +72,7 @@ void member_state::answer_page(const user_id& reader,
   const auto shard = find_shard<frame::reply, user_call>(
     context_.services->actors, shard_of(reader));
   if (!shard)
-    return context_.refuse(promise, errc::unavailable);
+    return context_.reject(promise, errc::unavailable);
   context_.ask(
     shard, presence_seen_by(reader, std::move(users)), promise,
     [this, promise, rights, members = std::move(members),
@@ -96,14 +97,14 @@ void member_state::on(const conv_call& call, const frame::conv_info&,
     [this, promise, is_member = context_.cached->member(call.user) != nullptr,
      rights = usable_rights(call)](std::vector<frame::conv_summary>& rows) {
       if (rows.empty())
-        return context_.refuse(promise,
+        return context_.reject(promise,
                                errc::conv_not_found); // no longer a member
       rows.front().rights = rights;
       // Keep the response small: unlike paged requests, hundreds of `conv.info`
       // requests may be in flight at once.
       if (!is_member
           || net::encoded_size(rows.front())
-               > limits::short_answer_bytes_max / 2)
+               > limits::short_response_bytes_max / 2)
         rows.front().last.reset();
       context_.finish(promise, std::move(rows.front()));
     });

@@ -44,9 +44,9 @@ public:
 
 private:
   /// `members` has `limit + 1` rows if there is a next page.
-  void answer_page(const user_id& reader, std::vector<member_row> members,
-                   std::size_t limit, right_set rights,
-                   const reply_promise& promise);
+  void respond_with_page(const user_id& reader, std::vector<member_row> members,
+                         std::size_t limit, right_set rights,
+                         const reply_promise& promise);
   /// Calls `on_change`, if set, after the command has changed the member's
   /// state.
   void propose_preference(const user_id& user, const command& command,

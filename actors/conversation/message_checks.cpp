@@ -101,11 +101,11 @@ void message_checks::ask_checker(const user_id& sender,
 void message_checks::finish_check(const user_id& sender,
                                   sender_queue::item item) {
   if (!item.verdict)
-    return context_.refuse(item.caller, item.error,
+    return context_.reject(item.caller, item.error,
                            "this conversation's moderation webhook is "
                            "temporarily unable to process the message");
   if (item.error != errc::none)
-    return context_.refuse(item.caller, item.error, item.verdict->reason);
+    return context_.reject(item.caller, item.error, item.verdict->reason);
   std::visit(
     [&](auto& command) {
       entries_.add_entry(std::move(command), sender, item.caller,

@@ -44,14 +44,15 @@ void stream_appends::finish_appends(const apply_result& result) {
   if (const auto* applied = result.as<stream_result>()) {
     const auto units = fan_out_units(context_.cached->row().member_count);
     for (std::size_t i = 0; i < batch.promises.size(); ++i)
-      entries_.answer_stream(applied->outcomes.at(i), units, batch.promises[i]);
+      entries_.respond_to_stream(applied->outcomes.at(i), units,
+                                 batch.promises[i]);
     for (const auto& event :
          make_appended_events(context_.conv, batch.appends, applied->outcomes))
       send_appended(event);
     context_.services->metrics.frames.appends += batch.appends.size();
   } else {
     for (const auto& promise : batch.promises)
-      context_.refuse(promise, result.error, result.reason);
+      context_.reject(promise, result.error, result.reason);
   }
   propose_appends();
 }

@@ -19,7 +19,7 @@ struct file_worker_state {
 
 } // namespace
 
-net::file_answer too_many_transfers() {
+net::file_response too_many_transfers() {
   return {errc::unavailable, "too many concurrent file transfers"};
 }
 
@@ -35,17 +35,17 @@ file_workers::~file_workers() {
 }
 
 void file_workers::run(const std::string& caller,
-                       std::function<net::file_answer()> work,
-                       net::file_service::on_answer done) {
-  const auto answer = std::make_shared<net::file_answer>();
-  file_work job{[answer, work = std::move(work)] {
+                       std::function<net::file_response()> work,
+                       net::file_service::on_response done) {
+  const auto response = std::make_shared<net::file_response>();
+  file_work job{[response, work = std::move(work)] {
     try {
-      *answer = work();
+      *response = work();
     } catch (const std::exception& why) {
-      *answer = {errc::internal, why.what()};
+      *response = {errc::internal, why.what()};
     }
   }};
-  turns_.add(caller, [this, answer, done, job = std::move(job)](
+  turns_.add(caller, [this, response, done, job = std::move(job)](
                        std::optional<std::size_t> slot) mutable {
     if (!slot)
       return done(too_many_transfers());
@@ -56,9 +56,9 @@ void file_workers::run(const std::string& caller,
           self_->system());
     self_->request(worker, caf::infinite, std::move(job))
       .then(
-        [this, slot, answer, done] {
+        [this, slot, response, done] {
           turns_.release(*slot);
-          done(std::move(*answer));
+          done(std::move(*response));
         },
         // Workers stop only when the node shuts down.
         [done](const caf::error&) { done({errc::shutting_down}); });

@@ -7,7 +7,7 @@
 namespace caucus {
 
 /// The error for a job that is rejected because the `fair_pool` queue is full.
-[[nodiscard]] net::file_answer too_many_transfers();
+[[nodiscard]] net::file_response too_many_transfers();
 
 /// Owned by the actor `self`. Worker threads start on demand.
 class file_workers {
@@ -20,8 +20,8 @@ public:
   /// Runs `work` on a worker thread, then `done` in the owning actor. Callers
   /// are served round-robin. An exception becomes errc::internal with its
   /// message.
-  void run(const std::string& caller, std::function<net::file_answer()> work,
-           net::file_service::on_answer done);
+  void run(const std::string& caller, std::function<net::file_response()> work,
+           net::file_service::on_response done);
 
 private:
   transfers_actor::pointer self_;

@@ -27,14 +27,14 @@ struct local_parts::part {
   bool is_busy = false; // an append, finish or removal is in flight
   bool is_put = false;
   bool is_removed = false;
-  on_answer waiter{};                  // called when `finish` completes
+  on_response waiter{};                // called when `finish` completes
   std::optional<std::size_t> turn{};   // its slot in `finish_turns_`
   std::optional<mono_ms> checked_at{}; // when its file row was last seen
 };
 
 namespace {
 
-net::file_answer wrong_part_offset() {
+net::file_response wrong_part_offset() {
   return {errc::conflict, "the upload offset does not match, or another "
                           "request is writing to this upload"};
 }
@@ -52,7 +52,7 @@ local_parts::local_parts(transfers_actor::pointer self, services_ptr services,
     putters_(self, limits::store_puts_max),
     finish_turns_(limits::store_puts_max, limits::transfer_jobs_max) {}
 
-void local_parts::run(const part_call& call, const on_answer& done) {
+void local_parts::run(const part_call& call, const on_response& done) {
   const auto found = parts_.find(call.id);
   auto upload = found == parts_.end() ? nullptr : found->second;
   const auto offset = upload ? upload->offset() : 0;
@@ -114,7 +114,7 @@ local_parts::part_ptr local_parts::create(const part_call& call) {
 }
 
 void local_parts::append(const part_ptr& upload, const part_call& call,
-                         const on_answer& done) {
+                         const on_response& done) {
   const auto size = call.bytes.size();
   if (upload->is_busy || size > upload->size - upload->written)
     return done(wrong_part_offset());
@@ -123,12 +123,12 @@ void local_parts::append(const part_ptr& upload, const part_call& call,
     upload->user.value(),
     [file = upload->file, bytes = call.bytes] {
       file->append(bytes);
-      return net::file_answer{};
+      return net::file_response{};
     },
-    [this, upload, size, done](const net::file_answer& answer) {
+    [this, upload, size, done](const net::file_response& response) {
       end_work(upload);
-      if (answer.error != errc::none)
-        return done(report(answer.text));
+      if (response.error != errc::none)
+        return done(report(response.text));
       upload->written += size;
       services_->metrics.transferred.uploaded_bytes += size;
       done({.offset = upload->offset()});
@@ -141,7 +141,7 @@ void local_parts::append(const part_ptr& upload, const part_call& call,
 /// database first, so that a crash cannot orphan the object. The name is not
 /// saved while the copy is still queued, because the garbage collector allows
 /// only a limited time for the copy. After a failure, the client retries.
-void local_parts::finish(const part_ptr& upload, const on_answer& done) {
+void local_parts::finish(const part_ptr& upload, const on_response& done) {
   if (const auto earlier = std::exchange(upload->waiter, done))
     earlier(wrong_part_offset());
   if (std::exchange(upload->is_busy, true))
@@ -192,9 +192,9 @@ void local_parts::store(const part_ptr& upload) {
 }
 
 void local_parts::put(const part_ptr& upload) {
-  const auto confirm = [this, upload](const net::file_answer& answer) {
-    if (answer.error != errc::none)
-      return end_finish(upload, report(answer.text));
+  const auto confirm = [this, upload](const net::file_response& response) {
+    if (response.error != errc::none)
+      return end_finish(upload, report(response.text));
     upload->is_put = true;
     commit(upload, finish_storing{upload->id, services_->now()},
            [this, upload] {
@@ -211,8 +211,8 @@ void local_parts::put(const part_ptr& upload) {
     [services = services_, source,
      name = object_name(upload->id, source.sha256)] {
       const auto result = services->file_store->put(name, source);
-      return net::file_answer{result.ok() ? errc::none : errc::unavailable,
-                              result.problem};
+      return net::file_response{result.ok() ? errc::none : errc::unavailable,
+                                result.problem};
     },
     confirm);
 }
@@ -234,16 +234,17 @@ void local_parts::commit(const part_ptr& upload, const command& step,
     });
 }
 
-void local_parts::end_finish(const part_ptr& upload, net::file_answer answer) {
+void local_parts::end_finish(const part_ptr& upload,
+                             net::file_response response) {
   end_work(upload);
-  std::exchange(upload->waiter, nullptr)(std::move(answer));
+  std::exchange(upload->waiter, nullptr)(std::move(response));
   if (const auto turn = std::exchange(upload->turn, std::nullopt))
     finish_turns_.release(*turn);
 }
 
 /// Logs the cause and returns a generic error: the cause may reveal paths and
 /// hosts.
-net::file_answer local_parts::report(const std::string& problem) {
+net::file_response local_parts::report(const std::string& problem) {
   ++services_->metrics.transferred.failures;
   services_->events.add(log_level::warning, "upload_failed", {}, problem);
   return {errc::unavailable, "file storage is temporarily unavailable"};
@@ -268,17 +269,17 @@ void local_parts::remove(part_ptr upload) {
     upload->user.value(),
     [path = upload->file->path()] {
       std::filesystem::remove(path);
-      return net::file_answer{};
+      return net::file_response{};
     },
-    [this, upload](const net::file_answer& answer) {
-      if (answer.error == errc::none) {
+    [this, upload](const net::file_response& response) {
+      if (response.error == errc::none) {
         parts_.erase(upload->id);
         set_checked_at(*upload, std::nullopt);
         return;
       }
       upload->is_busy = false;
       services_->events.add(log_level::warning, "part_not_deleted", {},
-                            answer.text);
+                            response.text);
     });
 }
 

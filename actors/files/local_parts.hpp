@@ -16,13 +16,13 @@ namespace caucus {
 /// file.
 class local_parts {
 public:
-  using on_answer = net::file_service::on_answer;
+  using on_response = net::file_service::on_response;
 
   local_parts(transfers_actor::pointer self, services_ptr services,
               std::filesystem::path folder);
 
   /// Implements `net::file_service::call_part` for uploads on this node.
-  void run(const part_call& call, const on_answer& done);
+  void run(const part_call& call, const on_response& done);
 
   /// Deletes the local data of uploads that have ended. Call this on each tick.
   void check_parts();
@@ -37,20 +37,20 @@ private:
   [[nodiscard]] bool make_room(const user_id& user);
   [[nodiscard]] part_ptr create(const part_call& call);
   void append(const part_ptr& upload, const part_call& call,
-              const on_answer& done);
-  void finish(const part_ptr& upload, const on_answer& done);
+              const on_response& done);
+  void finish(const part_ptr& upload, const on_response& done);
   void check_large_image(const part_ptr& upload);
   void store(const part_ptr& upload);
   void put(const part_ptr& upload);
   void commit(const part_ptr& upload, const command& step,
               std::function<void()> then);
-  void end_finish(const part_ptr& upload, net::file_answer answer);
+  void end_finish(const part_ptr& upload, net::file_response response);
   void end_work(const part_ptr& upload);
   void remove(part_ptr upload);
   void remove_if_ended(const part_ptr& upload);
   void arm_check();
   void set_checked_at(part& upload, std::optional<mono_ms> time);
-  [[nodiscard]] net::file_answer report(const std::string& problem);
+  [[nodiscard]] net::file_response report(const std::string& problem);
 
   transfers_actor::pointer self_;
   services_ptr services_;

@@ -54,25 +54,26 @@ private:
       return;
     if (map_version_ == 0) // first step: enable downloads without a controller
       return run_step(nullptr);
-    ask_controller({}, [this](const admin_answer* nodes) { run_step(nodes); });
+    ask_controller({},
+                   [this](const admin_response* nodes) { run_step(nodes); });
   }
 
   /// Sends a request to the cluster controller. After an error, `then` gets
   /// null, and the next periodic check retries.
   void ask_controller(const admin_call& call,
-                      std::function<void(const admin_answer*)> then) {
+                      std::function<void(const admin_response*)> then) {
     is_asking_ = true;
-    const auto finish = [this, then](const admin_answer* answer) {
+    const auto finish = [this, then](const admin_response* response) {
       is_asking_ = false;
-      then(answer);
+      then(response);
     };
     self_->request(services_->actors.controller, limits::admin_timeout, call)
-      .then([finish](const admin_answer& answer) { finish(&answer); },
+      .then([finish](const admin_response& response) { finish(&response); },
             [finish](const caf::error&) { finish(nullptr); });
   }
 
   files::cluster_facts facts_of(const cluster_map& map,
-                                const admin_answer* nodes) const {
+                                const admin_response* nodes) const {
     files::cluster_facts facts{map.files};
     for (const auto& row : map.nodes)
       if (row.node != services_->actors.node
@@ -88,7 +89,7 @@ private:
     return facts;
   }
 
-  void run_step(const admin_answer* nodes) {
+  void run_step(const admin_response* nodes) {
     const auto map = services_->settings.map.get();
     const auto before = store_->view();
     const auto begun = mono_now(self_);
@@ -108,7 +109,7 @@ private:
           scan_store(objects).detach();
     if (wanted != map->files)
       ask_controller(layout_change(map->files, wanted),
-                     [](const admin_answer*) {});
+                     [](const admin_response*) {});
   }
 
   /// Scans the old cluster's file store once, after a restore has made this
@@ -190,7 +191,7 @@ private:
                    + "; use `caucus admin files move` to change the location");
   }
 
-  caf::result<admin_answer> begin_move(move_files request) {
+  caf::result<admin_response> begin_move(move_files request) {
     const auto map = services_->settings.map.get();
     if (!map)
       return caf::make_error(errc::unavailable);

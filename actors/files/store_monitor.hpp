@@ -18,7 +18,7 @@ using store_monitor_actor = caf::typed_actor<
   // An operator's request to migrate to another file store. Responds once the
   // migration has started. Fails with errc::conflict and a user-facing message
   // if the cluster cannot use that store.
-  caf::result<admin_answer>(move_files),
+  caf::result<admin_response>(move_files),
   // INTERNAL: timer. The node sends the first tick once `services` is complete.
   caf::result<void>(caf::tick_atom)>;
 

@@ -15,8 +15,8 @@ namespace caucus {
 namespace {
 
 /// Blocking; runs on a file worker thread.
-net::file_answer read_from_store(node_services& services,
-                                 const net::piece_request& request) {
+net::file_response read_from_store(node_services& services,
+                                   const net::piece_request& request) {
   if (request.from.client.has_left())
     return {errc::unavailable};
   auto read
@@ -57,11 +57,11 @@ public:
       },
       [this](const part_call& call) -> caf::result<part_offset> {
         auto promise = self_->make_response_promise<part_offset>();
-        parts_.run(call, [promise](const net::file_answer& answer) mutable {
-          if (answer.error == errc::none)
-            promise.deliver(part_offset{answer.offset});
+        parts_.run(call, [promise](const net::file_response& response) mutable {
+          if (response.error == errc::none)
+            promise.deliver(part_offset{response.offset});
           else
-            promise.deliver(caf::make_error(answer.error, answer.text));
+            promise.deliver(caf::make_error(response.error, response.text));
         });
         return promise;
       },
@@ -86,15 +86,15 @@ private:
       if (!slot)
         return step.done(too_many_transfers());
       forward(step.call,
-              [turns, slot, done = step.done](net::file_answer answer) {
-                done(std::move(answer));
+              [turns, slot, done = step.done](net::file_response response) {
+                done(std::move(response));
                 turns->release(*slot);
               });
     });
   }
 
   void forward(const part_call& call,
-               const net::file_service::on_answer& done) {
+               const net::file_service::on_response& done) {
     const auto link = services_->actors.links.find(node_of(call.id));
     if (!link)
       return done({errc::node_not_found});
@@ -135,11 +135,11 @@ public:
       std::chrono::seconds{(claims.expires_ms - now) / 1000}};
   }
 
-  void call_part(part_call call, on_answer done) override {
+  void call_part(part_call call, on_response done) override {
     caf::anon_send(transfers_, upload_step{std::move(call), std::move(done)});
   }
 
-  void read_piece(net::piece_request request, on_answer done) override {
+  void read_piece(net::piece_request request, on_response done) override {
     caf::anon_send(transfers_,
                    download_step{std::move(request), std::move(done)});
   }

@@ -378,7 +378,7 @@ struct outbox_ready {
 /// The result of an outbound HTTP request. `job` is the caller's request id.
 struct push_done {
   std::uint64_t job = 0;
-  outbound::answer answer;
+  outbound::response response;
 };
 
 /// Requests `count` message ids greater than `floor`, all with the same

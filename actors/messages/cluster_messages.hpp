@@ -210,7 +210,7 @@ struct join_request {
 };
 
 /// The response to a join_request. The new node persists it before it starts.
-struct join_answer {
+struct join_response {
   node_id node;
   cluster_id cluster;
   std::string token_secret;
@@ -220,7 +220,7 @@ struct join_answer {
   unix_ms horizon_ms = 0;
 
   static constexpr std::tuple added_fields{
-    added_field{&join_answer::horizon_ms, 4}};
+    added_field{&join_response::horizon_ms, 4}};
 };
 
 /// Asks the link manager for one link_report per peer.
@@ -334,7 +334,7 @@ struct link_forward {
 };
 
 /// A local actor's response to the peer's request with this `number`.
-struct link_answer {
+struct link_response {
   std::uint64_t number = 0;
   caf::message message;
 };

@@ -87,7 +87,7 @@ struct admin_node {
     added_field{&admin_node::options, 3}, added_field{&admin_node::notices, 3}};
 };
 
-struct admin_answer {
+struct admin_response {
   cluster_id cluster;
   std::uint64_t version = 0;
   node_id controller; // the control group's leader
@@ -102,7 +102,7 @@ struct admin_answer {
   std::string settings{}; // the encoded cluster-wide settings
 
   static constexpr std::tuple added_fields{
-    added_field{&admin_answer::settings, 3}};
+    added_field{&admin_response::settings, 3}};
 };
 
 /// Asks the local backup actor for a manual backup. Never sent to another node.

@@ -24,7 +24,7 @@ template <class T>
 concept own_message = caf::type_id<T>::value >= wire_ids_begin
                       && !caf::is_actor_handle<T>::value && !std::is_enum_v<T>;
 
-[[gnu::noinline]] static bool refuse(caf::load_inspector& f) {
+[[gnu::noinline]] static bool reject(caf::load_inspector& f) {
   f.emplace_error(caf::sec::invalid_argument, "malformed message");
   return false;
 }
@@ -60,11 +60,11 @@ template <class T>
 bool load_for_caf(caf::binary_deserializer& source, void* message) {
   std::size_t size = 0;
   if (!source.begin_sequence(size) || size > source.remaining())
-    return refuse(source);
+    return reject(source);
   decoder fields{{reinterpret_cast<const char*>(source.current()), size}};
   source.skip(size);
   fields.get_last(*static_cast<T*>(message));
-  return fields.done() || refuse(source);
+  return fields.done() || reject(source);
 }
 
 namespace {

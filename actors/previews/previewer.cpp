@@ -35,7 +35,7 @@ public:
         return respond_with(self_, fetch_within_limits(request));
       },
       [this](const push_done& done) {
-        requests_.extract(done.job).mapped().succeed(done.answer);
+        requests_.extract(done.job).mapped().succeed(done.response);
       },
     };
   }
@@ -44,7 +44,7 @@ private:
   /// The final URL and response, after following redirects.
   struct download {
     outbound::web_address address{};
-    outbound::answer answer{};
+    outbound::response response{};
   };
 
   task<fetched_link> fetch_within_limits(fetch_link request) {
@@ -63,10 +63,10 @@ private:
     const auto deadline = mono_now(self_) + in_ms(limits::link_fetch_time);
     const auto page = AWAIT(follow(outbound::resolve_link(url), "text/html",
                                    limits::link_page_bytes_max, deadline));
-    if (!outbound::is_html_type(page.answer.content_type))
+    if (!outbound::is_html_type(page.response.content_type))
       co_return fetched_link{};
-    const auto summary
-      = outbound::summarize_page(page.answer.text, page.answer.content_type);
+    const auto summary = outbound::summarize_page(page.response.text,
+                                                  page.response.content_type);
     if (summary.title.empty())
       co_return fetched_link{};
     fetched_link result{
@@ -77,13 +77,13 @@ private:
       follow(outbound::resolve_link(summary.picture_url, page.address.url),
              "image/webp,image/png,image/jpeg,image/gif",
              limits::link_picture_bytes_max, deadline));
-    if (!picture || picture->answer.is_cut)
+    if (!picture || picture->response.is_cut)
       co_return result;
-    const auto image = read_image_header(picture->answer.text);
+    const auto image = read_image_header(picture->response.text);
     if (image && is_avatar_type(image->type)
         && image->pixels <= limits::small_image_pixels_max) {
       result.picture_type = image->type;
-      result.picture = std::move(picture->answer.text);
+      result.picture = std::move(picture->response.text);
       result.picture_sha256 = files::sha256_hex(result.picture);
     }
     co_return result;
@@ -99,19 +99,20 @@ private:
       const auto now = mono_now(self_);
       if (!address || now >= deadline)
         break;
-      auto answer = AWAIT(get(address->url, types, bytes_max, deadline - now));
-      if (answer.status == 200)
-        co_return download{std::move(*address), std::move(answer)};
-      if (answer.status / 100 != 3 || answer.location.empty())
+      auto response
+        = AWAIT(get(address->url, types, bytes_max, deadline - now));
+      if (response.status == 200)
+        co_return download{std::move(*address), std::move(response)};
+      if (response.status / 100 != 3 || response.location.empty())
         break;
-      address = outbound::resolve_link(answer.location, address->url);
+      address = outbound::resolve_link(response.location, address->url);
     }
     co_return error_with(errc::unavailable);
   }
 
   /// Requests an uncompressed body, so that `bytes_max` also bounds the work.
-  task<outbound::answer> get(const std::string& url, const std::string& types,
-                             std::size_t bytes_max, mono_ms timeout_ms) {
+  task<outbound::response> get(const std::string& url, const std::string& types,
+                               std::size_t bytes_max, mono_ms timeout_ms) {
     const auto number = ++last_request_;
     sender_->send(
       {.url = url,
@@ -119,9 +120,9 @@ private:
                    "User-Agent: Mozilla/5.0 (compatible; Caucus preview bot)"},
        .is_get = true,
        .timeout = std::chrono::milliseconds{timeout_ms},
-       .answer_bytes_max = bytes_max},
-      [number, me = previewer_actor{self_}](outbound::answer answer) {
-        caf::anon_send(me, push_done{number, std::move(answer)});
+       .response_bytes_max = bytes_max},
+      [number, me = previewer_actor{self_}](outbound::response response) {
+        caf::anon_send(me, push_done{number, std::move(response)});
       });
     return requests_[number].get_task();
   }
@@ -131,7 +132,7 @@ private:
   net::quota_table<user_id> rates_{
     net::quota{.uses = rate::per_minute(limits::link_fetches_per_minute)}};
   std::multiset<user_id> fetching_; // one entry per preview in flight
-  std::map<std::uint64_t, task_source<outbound::answer>> requests_;
+  std::map<std::uint64_t, task_source<outbound::response>> requests_;
   std::uint64_t last_request_ = 0;
 };
 

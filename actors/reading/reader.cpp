@@ -27,8 +27,8 @@ conv_id conv_of(const read_history& query) {
   return std::visit([](const auto& x) { return x.conv; }, query.request);
 }
 
-caf::expected<frame::reply> answer_history(storage::state_store& store,
-                                           const read_history& query) {
+caf::expected<frame::reply> respond_to_history(storage::state_store& store,
+                                               const read_history& query) {
   const auto row = query.privileged
                      ? store.conversation(conv_of(query))
                      : store.conversation_for(conv_of(query), query.user);
@@ -132,7 +132,7 @@ std::vector<membership_row> load_memberships(storage::state_store& store,
 /// Builds the error for a revoked token. After a password reset, the error
 /// names the reset link's creator, because a user whose password an admin has
 /// changed cannot log in to find out who did it.
-caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
+caf::error reject_ended_token(const user_row& user, const token_facts& token) {
   const auto& reset = user.last_reset;
   if (!reset || token.epoch > reset->ended_epoch)
     return caf::make_error(errc::bad_token);
@@ -144,7 +144,7 @@ caf::error refuse_ended_token(const user_row& user, const token_facts& token) {
 
 /// Reports account deletion progress in the authentication error, because the
 /// deleted user has no other way to query it.
-caf::error refuse_removed_user(const user_removal& removal) {
+caf::error reject_removed_user(const user_removal& removal) {
   const auto percent = 100 * removal.shards_done() / limits::shard_count;
   if (percent < 100)
     return caf::make_error(
@@ -187,9 +187,9 @@ caf::result<frame::reply> validate_token(storage::state_store& store,
     return caf::make_error(may_claim ? errc::user_not_found : errc::forbidden);
   }
   if (user.removal)
-    return refuse_removed_user(*user.removal);
+    return reject_removed_user(*user.removal);
   if (!row->tokens.allows(request.token))
-    return refuse_ended_token(user, request.token);
+    return reject_ended_token(user, request.token);
   if (!row->second_factor
       && storage::needs_second_factor(request.second_factor, user, *row))
     return caf::make_error(errc::bad_token,
@@ -222,7 +222,7 @@ public:
     return {
       [this](const read_conversation& query) { return read_snapshot(query); },
       [this](const read_history& query) {
-        return in_turn<frame::reply>(query, answer_history);
+        return in_turn<frame::reply>(query, respond_to_history);
       },
       [this](const read_memberships& query)
         -> caf::result<std::vector<membership_row>> {
@@ -261,7 +261,7 @@ public:
         return state_->outbox(query.shard, query.after, query.limit);
       },
       [this](const read_log& query) { return entries(query); },
-      [this](const read_list& query) { return answer_list(query); },
+      [this](const read_list& query) { return respond_to_list(query); },
       [this](const read_online& query) {
         return state_->online_users(query.shard, query.after, query.limit);
       },
@@ -355,7 +355,7 @@ private:
     return to;
   }
 
-  caf::result<list_part> answer_list(const read_list& query) {
+  caf::result<list_part> respond_to_list(const read_list& query) {
     return in_turn<list_part>(
       query, [this](storage::state_store& store, const read_list& list) {
         return load_list_part(store, list, index_);

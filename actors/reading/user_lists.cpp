@@ -56,8 +56,8 @@ void begin_round(const list_owner& owner, sync_cursor& cursor) {
 
 /// Advances the cursor for the shards that responded, and holds it back for the
 /// others. Returns false if any shard is missing from `rows`.
-bool note_answer(sync_cursor& cursor, const memberships& asked,
-                 const sync_rows& rows) {
+bool note_response(sync_cursor& cursor, const memberships& asked,
+                   const sync_rows& rows) {
   const std::map<shard_id, log_index> applied{rows.applied.begin(),
                                               rows.applied.end()};
   const auto& positions = cursor.positions();
@@ -200,7 +200,7 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
     step.after = query.memberships.back().conv.value();
     const auto rows
       = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
-    choice.page.is_partial |= !note_answer(cursor, query.memberships, rows);
+    choice.page.is_partial |= !note_response(cursor, query.memberships, rows);
     choice.work += rows.work;
     choice.work.messages += query.memberships.size();
     newest.add(query.memberships, rows.times);
@@ -280,7 +280,7 @@ public:
 
   /// Accepts the response to `query`. Returns whether to read another batch.
   bool add(const read_sync& query, sync_rows rows) {
-    is_partial_ |= !note_answer(cursor_, query.memberships, rows);
+    is_partial_ |= !note_response(cursor_, query.memberships, rows);
     work_ += rows.work;
     if (!budget_.add(std::move(rows)) || at_end_)
       return false;

@@ -26,8 +26,8 @@ public:
     if (space_level == disk_space_level::exhausted
         || (space_level != disk_space_level::enough
             && !needs_no_space(encoded)))
-      return refuse(alone, now);
-    refuses_since_.reset();
+      return reject(alone, now);
+    rejects_since_.reset();
     return {};
   }
 
@@ -35,12 +35,12 @@ public:
   /// so that the caller retries while leadership moves to a node with free
   /// space. If no transfer happens in time, or none is possible, returns
   /// `overloaded`, which goes straight to the client.
-  [[nodiscard]] caf::error refuse(bool alone, mono_ms now) {
-    if (!refuses_since_)
-      refuses_since_ = now;
+  [[nodiscard]] caf::error reject(bool alone, mono_ms now) {
+    if (!rejects_since_)
+      rejects_since_ = now;
     const bool is_final
       = alone
-        || now - *refuses_since_ >= in_ms(limits::leadership_transfer_timeout);
+        || now - *rejects_since_ >= in_ms(limits::leadership_transfer_timeout);
     return caf::make_error(
       is_final ? errc::overloaded : errc::unavailable,
       std::string{"The server's disk is nearly full: nothing was written."});
@@ -52,7 +52,7 @@ private:
     return command && works_on_full_disk(*command);
   }
 
-  std::optional<mono_ms> refuses_since_;
+  std::optional<mono_ms> rejects_since_;
 };
 
 } // namespace caucus

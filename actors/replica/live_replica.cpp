@@ -76,19 +76,19 @@ caf::result<apply_result> live_replica::accept(const propose& proposal) {
   if (auto why
       = full_disk_.accept(space_level, *command, alone(), mono_now(self_)))
     return why;
-  auto answer = self_->make_response_promise<apply_result>();
+  auto response = self_->make_response_promise<apply_result>();
   const auto deadline
     = proposal.can_wait && !services_->status.stopping
         ? services_->status.deferral.defer(mono_now(self_), services_->now())
         : std::nullopt;
   if (deadline) {
-    batch_.add_deferred(std::move(command), answer);
+    batch_.add_deferred(std::move(command), response);
     release_deferred_at(*deadline);
   } else {
-    batch_.add(std::move(command), answer);
+    batch_.add(std::move(command), response);
   }
   flush_batch();
-  return answer;
+  return response;
 }
 
 void live_replica::release_deferred() {
@@ -131,25 +131,25 @@ caf::result<apply_result> live_replica::barrier() {
   if (!leads_ || batch_.full())
     return caf::make_error(errc::unavailable);
   if (services_->status.space_level == disk_space_level::exhausted)
-    return full_disk_.refuse(alone(), mono_now(self_));
-  auto answer = self_->make_response_promise<apply_result>();
-  batch_.add_barrier(answer);
+    return full_disk_.reject(alone(), mono_now(self_));
+  auto response = self_->make_response_promise<apply_result>();
+  batch_.add_barrier(response);
   flush_batch();
-  return answer;
+  return response;
 }
 
 void live_replica::flush_batch() {
   while (auto payload = batch_.take(services_->settings.cluster_version())) {
     auto out = raft_.submit(entry_kind::command, *payload, mono_now(self_));
-    if (out.refused)
-      answer(batch_.refused(), errc::unavailable);
+    if (out.rejected)
+      respond(batch_.rejected(), errc::unavailable);
     else
       batch_.submitted(raft_.last_index());
     carry_out(std::move(out));
   }
 }
 
-void live_replica::answer(std::vector<promise> whom, errc why) {
+void live_replica::respond(std::vector<promise> whom, errc why) {
   for (auto& one : whom)
     one.deliver(caf::make_error(why));
 }
@@ -226,8 +226,8 @@ void live_replica::follow_role(const replication::output& output) {
   full_disk_ = {};
   if (lost) {
     auto left = batch_.abandon();
-    answer(std::move(left.submitted), errc::timeout);
-    answer(std::move(left.waiting), errc::unavailable);
+    respond(std::move(left.submitted), errc::timeout);
+    respond(std::move(left.waiting), errc::unavailable);
     const bool submitted = change_ && change_->index != log_index{};
     end_change(submitted ? errc::timeout : errc::unavailable);
     retention_.forget_followers();
@@ -545,10 +545,11 @@ caf::result<void> live_replica::change(const change_members& request) {
   auto bytes = replication::encode_configuration(*wanted);
   if (bytes == raft_.configuration().bytes)
     return caf::unit; // an earlier request already made this change
-  auto answer = self_->make_response_promise<void>();
-  change_ = {answer, std::make_shared<const std::string>(std::move(bytes)), {}};
+  auto response = self_->make_response_promise<void>();
+  change_
+    = {response, std::make_shared<const std::string>(std::move(bytes)), {}};
   submit_change();
-  return answer;
+  return response;
 }
 
 /// A leader must commit a Raft log entry in its own term before it changes the
@@ -560,7 +561,7 @@ void live_replica::submit_change() {
     = fenced ? change_->configuration : std::make_shared<const std::string>();
   auto out = raft_.submit(fenced ? entry_kind::change : entry_kind::barrier,
                           payload, mono_now(self_));
-  if (out.refused)
+  if (out.rejected)
     end_change(errc::unavailable);
   else if (fenced)
     change_->index = raft_.last_index();
@@ -591,9 +592,9 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
     return caf::make_error(errc::unavailable);
   release_deferred();
   auto out = raft_.transfer(request.to, mono_now(self_));
-  const bool refused = out.refused;
+  const bool rejected = out.rejected;
   carry_out(std::move(out));
-  if (refused)
+  if (rejected)
     return caf::make_error(errc::unavailable);
   return caf::unit;
 }

@@ -99,7 +99,7 @@ private:
   void release_deferred();
   void release_deferred_at(mono_ms deadline);
   void arm_timer();
-  void answer(std::vector<promise> whom, errc why);
+  void respond(std::vector<promise> whom, errc why);
   // Performs the writes and sends that the Raft engine has requested.
   void carry_out(replication::output output);
   void follow_role(const replication::output& output);

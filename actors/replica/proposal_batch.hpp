@@ -64,7 +64,7 @@ public:
   static constexpr auto no_command = static_cast<std::size_t>(-1);
 
   /// Returns the payload of the next Raft log entry, if one can be sent now.
-  /// Call `submitted` or `refused` afterwards. `version` is the cluster
+  /// Call `submitted` or `rejected` afterwards. `version` is the cluster
   /// version.
   [[nodiscard]] std::optional<shared_bytes> take(version_number version) {
     replication::require(taken_.empty(),
@@ -97,16 +97,16 @@ public:
 
   /// Call when Raft has rejected the payload from `take`. Returns the promises
   /// to fail.
-  [[nodiscard]] promises refused() {
+  [[nodiscard]] promises rejected() {
     size_ -= taken_.size();
     return std::exchange(taken_, {});
   }
 
-  /// Call when Raft log entry `index` is applied. Calls `answer(promise,
+  /// Call when Raft log entry `index` is applied. Calls `respond(promise,
   /// position in the batch)` for each of its commands and read barriers.
   /// Ignores entries that were not submitted through this object.
-  template <class Answer>
-  void applied(log_index index, Answer answer) {
+  template <class Respond>
+  void applied(log_index index, Respond respond) {
     if (flights_.empty() || flights_.front().index != index)
       return;
     auto whom = std::move(flights_.front().whom);
@@ -114,7 +114,7 @@ public:
     flights_.pop_front();
     size_ -= whom.size();
     for (std::size_t i = 0; i < whom.size(); ++i)
-      answer(whom[i], i < commands ? i : no_command);
+      respond(whom[i], i < commands ? i : no_command);
   }
 
   struct leftovers {

@@ -101,13 +101,13 @@ private:
     if (!ticked_ || !closing_.empty()
         || deps_.services->status.space_level != disk_space_level::enough)
       return unavailable<replica_id>();
-    auto answer = self_->make_response_promise<replica_id>();
-    opening_.push_back(answer);
+    auto response = self_->make_response_promise<replica_id>();
+    opening_.push_back(response);
     if (opening_.size() > 1)
-      return answer;
+      return response;
     deps_.options.id = new_id();
     submit({.create = deps_.options.id});
-    return answer;
+    return response;
   }
 
   /// Asks the log writer to create or delete the replica on disk.
@@ -133,10 +133,10 @@ private:
         return unavailable<void>();
       live_->stop();
     }
-    auto answer = self_->make_response_promise<void>();
-    closing_.push_back(answer);
+    auto response = self_->make_response_promise<void>();
+    closing_.push_back(response);
     drop_when_idle();
-    return answer;
+    return response;
   }
 
   /// Deletes the shard's tables once none of its Raft log entries is still

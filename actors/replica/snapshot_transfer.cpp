@@ -73,7 +73,7 @@ public:
 private:
   struct job {
     fetch_snapshot request;
-    caf::typed_response_promise<void> answer;
+    caf::typed_response_promise<void> response;
   };
 
   caf::result<void> accept(const fetch_snapshot& request) {
@@ -83,11 +83,11 @@ private:
       return caf::make_error(errc::unavailable);
     if (store_->staged(request.shard) == request.meta)
       return caf::unit;
-    auto answer = self_->make_response_promise<void>();
-    jobs_.push_back({request, answer});
+    auto response = self_->make_response_promise<void>();
+    jobs_.push_back({request, response});
     if (jobs_.size() == 1)
       begin();
-    return answer;
+    return response;
   }
 
   void begin() {
@@ -121,11 +121,11 @@ private:
       return failed(asked_);
     self_->request(link, limits::snapshot_chunk_timeout, pull_->request())
       .then([this, number = asked_](
-              const snapshot_chunk& chunk) { answered(number, chunk); },
+              const snapshot_chunk& chunk) { handle_response(number, chunk); },
             [this, number = asked_](const caf::error&) { failed(number); });
   }
 
-  void answered(std::uint64_t number, const snapshot_chunk& chunk) {
+  void handle_response(std::uint64_t number, const snapshot_chunk& chunk) {
     if (number != asked_ || dead_)
       return;
     const auto now = mono_now(self_);
@@ -167,10 +167,10 @@ private:
     auto done = std::move(jobs_.front());
     jobs_.pop_front();
     if (how == errc::none) {
-      done.answer.deliver();
+      done.response.deliver();
     } else {
       store_->give_up(done.request.shard);
-      done.answer.deliver(caf::make_error(how));
+      done.response.deliver(caf::make_error(how));
     }
     pull_.reset();
     asked_ = 0;

@@ -8,20 +8,20 @@ namespace {
 
 /// A type-erased response handler. CAF's `then` would instantiate a separate
 /// handler for each request.
-class answer_handler : public caf::detail::behavior_impl {
+class response_handler : public caf::detail::behavior_impl {
 public:
-  answer_handler(tasks::unpacker unpack, caf::disposable timer)
+  response_handler(tasks::unpacker unpack, caf::disposable timer)
     : unpack_(unpack), timer_(std::move(timer)) {}
-  ~answer_handler() override { timer_.dispose(); }
+  ~response_handler() override { timer_.dispose(); }
 
   using behavior_impl::invoke;
   bool invoke(caf::detail::invoke_result_visitor& handled,
-              caf::message& answer) override {
+              caf::message& response) override {
     std::any value;
     caf::error why;
-    if (answer.match_elements<caf::error>())
-      why = answer.get_as<caf::error>(0);
-    else if (!unpack_(answer, value))
+    if (response.match_elements<caf::error>())
+      why = response.get_as<caf::error>(0);
+    else if (!unpack_(response, value))
       why = caf::sec::unexpected_response;
     source.finish(std::move(value), std::move(why));
     caf::message nothing;
@@ -36,9 +36,10 @@ private:
   caf::disposable timer_;
 };
 
-tasks::state_ptr expect_answer(caf::scheduled_actor* self, caf::message_id id,
-                               caf::timespan timeout, tasks::unpacker unpack) {
-  const auto handler = caf::make_counted<answer_handler>(
+tasks::state_ptr expect_response(caf::scheduled_actor* self, caf::message_id id,
+                                 caf::timespan timeout,
+                                 tasks::unpacker unpack) {
+  const auto handler = caf::make_counted<response_handler>(
     unpack, self->request_response_timeout(timeout, id));
   // Register no response handler after `quit`: a pending request would keep the
   // actor alive.
@@ -58,7 +59,7 @@ tasks::state_ptr tasks::send_request(caf::scheduled_actor* self,
     return failed_task(caf::sec::request_receiver_down).release();
   const auto id = self->new_request_id(caf::message_priority::normal);
   receiver->enqueue(self->ctrl(), id, std::move(message), self->context());
-  return expect_answer(self, id, timeout, unpack);
+  return expect_response(self, id, timeout, unpack);
 }
 
 /// Implements the delay as the timeout of a dummy request. With `run_delayed`,
@@ -66,7 +67,7 @@ tasks::state_ptr tasks::send_request(caf::scheduled_actor* self,
 /// terminated.
 task<> delay(caf::scheduled_actor* self, caf::timespan time) {
   const auto id = self->new_request_id(caf::message_priority::normal);
-  AWAIT_RESULT(task<>{expect_answer(self, id, time, tasks::unpack<void>)});
+  AWAIT_RESULT(task<>{expect_response(self, id, time, tasks::unpack<void>)});
 }
 
 } // namespace caucus

@@ -10,14 +10,14 @@ namespace caucus {
 namespace tasks {
 
 /// Moves a response into `value`. Returns false if it has the wrong type.
-using unpacker = bool (*)(caf::message& answer, std::any& value);
+using unpacker = bool (*)(caf::message& response, std::any& value);
 
 template <class T>
-bool unpack(caf::message& answer, std::any& value) {
+bool unpack(caf::message& response, std::any& value) {
   if constexpr (!std::is_void_v<T>) {
-    if (!answer.match_elements<T>())
+    if (!response.match_elements<T>())
       return false;
-    value = std::move(answer.get_mutable_as<T>(0));
+    value = std::move(response.get_mutable_as<T>(0));
   }
   return true;
 }
@@ -31,19 +31,19 @@ state_ptr send_request(caf::scheduled_actor* self,
 
 /// The response type of actor interface `Handle` for `Message`.
 template <class Handle, class Message>
-using answer_t = caf::detail::tl_head_t<
+using response_t = caf::detail::tl_head_t<
   caf::response_type_t<typename Handle::signatures, Message>>;
 
 /// Sends a request immediately. A null `receiver` fails like a terminated
 /// actor, which `to_errc` maps to `unavailable`.
 template <class Handle, class Message>
-task<answer_t<Handle, Message>> ask(caf::scheduled_actor* self,
-                                    const Handle& receiver, Message message,
-                                    caf::timespan timeout = caf::infinite) {
-  using answer = answer_t<Handle, Message>;
-  return task<answer>{tasks::send_request(
+task<response_t<Handle, Message>> ask(caf::scheduled_actor* self,
+                                      const Handle& receiver, Message message,
+                                      caf::timespan timeout = caf::infinite) {
+  using response = response_t<Handle, Message>;
+  return task<response>{tasks::send_request(
     self, caf::actor_cast<caf::strong_actor_ptr>(receiver),
-    caf::make_message(std::move(message)), timeout, tasks::unpack<answer>)};
+    caf::make_message(std::move(message)), timeout, tasks::unpack<response>)};
 }
 
 /// Like `ask`, but shares the payload of `message`, which the caller keeps for

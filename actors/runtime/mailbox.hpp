@@ -91,7 +91,7 @@ public:
     : sender_(std::move(sender)), id_(id) {}
 
   template <class Self>
-  void answer(Self* self, caf::message message) const {
+  void respond(Self* self, caf::message message) const {
     if (sender_)
       sender_->enqueue(self->ctrl(), id_.response_id(), std::move(message),
                        self->context());
@@ -115,7 +115,7 @@ template <class Self>
 }
 
 /// Sends a request whose response arrives as an ordinary message tagged with
-/// `number`. `self` must derive from `with_numbered_answers`.
+/// `number`. `self` must derive from `with_numbered_responses`.
 template <class Self, class Handle>
 void request_numbered(Self* self, const Handle& dest, std::uint64_t number,
                       caf::message message) {
@@ -125,11 +125,11 @@ void request_numbered(Self* self, const Handle& dest, std::uint64_t number,
 }
 
 /// An actor mixin that receives responses to `request_numbered` as
-/// `Answer{number, message}`. This avoids CAF's linear search for each response
-/// handler, which is quadratic with many requests in flight. `IsNumbered`
-/// distinguishes these numbers from CAF's own request ids.
-template <class Base, class Answer, bool (*IsNumbered)(std::uint64_t)>
-class with_numbered_answers : public Base {
+/// `Response{number, message}`. This avoids CAF's linear search for each
+/// response handler, which is quadratic with many requests in flight.
+/// `IsNumbered` distinguishes these numbers from CAF's own request ids.
+template <class Base, class Response, bool (*IsNumbered)(std::uint64_t)>
+class with_numbered_responses : public Base {
 public:
   using Base::Base;
   using Base::enqueue;
@@ -141,7 +141,7 @@ public:
       if (IsNumbered(number))
         element = caf::make_mailbox_element(
           std::move(element->sender), caf::make_message_id(), {},
-          caf::make_message(Answer{number, std::move(element->payload)}));
+          caf::make_message(Response{number, std::move(element->payload)}));
     }
     return Base::enqueue(std::move(element), unit);
   }

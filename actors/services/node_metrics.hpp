@@ -15,8 +15,8 @@ namespace caucus {
 struct webhook_counts {
   std::atomic<std::uint64_t> events{0}; // accepted by endpoints
   /// Failed requests: the endpoint rejected them, or did not respond.
-  std::atomic<std::uint64_t> refused{0};
-  std::atomic<std::uint64_t> unanswered{0};
+  std::atomic<std::uint64_t> rejected{0};
+  std::atomic<std::uint64_t> pending{0};
   /// How often events expired before they could be delivered.
   std::atomic<std::uint64_t> expired{0};
   /// The last time that no webhook had a backlog. 0 if this node delivers no
@@ -27,7 +27,7 @@ struct webhook_counts {
 /// Outcomes of this node's moderation webhook calls.
 struct check_counts {
   std::atomic<std::uint64_t> allowed{0};
-  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> rejected{0};
   std::atomic<std::uint64_t> replaced{0};
   std::atomic<std::uint64_t> failed{0};
 };
@@ -35,7 +35,7 @@ struct check_counts {
 /// Outcomes of posts to incoming webhooks.
 struct hook_post_counts {
   std::atomic<std::uint64_t> stored{0};
-  std::atomic<std::uint64_t> refused{0};
+  std::atomic<std::uint64_t> rejected{0};
   std::atomic<std::uint64_t> failed{0}; // see `is_server_error`
 };
 
@@ -50,7 +50,7 @@ struct frame_counts {
   std::atomic<std::uint64_t> messages_stored{0}; // as a leader
   /// Commands that were delayed or rejected because of overload.
   std::atomic<std::uint64_t> sends_delayed{0};
-  std::atomic<std::uint64_t> sends_refused{0};
+  std::atomic<std::uint64_t> sends_rejected{0};
   /// How often socket reads were paused because a client ignored
   /// `retry_after_ms`.
   std::atomic<std::uint64_t> read_pauses{0};

@@ -32,7 +32,7 @@ retry_request(caf::scheduled_actor* self, Attempt attempt, retry_policy policy,
 
 /// Like `retry_request`. Each attempt times out after limits::command_timeout.
 template <class Handle, class Message>
-task<answer_t<Handle, Message>>
+task<response_t<Handle, Message>>
 ask_with_retries(caf::scheduled_actor* self, Handle target, Message message,
                  retry_policy policy, const std::atomic<bool>* stop = nullptr) {
   auto attempt = [self, target, message = std::move(message)] {

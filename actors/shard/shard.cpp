@@ -63,7 +63,7 @@ public:
   }
 
 private:
-  using answer = caf::typed_response_promise<frame::reply>;
+  using response_promise = caf::typed_response_promise<frame::reply>;
 
   // -- conversations ----------------------------------------------------------
 
@@ -430,9 +430,9 @@ private:
   caf::result<frame::reply> on_profile(const profile_changed& change) {
     if (!serving_)
       return caf::make_error(errc::unavailable);
-    const auto answered = forward(self_, use_presence(change.user), change);
+    const auto responded = forward(self_, use_presence(change.user), change);
     users_.settle(change.user, mono_now(self_));
-    return answered;
+    return responded;
   }
 
   void on_presence_changed(const presence_changed& change) {
@@ -485,7 +485,7 @@ private:
   mono_ms repeated_at_ = 0;
   child_table<conv_id, conversation_actor> conversations_;
   presence_table<presence_actor> users_{services_->status.presence};
-  call_deadlines<answer> deadlines_; // for calls that await a commit
+  call_deadlines<response_promise> deadlines_; // for calls that await a commit
   user_commands commands_{self_, services_, deadlines_};
 };
 

@@ -12,10 +12,10 @@ namespace caucus {
 /// run.
 class user_commands : actor_scoped {
 public:
-  using answer = caf::typed_response_promise<frame::reply>;
+  using response_promise = caf::typed_response_promise<frame::reply>;
 
   user_commands(shard_actor::pointer self, services_ptr services,
-                call_deadlines<answer>& deadlines)
+                call_deadlines<response_promise>& deadlines)
     : self_(self), services_(std::move(services)), deadlines_(deadlines) {}
 
   caf::result<frame::reply> handle(const user_call& call);
@@ -29,7 +29,7 @@ private:
     cancel_token by;
     key_list provenance;
     bool hides_strangers = false;
-    answer to; // only for `deadlines_`
+    response_promise to; // only for `deadlines_`
   };
 
   struct seen_presence {
@@ -80,7 +80,7 @@ private:
 
   shard_actor::pointer self_;
   services_ptr services_;
-  call_deadlines<answer>& deadlines_; // owned by the shard actor
+  call_deadlines<response_promise>& deadlines_; // owned by the shard actor
 };
 
 } // namespace caucus

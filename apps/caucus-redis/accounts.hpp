@@ -22,9 +22,9 @@ public:
   void run(std::shared_ptr<const http_ops::call> call,
            on_response done) override {
     const auto& op = call->op;
-    const auto respond = [call, done](const net::account_answer& got) {
+    const auto respond = [call, done](const net::account_response& got) {
       if (got.error != errc::none)
-        return done(http_ops::make_refusal(got));
+        return done(http_ops::make_rejection(got));
       done(http_ops::make_success(
         call->status, got.token.empty()
                         ? net::encode_object(http_ops::account{got})
@@ -58,7 +58,7 @@ public:
   [[nodiscard]] bool ready() const noexcept override { return redis_is_up; }
 
 private:
-  using on_account = std::function<void(const net::account_answer&)>;
+  using on_account = std::function<void(const net::account_response&)>;
 
   void register_user(const net::credentials& who, const net::caller& from,
                      on_account done) {
@@ -99,7 +99,7 @@ private:
   }
 
   /// Refreshes a valid token. This server cannot revoke tokens.
-  net::account_answer use_token(const http_ops::call& call) const {
+  net::account_response use_token(const http_ops::call& call) const {
     auth::claims who;
     if (const auto code = services_.tokens.verify(call.token, now_ms(), who);
         code != errc::none)
@@ -120,28 +120,28 @@ private:
   }
 
   /// Runs a Redis command, and blocks until the reply arrives.
-  [[nodiscard]] answer ask(command words) const {
-    answer out{.error = errc::unavailable};
+  [[nodiscard]] response ask(command words) const {
+    response out{.error = errc::unavailable};
     caf::scoped_actor self{sys_};
     self
       ->request(services_.data, caf::infinite,
                 query{.words = std::move(words), .is_light = true})
-      .receive([&out](const answer& got) { out = got; },
+      .receive([&out](const response& got) { out = got; },
                [](const caf::error&) {});
     return out;
   }
 
-  static net::account_answer account_failure(errc why,
-                                             std::string_view text = {}) {
-    net::account_answer out;
+  static net::account_response account_failure(errc why,
+                                               std::string_view text = {}) {
+    net::account_response out;
     out.error = why;
     out.text = text.empty() ? describe(why) : text;
     return out;
   }
 
-  [[nodiscard]] net::account_answer issue(const user_id& user) const {
+  [[nodiscard]] net::account_response issue(const user_id& user) const {
     const auto now = now_ms();
-    net::account_answer out;
+    net::account_response out;
     out.user = user;
     out.expires_ms = now + in_ms(limits::token_lifetime);
     out.expires_ms -= out.expires_ms % 1000; // a token stores whole seconds

@@ -72,7 +72,7 @@ public:
 
 private:
   using rid_type = std::optional<std::uint64_t>;
-  using found = std::vector<answer>;
+  using found = std::vector<response>;
 
   void on_frame(const std::string& text) {
     for (const auto& item : net::decode_frame(text))
@@ -169,11 +169,11 @@ private:
       ->request(services_.data, caf::infinite,
                 query{.words = std::move(words),
                       .user = user_->user,
-                      .may_refuse = true,
+                      .may_reject = true,
                       .is_light = kind == load::light,
                       .client = kind == load::page ? client_ : cancel_token{},
                       .charge = charge})
-      .then([=, this, reserved = charge](const answer& got) {
+      .then([=, this, reserved = charge](const response& got) {
         --in_flight_;
         pages_in_flight_ -= pages;
         if (got.error == errc::none)

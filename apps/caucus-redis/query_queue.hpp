@@ -19,7 +19,7 @@ public:
 
   struct job {
     query asked;
-    std::function<void(answer)> done; // is called exactly once
+    std::function<void(response)> done; // is called exactly once
   };
 
   /// `units_per_second` is the rate limit per user; 0 means unlimited.
@@ -29,7 +29,7 @@ public:
   void push(job added) {
     const auto user = added.asked.user;
     auto& waiting = waiting_[user];
-    if (added.asked.may_refuse && waiting >= limits::redis_user_queries_max)
+    if (added.asked.may_reject && waiting >= limits::redis_user_queries_max)
       return added.done({.error = errc::too_many_in_flight});
     ++waiting;
     if (const auto dropped = jobs_.push(user, std::move(added))) {
@@ -50,7 +50,7 @@ public:
       if (asked.client.has_left()) {
         next->done({.error = errc::unavailable});
       } else if (const auto wait = quotas_.use(asked.user, now);
-                 wait != 0 && asked.may_refuse) {
+                 wait != 0 && asked.may_reject) {
         next->done({.error = errc::rate_limited, .retry_after_ms = wait});
       } else {
         weight += asked.is_light ? 1 : limits::redis_heavy_weight;
@@ -62,7 +62,7 @@ public:
 
   /// Completes a query, and charges its cost to the user's rate limit, even if
   /// the client no longer waits for the response.
-  void finish(const job& ended, answer got, time now) {
+  void finish(const job& ended, response got, time now) {
     quotas_.enter(ended.asked.user, now)
       .held.owe(now, rate_cost_of(ended.asked, got));
     ended.done(std::move(got));
@@ -74,7 +74,7 @@ private:
   /// The query's rate-limit cost, beyond the base cost of 1 that `take_batch`
   /// charged. It is derived from the measured work, so commands need no cost
   /// table.
-  static std::uint32_t rate_cost_of(const query& asked, const answer& got) {
+  static std::uint32_t rate_cost_of(const query& asked, const response& got) {
     auto bytes = bytes_of(got);
     for (std::size_t i = 2; i < asked.words.size(); ++i) // skip EVAL and script
       bytes += asked.words[i].size();
@@ -82,7 +82,7 @@ private:
                                       + bytes / limits::redis_bytes_per_unit);
   }
 
-  static std::size_t bytes_of(const answer& got) {
+  static std::size_t bytes_of(const response& got) {
     auto bytes = got.text.size();
     for (const auto& item : got.items)
       bytes += bytes_of(item);

@@ -31,14 +31,14 @@ std::atomic<std::uint64_t> reconnects{0};
 
 /// After a failover, the old primary is a replica and rejects writes. Redis 6
 /// puts the error code in the middle of a script's error message.
-bool is_from_replica(const answer& got) {
+bool is_from_replica(const response& got) {
   return got.error == errc::unavailable
          && (got.text.find("READONLY") != std::string::npos
              || got.text.find("MASTERDOWN") != std::string::npos);
 }
 
-answer copy_of(const redisReply& reply) {
-  answer out;
+response copy_of(const redisReply& reply) {
+  response out;
   if (reply.type == REDIS_REPLY_ERROR) // such as out of memory
     out.error = errc::unavailable;
   if (reply.type == REDIS_REPLY_INTEGER)
@@ -62,10 +62,10 @@ public:
 
   /// Connects, and returns the reply to `first`. Closes the connection if that
   /// command fails, for example because Redis is still loading its data.
-  answer open(const command& first) {
+  response open(const command& first) {
     context_.reset(
       redisConnectWithTimeout(where_.host.c_str(), where_.port, patience));
-    answer got{
+    response got{
       context_ ? context_->errstr : "out of memory", {}, errc::unavailable};
     if (context_ && context_->err == 0) {
       redisSetTimeout(context_.get(), patience);
@@ -96,7 +96,7 @@ public:
   }
 
   /// Flushes the appended commands, and waits for the next reply.
-  answer read() {
+  response read() {
     void* reply = nullptr;
     if (!context_ || redisGetReply(context_.get(), &reply) != REDIS_OK) {
       context_.reset();
@@ -109,7 +109,7 @@ public:
 
   /// Reads from a subscription. If that is idle, sends PING, so that `read`
   /// times out on a dead connection. TCP keepalive does not see past a proxy.
-  answer read_or_ping() {
+  response read_or_ping() {
     constexpr std::chrono::milliseconds idle = limits::redis_probe_interval;
     pollfd socket{context_->fd, POLLIN, 0};
     if (context_->reader->pos >= context_->reader->len
@@ -187,9 +187,9 @@ private:
     }
   }
 
-  caf::result<answer> ask(query asked) {
-    auto promise = self_->make_response_promise<answer>();
-    queue_.push({std::move(asked), [promise](answer got) mutable {
+  caf::result<response> ask(query asked) {
+    auto promise = self_->make_response_promise<response>();
+    queue_.push({std::move(asked), [promise](response got) mutable {
                    promise.deliver(std::move(got));
                  }});
     flush_later();
@@ -222,13 +222,13 @@ private:
       auto got = read();
       is_replica |= is_from_replica(got);
       if (job.asked.words.front() == "EVAL")
-        got = read_script_answer(std::move(got));
+        got = read_script_response(std::move(got));
       queue_.finish(job, std::move(got), now());
     }
     reconnect_if(is_replica);
   }
 
-  answer read() {
+  response read() {
     auto got = wire_.read();
     if (got.error == errc::unavailable)
       wire_.note(got.text);

@@ -26,7 +26,7 @@ struct query {
   user_id user{};
   /// Whether the query may be rejected when a limit is exceeded. True for
   /// queries that a client can retry.
-  bool may_refuse = false;
+  bool may_reject = false;
   /// The query reads and writes only a few Redis values.
   bool is_light = false;
   /// The query is skipped if this client has disconnected.
@@ -36,9 +36,9 @@ struct query {
 };
 
 /// A Redis reply. Numbers become strings, and nil becomes an empty string.
-struct answer {
+struct response {
   std::string text{};
-  std::vector<answer> items{};
+  std::vector<response> items{};
   /// `unavailable`: the query did not run. `timeout`: the connection was lost,
   /// so the outcome is unknown.
   errc error = errc::none;
@@ -64,7 +64,7 @@ struct address {
 inline std::atomic<bool> redis_is_up{false};
 
 /// Responds to each query exactly once. One user's queries run in order.
-using data_actor = caf::typed_actor<caf::result<answer>(query),
+using data_actor = caf::typed_actor<caf::result<response>(query),
                                     caf::result<void>(caf::tick_atom)>;
 /// Receives pub/sub messages. `tick` triggers the presence heartbeat, and
 /// `close` disconnects all clients.
@@ -91,11 +91,11 @@ void spawn_subscriber(caf::actor_system& sys, const address& where,
 } // namespace caucus::redis
 
 CAF_BEGIN_TYPE_ID_BLOCK(caucus_redis, caf::first_custom_type_id)
-  CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::answer))
+  CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::response))
   CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::publication))
   CAF_ADD_TYPE_ID(caucus_redis, (caucus::redis::query))
 CAF_END_TYPE_ID_BLOCK(caucus_redis)
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::answer)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::response)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::publication)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(caucus::redis::query)

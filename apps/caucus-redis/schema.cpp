@@ -49,9 +49,9 @@ conv_kind kind_of(std::string_view room) noexcept {
   return room.starts_with("d:") ? conv_kind::direct : conv_kind::group;
 }
 
-std::uint64_t number_of(const answer& answer) noexcept {
+std::uint64_t number_of(const response& response) noexcept {
   std::uint64_t out = 0;
-  const auto& text = answer.text;
+  const auto& text = response.text;
   std::from_chars(text.data(), text.data() + text.size(), out);
   return out;
 }
@@ -104,7 +104,7 @@ conv_entry read_message(std::string_view json, message_seq seq, unix_ms ts) {
 }
 
 frame::history_page read_page(const conv_id& conv,
-                              const std::vector<answer>& page, bool forward) {
+                              const std::vector<response>& page, bool forward) {
   frame::history_page out;
   out.conv = conv;
   const auto head = number_of(page[0]);
@@ -136,7 +136,7 @@ frame::sync_row empty_sync_row(frame::conv_summary summary,
   return row;
 }
 
-frame::conv_summary read_row(const user_id& user, const answer& row) {
+frame::conv_summary read_row(const user_id& user, const response& row) {
   enum { room, members, title, owner, created, head, read, last };
   const auto& found = row.items;
   frame::conv_summary out;
@@ -240,7 +240,7 @@ command eval(const std::string& script, const user_id& user,
   return arguments;
 }
 
-answer read_script_answer(answer got) {
+response read_script_response(response got) {
   if (got.error != errc::none || got.items.size() != 2)
     return got;
   auto result = std::move(got.items[1]);

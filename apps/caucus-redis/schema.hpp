@@ -30,7 +30,7 @@ inline constexpr const char* topic_typing = "typing";
   return in_ms(std::chrono::system_clock::now().time_since_epoch());
 }
 
-[[nodiscard]] std::uint64_t number_of(const answer& answer) noexcept;
+[[nodiscard]] std::uint64_t number_of(const response& response) noexcept;
 /// Converts a message's sorted-set score, which is Unix time in fractional
 /// seconds, to milliseconds.
 [[nodiscard]] unix_ms ms_of(const std::string& score);
@@ -48,11 +48,11 @@ inline constexpr const char* topic_typing = "typing";
 
 /// Parses the result of `script_page`.
 [[nodiscard]] frame::history_page
-read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
+read_page(const conv_id& conv, const std::vector<response>& page, bool forward);
 
 /// Parses one room's summary from the result of `script_rooms`.
 [[nodiscard]] frame::conv_summary read_row(const user_id& user,
-                                           const answer& row);
+                                           const response& row);
 
 /// Builds one conversation's part of a `sync` response. It has no messages,
 /// only a seq range that shows where the client must resume.
@@ -70,7 +70,7 @@ read_page(const conv_id& conv, const std::vector<answer>& page, bool forward);
 /// Unwraps a script's reply, a pair of the number of values accessed and the
 /// result. Returns the result with `rows` set, and with `error` if the script
 /// returned an error code.
-[[nodiscard]] answer read_script_answer(answer got);
+[[nodiscard]] response read_script_response(response got);
 
 extern const std::string script_send, script_page, script_create, script_rooms,
   script_members, script_hello, script_mark, script_typing, script_show;

@@ -16,15 +16,15 @@ namespace caucus::cli {
 namespace {
 
 /// Response size limit. A node's responses are far smaller.
-constexpr std::size_t answer_bytes_max = 8 << 20;
+constexpr std::size_t response_bytes_max = 8 << 20;
 
 /// libcurl's write callback. Aborts the transfer (returns 0) at the size limit.
-std::size_t keep_answer(char* bytes, std::size_t, std::size_t count,
-                        void* data) {
-  auto& answer = *static_cast<std::string*>(data);
-  if (answer.size() + count > answer_bytes_max)
+std::size_t keep_response(char* bytes, std::size_t, std::size_t count,
+                          void* data) {
+  auto& response = *static_cast<std::string*>(data);
+  if (response.size() + count > response_bytes_max)
     return 0;
-  answer.append(bytes, count);
+  response.append(bytes, count);
   return count;
 }
 
@@ -63,8 +63,8 @@ struct http_client::impl {
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS after the deadline
     set(CURLOPT_ERRORBUFFER, error_text.data());
-    set(CURLOPT_WRITEFUNCTION, keep_answer);
-    set(CURLOPT_WRITEDATA, &answer);
+    set(CURLOPT_WRITEFUNCTION, keep_response);
+    set(CURLOPT_WRITEDATA, &response);
     if (where.tls)
       set_trust(where);
   }
@@ -122,11 +122,11 @@ struct http_client::impl {
     const auto left
       = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock::now());
     set(CURLOPT_TIMEOUT_MS, std::max<long>(left.count(), 1)); // 0: no limit
-    answer.clear();
+    response.clear();
     if (const auto code = curl_easy_perform(handle.get()); code != CURLE_OK)
       throw std::runtime_error{describe(code)};
     return {static_cast<unsigned>(info(CURLINFO_RESPONSE_CODE)),
-            std::move(answer)};
+            std::move(response)};
   }
 
   [[nodiscard]] long info(CURLINFO name) const {
@@ -163,7 +163,7 @@ struct http_client::impl {
   std::string token;
   std::string ca_file;
   clock::time_point deadline;
-  std::string answer;
+  std::string response;
   std::array<char, CURL_ERROR_SIZE> error_text{};
   // Declared last, because the handle points to the members above.
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{make_curl_handle(),
@@ -171,10 +171,10 @@ struct http_client::impl {
 };
 
 std::string http_reply::problem() const {
-  const auto answer = nlohmann::json::parse(body, nullptr, false);
+  const auto response = nlohmann::json::parse(body, nullptr, false);
   try {
-    return answer.at("detail").get<std::string>() + " ("
-           + answer.at("code").get<std::string>() + ')';
+    return response.at("detail").get<std::string>() + " ("
+           + response.at("code").get<std::string>() + ')';
   } catch (const nlohmann::json::exception&) {
     return "the node returned HTTP status " + std::to_string(status);
   }

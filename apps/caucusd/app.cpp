@@ -58,7 +58,7 @@ void take_signals() {
     std::signal(one, SIG_IGN);
 }
 
-int refuse_to_start(std::string_view why) {
+int fail_startup(std::string_view why) {
   std::cerr << "caucusd: " << why << '\n';
   return cannot_start;
 }
@@ -66,7 +66,7 @@ int refuse_to_start(std::string_view why) {
 /// Returns the exit code of --check-config.
 int report_dry_run(const config& settings) {
   if (const auto valid = dry_run(settings); !valid)
-    return refuse_to_start(valid.error());
+    return fail_startup(valid.error());
   std::cout << "The configuration is valid. Not checked: stored data, port "
                "availability, file and backup storage, and remote services.\n"
             << "Resources: "
@@ -151,7 +151,7 @@ int run_node(node& self, const config& settings) {
   };
   if (const auto started = self.start({on_waiting, stopped}); !started) {
     if (!asked)
-      return refuse_to_start(started.error());
+      return fail_startup(started.error());
     spdlog::info("msg=stopped reason=\"{}\"", started.error());
     return 0;
   }
@@ -174,11 +174,11 @@ int run(int argc, const char* const* argv) {
     return repair_folder(settings->data);
   const auto files = settings->allowed.files;
   if (files < limits::files_min)
-    return refuse_to_start("the open file limit (ulimit -n) is "
-                           + std::to_string(files) + "; raise it to at least "
-                           + std::to_string(limits::files_min));
+    return fail_startup("the open file limit (ulimit -n) is "
+                        + std::to_string(files) + "; raise it to at least "
+                        + std::to_string(limits::files_min));
   if (!auth::initialise())
-    return refuse_to_start("the system has no source of random numbers");
+    return fail_startup("the system has no source of random numbers");
   init_meta_objects();
   if (settings->check_config)
     return report_dry_run(*settings);
@@ -192,7 +192,7 @@ int run(int argc, const char* const* argv) {
   options.appliers = settings->sizes.applier_threads;
   auto opened = open_data_folder(options, settings->cluster);
   if (!opened)
-    return refuse_to_start(opened.error());
+    return fail_startup(opened.error());
 
   node self{*settings, std::move(*opened)};
   return run_node(self, *settings);

@@ -191,7 +191,7 @@ private:
     = std::make_shared<auth::issuer_registry>();
   std::shared_ptr<auth::key_registry> keys_
     = std::make_shared<auth::key_registry>();
-  std::shared_ptr<auth::token_refusals> refusals_; // null before `start`
+  std::shared_ptr<auth::token_rejections> rejections_; // null before `start`
   std::shared_ptr<const auth::token_authority> tokens_;
   std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
   std::vector<std::shared_ptr<disk_stats>> apply_stats_; // by applier

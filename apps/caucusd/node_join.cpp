@@ -165,7 +165,7 @@ void node::open_cluster_port() {
   });
   neighbours_->set_own_greeting(std::move(own));
   gate_parts_.set(
-    {.greet = std::bind_front(&neighbours::answer, &*neighbours_)});
+    {.greet = std::bind_front(&neighbours::respond, &*neighbours_)});
   gate_ = spawn_gate(*system_, [this] { return gate_parts_.get(); });
   gate_port_ = open_gate(*system_, gate_, remoting_).value();
 }
@@ -261,16 +261,16 @@ void node::load_secret() {
               + " is missing; copy it from another node of the cluster");
   const auto secret = auth::load_or_create_secret(file).value();
   (void)services_->token_keys->merge(secret); // already validated
-  refusals_ = std::make_shared<auth::token_refusals>(
-    [services = services_](const auth::token_refusal& refusal) {
+  rejections_ = std::make_shared<auth::token_rejections>(
+    [services = services_](const auth::token_rejection& rejection) {
       // Use a separate log event for each JWT claim that can fail validation,
       // so that a flood of invalid tokens cannot hide other kinds of token
       // error.
       const auto claim
-        = auth::token_fault_names[static_cast<std::size_t>(refusal.fault)];
+        = auth::token_fault_names[static_cast<std::size_t>(rejection.fault)];
       services->events.add(log_level::warning,
                            "token_refused claim=" + std::string{claim}, {},
-                           refusal.why);
+                           rejection.why);
     });
   // Load the API keys. Revocations can be ignored, because no client is
   // connected yet.
@@ -279,7 +279,7 @@ void node::load_secret() {
     return !services_->settings.are_current(mono_now(system_.get()));
   };
   tokens_ = std::make_shared<auth::token_authority>(
-    services_->token_keys, is_cut_off, issuers_, refusals_, keys_);
+    services_->token_keys, is_cut_off, issuers_, rejections_, keys_);
 }
 
 void node::load_settings() {

@@ -158,7 +158,7 @@ std::string node::metrics_text() {
   append_hook_metrics(out, services_->metrics.hook_posts);
   if (services_->settings.get().has_search)
     append_search_metrics(out, *index_);
-  append_token_metrics(out, *refusals_);
+  append_token_metrics(out, *rejections_);
   append_frame_metrics(out, services_->metrics.frames);
   append_transfer_metrics(out, services_->metrics.transferred);
   append_push_metrics(out, *push_stats_);

@@ -151,7 +151,7 @@ export class CaucusClient extends BatchCommands {
       ...shared,
       random: this.#options.random,
       renewToken: options.renewToken,
-      onToken: answer => this.emit("token", answer),
+      onToken: response => this.emit("token", response),
     });
     this.on("state", () => this.#tokenManager.stop()); // pauses token renewal until the next `hello`
     this.#inbox = new Inbox({
@@ -368,14 +368,14 @@ export class CaucusClient extends BatchCommands {
   async persist(op, fields = {}) {
     toJson(checkedFields(fields)); // throws for invalid fields immediately, even when offline
     const { random } = this.#options;
-    const answer = await requestPersistently(
+    const response = await requestPersistently(
       { socket: this.#socket, timers: this.#timers, random },
       op,
       addTargetId(this, op, fields),
     );
-    checkSuperseded(this, fields, answer);
+    checkSuperseded(this, fields, response);
     if (op === "msg.send") this.#checkApprovers(fields.conv, fields.for);
-    return answer;
+    return response;
   }
 
   /** The server accepts any user ids in `for`, because those users may join later. */
@@ -390,9 +390,9 @@ export class CaucusClient extends BatchCommands {
 
   /** Sends a write command with retries. If the resulting conversation event does not arrive, the client fetches it. */
   async _write(op, fields, options) {
-    const answer = await this.persist(op, { ...fields, ...given(options) });
-    if (answer.changed) this.#inbox.noteSeq(answer);
-    return answer;
+    const response = await this.persist(op, { ...fields, ...given(options) });
+    if (response.changed) this.#inbox.noteSeq(response);
+    return response;
   }
 
   pins(conv, options) {
@@ -496,11 +496,11 @@ export class CaucusClient extends BatchCommands {
   }
 
   async addMembers(conv, members) {
-    const answer = await super.addMembers(conv, members);
-    if (answer.changed && !answer.seq)
+    const response = await super.addMembers(conv, members);
+    if (response.changed && !response.seq)
       // Groups of over 100 members get no event for new members, so fetch the new member count.
       this.#inbox.loadRow(conv).catch(() => {});
-    return answer;
+    return response;
   }
 
   async join(conv) {
@@ -509,9 +509,9 @@ export class CaucusClient extends BatchCommands {
   }
 
   async acceptInvite(code) {
-    const answer = await super.acceptInvite(code);
-    if (answer.conv) await this.known(answer.conv);
-    return answer;
+    const response = await super.acceptInvite(code);
+    if (response.conv) await this.known(response.conv);
+    return response;
   }
 
   async leave(conv) {
@@ -594,9 +594,9 @@ export class CaucusClient extends BatchCommands {
   }
 
   async setDraft(conv, draft) {
-    const answer = await super.setDraft(conv, draft);
+    const response = await super.setDraft(conv, draft);
     await this.#inbox.loadRow(conv); // the `conv.preferences` event may be late or lost
-    return answer;
+    return response;
   }
 
   flushMarks() {

@@ -34,11 +34,11 @@ function themeOf({ colorScheme }) {
 }
 
 /** Extracts the token from the result of `getToken`. Checks the status so that an error page is not used as a token. */
-function readToken(answer) {
-  if (typeof answer === "string") return answer;
-  if (!(answer instanceof Response)) throw new TypeError("getToken must return the token, as a string or a Response");
-  if (!answer.ok) throw new Error(`getToken returned HTTP status ${answer.status}`);
-  return answer.text();
+function readToken(response) {
+  if (typeof response === "string") return response;
+  if (!(response instanceof Response)) throw new TypeError("getToken must return the token, as a string or a Response");
+  if (!response.ok) throw new Error(`getToken returned HTTP status ${response.status}`);
+  return response.text();
 }
 
 /** Names with punctuation, such as `data-id`, belong to the host page or its framework. */

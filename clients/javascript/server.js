@@ -37,7 +37,7 @@ const PATIENCE_MS = 30_000;
 /** The long-poll duration of the event feed. This is the server's maximum. */
 const WAIT_S = 30;
 /** The request timeout, which exceeds the longest time that the server takes to respond. */
-const ANSWER_MS = (WAIT_S + 15) * 1000;
+const RESPONSE_MS = (WAIT_S + 15) * 1000;
 /**
  * Id fields are validated so that an accidental `undefined` is not interpreted as "all" or as the API key's own
  * identity.
@@ -232,7 +232,7 @@ export class CaucusServer extends BatchCommands {
     const hasBody = method !== "GET";
     return fetchJson(send, `/api/v1/${path}`, {
       method,
-      signal: AbortSignal.timeout(ANSWER_MS),
+      signal: AbortSignal.timeout(RESPONSE_MS),
       redirect: "manual", // after 301, `fetch` would turn a POST into a GET
       headers: { ...this.#headers, ...(hasBody && { "Content-Type": "application/json" }) },
       ...(hasBody && { body: toJson(fields ?? {}) }),

@@ -26,16 +26,17 @@ std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
 /// Returns the next step if a responding node already belongs to a cluster, and
 /// nullopt otherwise.
 std::optional<bootstrap_step>
-follow_members(founding_vote& own, const std::vector<greeting>& answers) {
+follow_members(founding_vote& own, const std::vector<greeting>& responses) {
   const greeting* member = nullptr;
-  for (const auto& answer : answers) {
-    if (answer.cluster == cluster_id{})
+  for (const auto& response : responses) {
+    if (response.cluster == cluster_id{})
       continue;
-    if (member != nullptr && member->cluster != answer.cluster)
+    if (member != nullptr && member->cluster != response.cluster)
       return wait_for(
         "an operator to stop one of two clusters with the same name");
-    if (member == nullptr || answer.vote.proposal.map.cluster == answer.cluster)
-      member = &answer;
+    if (member == nullptr
+        || response.vote.proposal.map.cluster == response.cluster)
+      member = &response;
   }
   if (member == nullptr)
     return std::nullopt;
@@ -79,18 +80,18 @@ bootstrap::bootstrap(mono_ms listen_until, proposal_completer complete)
   : listen_until_(listen_until), complete_(std::move(complete)) {}
 
 bootstrap_step bootstrap::end_round(greeting& self,
-                                    const std::vector<greeting>& answers,
+                                    const std::vector<greeting>& responses,
                                     bool has_silent_node, mono_ms now) {
-  const auto missing = find_missing(answers, now);
-  if (auto step = follow_members(self.vote, answers))
+  const auto missing = find_missing(responses, now);
+  if (auto step = follow_members(self.vote, responses))
     return *step;
   if (self.expected == 0)
     return wait_for(
       "a cluster to join (set --bootstrap-expect to create a new one)");
   voter_map voters{{self.vote.folder, self}};
-  for (const auto& answer : answers)
-    if (answer.expected != 0)
-      voters.emplace(answer.vote.folder, answer);
+  for (const auto& response : responses)
+    if (response.expected != 0)
+      voters.emplace(response.vote.folder, response);
   if (const auto expected = count_expected(voters); voters.size() < expected) {
     majority_lost_since_.reset();
     return wait_for("a cluster, or " + std::to_string(expected - voters.size())
@@ -107,18 +108,18 @@ bootstrap_step bootstrap::end_round(greeting& self,
 /// discovery round, or an empty string. Bootstrap waits for such a node,
 /// because it still counts towards the quorum size, and may be a restarting
 /// member of an existing cluster.
-std::string bootstrap::find_missing(const std::vector<greeting>& answers,
+std::string bootstrap::find_missing(const std::vector<greeting>& responses,
                                     mono_ms now) {
   std::erase_if(seen_, [now](const auto& item) {
     return now >= item.second.remembered_until;
   });
   auto missing = seen_;
-  for (const auto& answer : answers) {
-    missing.erase(answer.vote.folder);
-    seen_[answer.vote.folder]
-      = {answer.row.cluster_address,
+  for (const auto& response : responses) {
+    missing.erase(response.vote.folder);
+    seen_[response.vote.folder]
+      = {response.row.cluster_address,
          now
-           + in_ms(answer.cluster == cluster_id{}
+           + in_ms(response.cluster == cluster_id{}
                      ? limits::bootstrap_voter_timeout
                      : limits::bootstrap_member_timeout)};
   }

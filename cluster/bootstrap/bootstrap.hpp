@@ -49,7 +49,7 @@ public:
   /// `has_silent_node` means that a node completed the handshake but did not
   /// respond; such a node may belong to an existing cluster.
   [[nodiscard]] bootstrap_step end_round(greeting& self,
-                                         const std::vector<greeting>& answers,
+                                         const std::vector<greeting>& responses,
                                          bool has_silent_node, mono_ms now);
 
 private:
@@ -62,7 +62,7 @@ private:
     mono_ms remembered_until = 0;
   };
 
-  std::string find_missing(const std::vector<greeting>& answers, mono_ms now);
+  std::string find_missing(const std::vector<greeting>& responses, mono_ms now);
   bootstrap_step cast_vote(founding_vote& own, const voter_map& voters,
                            mono_ms now);
   [[nodiscard]] initial_cluster draft_proposal(const voter_map& voters) const;

@@ -24,10 +24,10 @@ publisher_list channel_registry::set(node_id from,
   remove_subscriber(found, from);
   if (change.is_on)
     found.subscribers.push_back({from, change.number});
-  publisher_list answer{change.number, found.publishers};
+  publisher_list response{change.number, found.publishers};
   if (found.empty())
     channels_.erase(change.name);
-  return answer;
+  return response;
 }
 
 void channel_registry::list(node_id from, const list_subscriptions& part) {
@@ -44,18 +44,18 @@ void channel_registry::list(node_id from, const list_subscriptions& part) {
     });
 }
 
-lookup_answer channel_registry::look_up(node_id from,
-                                        const lookup_channels& request) {
-  lookup_answer answer{request.number, {}};
+lookup_response channel_registry::look_up(node_id from,
+                                          const lookup_channels& request) {
+  lookup_response response{request.number, {}};
   for (const auto& name : request.names) {
     auto& found = channels_[name];
     if (std::ranges::count(found.publishers, from) == 0)
       found.publishers.push_back(from);
-    auto& nodes = answer.subscribers.emplace_back();
+    auto& nodes = response.subscribers.emplace_back();
     for (const auto& row : found.subscribers)
       nodes.push_back(row.node);
   }
-  return answer;
+  return response;
 }
 
 void channel_registry::forget(node_id from, const forget_channels& request) {

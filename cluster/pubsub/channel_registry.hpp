@@ -18,8 +18,8 @@ public:
   [[nodiscard]] publisher_list set(node_id from,
                                    const set_subscription& change);
   void list(node_id from, const list_subscriptions& part);
-  [[nodiscard]] lookup_answer look_up(node_id from,
-                                      const lookup_channels& request);
+  [[nodiscard]] lookup_response look_up(node_id from,
+                                        const lookup_channels& request);
   void forget(node_id from, const forget_channels& request);
 
   /// Removes the node from all channels, both as subscriber and as publisher.

@@ -56,16 +56,17 @@ void publisher::send_lookup() {
   shared_.tray.send(registry_->node, shard_, std::exchange(unsent_, {}));
 }
 
-void publisher::receive(const lookup_answer& answer) {
-  const auto asked = sent_.find(answer.number);
-  if (asked == sent_.end() || asked->second.size() != answer.subscribers.size())
+void publisher::receive(const lookup_response& response) {
+  const auto asked = sent_.find(response.number);
+  if (asked == sent_.end()
+      || asked->second.size() != response.subscribers.size())
     return;
-  for (std::size_t i = 0; i < answer.subscribers.size(); ++i)
+  for (std::size_t i = 0; i < response.subscribers.size(); ++i)
     if (const auto found = cache_.find(asked->second[i]);
-        found != cache_.end() && found->second.lookup == answer.number)
-      found->second = {answer.subscribers[i]};
+        found != cache_.end() && found->second.lookup == response.number)
+      found->second = {response.subscribers[i]};
   sent_.erase(asked);
-  shared_.finished.push_back(answer.number);
+  shared_.finished.push_back(response.number);
 }
 
 // -- subscription and cluster changes -----------------------------------------

@@ -47,7 +47,7 @@ public:
   /// `context::peers`.
   void on_link_changed(node_id peer);
 
-  void receive(const lookup_answer& answer);
+  void receive(const lookup_response& response);
   void receive(node_id from, const set_subscription& change);
   void receive(node_id from, const registry_notice& notice);
 

@@ -76,14 +76,14 @@ struct notice_ack {
 // -- messages from a publisher to the subscription registry -------------------
 
 /// Requests the subscribers of channels, and registers the sender as their
-/// publisher. Response: `lookup_answer`.
+/// publisher. Response: `lookup_response`.
 struct lookup_channels {
   static constexpr unsigned wire_id = 7;
   std::uint64_t number = 0;
   std::vector<channel> names;
 };
 
-struct lookup_answer {
+struct lookup_response {
   static constexpr unsigned wire_id = 8;
   std::uint64_t number = 0;
   std::vector<std::vector<node_id>> subscribers; // one list per channel name
@@ -100,7 +100,7 @@ struct forget_channels {
 using pubsub_content
   = std::variant<set_subscription, list_subscriptions, publisher_list,
                  subscription_notice, registry_notice, notice_ack,
-                 lookup_channels, lookup_answer, forget_channels>;
+                 lookup_channels, lookup_response, forget_channels>;
 
 /// A message about the channels of one shard.
 struct pubsub_mail {

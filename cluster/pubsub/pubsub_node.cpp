@@ -139,19 +139,19 @@ void pubsub_node::receive(const pubsub_mail& mail) {
     return; // the peer is faulty
   auto& shard = shards_[mail.shard.value()];
   const auto from = mail.from;
-  const auto answer = [&](pubsub_content content) {
+  const auto respond = [&](pubsub_content content) {
     tray_.send(from, mail.shard, std::move(content));
   };
   std::visit(
     [&]<class Content>(const Content& content) {
       if constexpr (std::is_same_v<Content, set_subscription>) {
-        answer(shard.listed.set(from, content));
+        respond(shard.listed.set(from, content));
       } else if constexpr (std::is_same_v<Content, list_subscriptions>) {
         shard.listed.list(from, content);
         if (content.is_last)
-          answer(publisher_list{content.number, {}});
+          respond(publisher_list{content.number, {}});
       } else if constexpr (std::is_same_v<Content, lookup_channels>) {
-        answer(shard.listed.look_up(from, content));
+        respond(shard.listed.look_up(from, content));
       } else if constexpr (std::is_same_v<Content, forget_channels>) {
         shard.listed.forget(from, content);
       } else if constexpr (std::is_same_v<Content, publisher_list>) {

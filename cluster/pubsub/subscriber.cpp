@@ -42,14 +42,14 @@ void subscriber::start_change(const channel& name, subscription& own,
     notify_publishers(position, {});
 }
 
-void subscriber::receive(const publisher_list& answer) {
-  if (list_number_ != 0 && answer.number == list_number_) {
+void subscriber::receive(const publisher_list& response) {
+  if (list_number_ != 0 && response.number == list_number_) {
     list_number_ = 0;
     return announce(registry_);
   }
-  if (const auto i = changes_.find(answer.number);
+  if (const auto i = changes_.find(response.number);
       i != changes_.end() && i->second.awaits_registry)
-    notify_publishers(i, answer.nodes);
+    notify_publishers(i, response.nodes);
 }
 
 /// Notifies the publishing nodes of a subscription change. Unreachable nodes
@@ -69,7 +69,7 @@ void subscriber::notify_publishers(changes::iterator position,
     i->second.awaited.insert(own.awaited.begin(), own.awaited.end());
   for (const auto node : own.awaited)
     shared_.tray.send(node, shard_, subscription_notice{own.request});
-  finish_if_answered(position);
+  finish_if_acknowledged(position);
 }
 
 void subscriber::receive(node_id from, const notice_ack& ack) {
@@ -79,11 +79,11 @@ void subscriber::receive(node_id from, const notice_ack& ack) {
   leave_old_registries();
   if (const auto i = changes_.find(ack.number); i != changes_.end()) {
     i->second.awaited.erase(from);
-    finish_if_answered(i);
+    finish_if_acknowledged(i);
   }
 }
 
-void subscriber::finish_if_answered(changes::iterator position) {
+void subscriber::finish_if_acknowledged(changes::iterator position) {
   const auto& [number, own] = *position;
   if (own.awaits_registry || !own.awaited.empty())
     return;
@@ -161,7 +161,7 @@ void subscriber::on_link_down(node_id peer) {
   for (auto i = changes_.begin(); i != changes_.end();) {
     const auto position = i++;
     position->second.awaited.erase(peer);
-    finish_if_answered(position);
+    finish_if_acknowledged(position);
   }
   leave_old_registries();
 }

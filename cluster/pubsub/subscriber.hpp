@@ -49,7 +49,7 @@ public:
   void on_link_up(node_id peer);
   void on_link_down(node_id peer);
 
-  void receive(const publisher_list& answer);
+  void receive(const publisher_list& response);
   void receive(node_id from, const notice_ack& ack);
 
   [[nodiscard]] std::size_t size() const noexcept { return wanted_.size(); }
@@ -77,7 +77,7 @@ private:
                     std::vector<subscription_ticket> tickets);
   void notify_publishers(changes::iterator position,
                          const std::vector<node_id>& publishers);
-  void finish_if_answered(changes::iterator position);
+  void finish_if_acknowledged(changes::iterator position);
   void send_list();
   void leave_old_registries();
   void announce(std::optional<registry_id> listed_at);

@@ -253,7 +253,7 @@ static void export_entries(struct craft* self, const struct raft_update* from,
   raft_free(from->entries.batch[0].batch);
 }
 
-/* Passes one event to C-Raft. If the result is CRAFT_REFUSED or CRAFT_BROKEN,
+/* Passes one event to C-Raft. If the result is CRAFT_REJECTED or CRAFT_BROKEN,
  * the caller must free the event's memory: C-Raft 0.22.1 takes ownership of
  * submitted entries only on success. */
 static enum craft_status step(struct craft* self, struct raft_event* event,
@@ -268,7 +268,7 @@ static enum craft_status step(struct craft* self, struct raft_event* event,
     case RAFT_CANTCHANGE:
     case RAFT_NOSPACE:
     case RAFT_NOTFOUND:
-    case RAFT_BADID: return CRAFT_REFUSED;
+    case RAFT_BADID: return CRAFT_REJECTED;
     default: return CRAFT_BROKEN;
   }
   if (update.flags & RAFT_UPDATE_ENTRIES)

@@ -25,7 +25,7 @@ enum craft_status {
   CRAFT_OK,
   /* Nothing was done: this server is not the leader, or a configuration change
    * or leadership transfer is in progress. */
-  CRAFT_REFUSED,
+  CRAFT_REJECTED,
   /* Fatal: out of memory, or the local Raft log is inconsistent with the
    * leader's. The process must exit. */
   CRAFT_BROKEN,

@@ -87,8 +87,8 @@ engine_update step(craft* self, Call call, mono_ms now, Args... args) {
   require(status != CRAFT_BROKEN,
           "the Raft log conflicts with the leader's log");
   engine_update to;
-  to.refused = status == CRAFT_REFUSED;
-  if (to.refused)
+  to.rejected = status == CRAFT_REJECTED;
+  if (to.rejected)
     return to;
   to.first = log_index{from.first};
   to.count = from.count;

@@ -38,7 +38,7 @@ struct peer_options {
 /// The result of one C-Raft step: the actions that the caller must perform.
 struct engine_update {
   /// C-Raft rejected the call and changed nothing.
-  bool refused = false;
+  bool rejected = false;
   /// If `count` is not 0, `count` new entries replace the log from `first` on.
   /// They are either the last entries passed to the step, or a new leader's
   /// no-op entry (`barrier`).

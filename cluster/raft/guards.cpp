@@ -96,7 +96,7 @@ void correct_stale_rejection(message& result, log_index match) {
 bool of_older_term(const message& message, log_term current) {
   return (message.kind == message_kind::append_entries
           || message.kind == message_kind::install_snapshot)
-         && message.term < current && !mutated(mutant::g14_stale_answers);
+         && message.term < current && !mutated(mutant::g14_stale_responses);
 }
 
 message rejection_of(const message& request, log_term current, log_index last) {

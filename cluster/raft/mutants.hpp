@@ -25,7 +25,7 @@ enum class mutant {
   g11_told_to_lead,
   g12_any_order,
   g13_early_demotion,
-  g14_stale_answers,
+  g14_stale_responses,
   g17_long_rollback,
   votes_forgotten,
   terms_forgotten,

@@ -163,7 +163,7 @@ void raft_peer::absorb_entries(const engine_update& update,
 
 void raft_peer::absorb(const engine_update& update,
                        std::span<log_entry> offered, output& out) {
-  out.refused = update.refused;
+  out.rejected = update.rejected;
   if (update.barrier) {
     auto barrier = make_barrier(update.first, engine_.state().term);
     absorb_entries(update, std::span{&barrier, 1}, out);
@@ -356,7 +356,7 @@ output raft_peer::submit(entry_kind kind, shared_bytes payload, mono_ms now) {
   if (may_submit(entry))
     absorb(engine_.submit(one, now_), one, out);
   else
-    out.refused = true;
+    out.rejected = true;
   return finish(std::move(out));
 }
 

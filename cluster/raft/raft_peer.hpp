@@ -48,7 +48,7 @@ struct output {
   /// 0 if the leader is unknown.
   replica_id leader;
   /// The call was rejected (not leader, or busy) and nothing was appended.
-  bool refused = false;
+  bool rejected = false;
   /// If set, replace the log and the tables with this snapshot in one synced
   /// batch, then call `snapshot_installed`. The caller fetched the data before
   /// calling `receive`. Apply nothing meanwhile; `commit` does not advance.
@@ -142,7 +142,7 @@ public:
   output snapshot_installed(const snapshot_meta& meta, mono_ms now);
 
   /// Leader only: transfers leadership to the voter `to` (0 lets C-Raft choose)
-  /// without waiting for an election timeout. Sets `refused` if that is not
+  /// without waiting for an election timeout. Sets `rejected` if that is not
   /// possible now. If the transfer fails later, this server resumes as leader
   /// within one election timeout.
   output transfer(replica_id to, mono_ms now);

@@ -41,7 +41,7 @@ struct schema {
   std::uint64_t choices = unbounded; // bit mask of allowed enum values
   bool allows_zero = false;          // accept 0 even if `min` is higher
   // The error message for an out-of-range number, appended to the field name.
-  const char* refusal = nullptr;
+  const char* rejection = nullptr;
 
   // Bounds on the length of an array. The other constraints apply to each item.
   std::uint64_t items_min = 0;
@@ -85,9 +85,9 @@ struct schema {
     return result;
   }
 
-  [[nodiscard]] constexpr schema refused_with(const char* why) const {
+  [[nodiscard]] constexpr schema rejected_with(const char* why) const {
     auto result = *this;
-    result.refusal = why;
+    result.rejection = why;
     return result;
   }
 };

@@ -43,7 +43,7 @@ inline constexpr auto time
   = number(snowflake::epoch_ms).named("Time", "Unix time in milliseconds.");
 inline constexpr auto sent_time
   = number(1, limits::import_time_max)
-      .refused_with("must be a Unix time in milliseconds")
+      .rejected_with("must be a Unix time in milliseconds")
       .named("SentTime", "Unix time in milliseconds. Imported messages keep "
                          "their original timestamps.");
 /// An end time in Unix milliseconds. The lower bound catches timestamps
@@ -51,7 +51,7 @@ inline constexpr auto sent_time
 /// immediately.
 inline constexpr auto until
   = number(snowflake::epoch_ms, limits::import_time_max)
-      .refused_with(sent_time.refusal);
+      .rejected_with(sent_time.rejection);
 inline constexpr auto mute_end = until.or_zero().named(
   "MuteEnd", "When a timed-out (muted) member may write again, in Unix "
              "milliseconds. 0 lifts the timeout immediately.");
@@ -177,7 +177,7 @@ inline constexpr auto avatar
 inline constexpr auto keep_messages
   = number(limits::keep_messages_min.count(), limits::keep_messages_max.count())
       .or_zero()
-      .refused_with("must be 0, or from 10 seconds to 100 years")
+      .rejected_with("must be 0, or from 10 seconds to 100 years")
       .named(
         "KeepMessages",
         "The message retention period in seconds. Older messages are deleted. "

@@ -38,7 +38,7 @@ struct user_put {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct user_reply;
+  using response = struct user_reply;
 
   void describe(auto& d) {
     d.about(
@@ -101,7 +101,7 @@ struct user_info {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct user_reply;
+  using response = struct user_reply;
 
   void describe(auto& d) {
     d.about("Retrieves a user.");
@@ -129,7 +129,7 @@ struct user_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct user_page;
+  using response = struct user_page;
 
   void describe(auto& d) {
     d.about("Lists all users.", "Results are sorted by user id.");
@@ -157,7 +157,7 @@ struct user_token {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct token_made;
+  using response = struct token_made;
 
   void describe(auto& d) {
     d.about(
@@ -196,7 +196,7 @@ struct user_reset {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct reset_made;
+  using response = struct reset_made;
 
   void describe(auto& d) {
     d.about("Creates a password reset link for a user.",
@@ -224,7 +224,7 @@ struct user_logout {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Revokes all of a user's tokens and closes their connections.",
@@ -258,7 +258,7 @@ struct conv_put {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct conv_created;
+  using response = struct conv_created;
 
   void describe(auto& d) {
     d.about(
@@ -325,7 +325,7 @@ struct conv_delete {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Deletes a conversation and all its messages.");
@@ -353,7 +353,7 @@ struct event_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct event_page;
+  using response = struct event_page;
 
   void describe(auto& d) {
     d.about("Lists events from the event feed.");
@@ -397,7 +397,7 @@ struct msg_import {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct import_done;
+  using response = struct import_done;
 
   void describe(auto& d) {
     d.about(

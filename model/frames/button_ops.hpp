@@ -40,7 +40,7 @@ struct msg_act {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Clicks a button on a message.",
@@ -93,7 +93,7 @@ struct msg_votes {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct vote_page;
+  using response = struct vote_page;
 
   void describe(auto& d) {
     d.about("Lists the votes in a poll, ordered by user id.",

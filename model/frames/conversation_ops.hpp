@@ -31,7 +31,7 @@ struct conv_create {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct conv_created;
+  using response = struct conv_created;
 
   void describe(auto& d) {
     d.about(
@@ -86,7 +86,7 @@ struct conv_add {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Adds users to a group.",
@@ -130,7 +130,7 @@ struct conv_remove {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Removes members from a group.",
@@ -173,7 +173,7 @@ struct conv_join {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Joins a public (`open`) group.",
@@ -206,7 +206,7 @@ struct conv_leave {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Leaves a group.");
@@ -242,7 +242,7 @@ struct conv_update {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Updates a group.",
@@ -314,7 +314,7 @@ struct conv_roles {
   /// A `conv.update` request that has a `role` field decodes to this struct
   /// instead of `conv_update`.
   static constexpr std::string_view chosen_by = "role";
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Assigns a role to group members.");
@@ -350,7 +350,7 @@ struct conv_info {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct conv_summary;
+  using response = struct conv_summary;
 
   void describe(auto& d) {
     d.about("Retrieves a conversation.");
@@ -383,7 +383,7 @@ struct conv_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct conv_page;
+  using response = struct conv_page;
 
   void describe(auto& d) {
     d.about("Lists the caller's conversations.");
@@ -425,7 +425,7 @@ struct conv_members {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct member_page;
+  using response = struct member_page;
 
   void describe(auto& d) {
     d.about("Lists a conversation's members.");

@@ -23,7 +23,7 @@ struct profile_set {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct profile;
+  using response = struct profile;
 
   void describe(auto& d) {
     d.about("Updates the caller's display name, bio or avatar.");
@@ -71,7 +71,7 @@ struct profile_get {
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
   static constexpr bool is_ordered = true;
-  using answer = struct profile_page;
+  using response = struct profile_page;
 
   void describe(auto& d) {
     d.about("Retrieves the profiles of the given users.");
@@ -101,7 +101,7 @@ struct user_search {
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
   static constexpr bool is_ordered = true;
-  using answer = struct search_page;
+  using response = struct search_page;
 
   void describe(auto& d) {
     d.about("Searches for users by name or id prefix, for autocompletion.");
@@ -143,7 +143,7 @@ struct group_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct group_page;
+  using response = struct group_page;
 
   void describe(auto& d) {
     d.about("Lists public groups.");

@@ -27,7 +27,7 @@ struct file_begin {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct file_status;
+  using response = struct file_status;
 
   void describe(auto& d) {
     d.about("Starts an upload. Equivalent to the POST request of the tus "
@@ -76,7 +76,7 @@ struct file_info {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct file_status;
+  using response = struct file_status;
 
   void describe(auto& d) {
     d.about("Retrieves the state of one of the caller's uploads.");
@@ -104,7 +104,7 @@ struct file_cancel {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Deletes one of the caller's uploads, unless it is in use.");
@@ -135,7 +135,7 @@ struct file_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct file_page;
+  using response = struct file_page;
 
   void describe(auto& d) {
     d.about("Lists the caller's files, sorted by id.",
@@ -164,7 +164,7 @@ struct file_link {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct file_links;
+  using response = struct file_links;
 
   void describe(auto& d) {
     d.about(

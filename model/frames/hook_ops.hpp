@@ -22,7 +22,7 @@ struct hook_create {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct hook_info;
+  using response = struct hook_info;
 
   void describe(auto& d) {
     d.about("Creates an incoming webhook.");
@@ -63,7 +63,7 @@ struct hook_list {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::always};
-  using answer = struct hook_page;
+  using response = struct hook_page;
 
   void describe(auto& d) {
     d.about("Lists a group's incoming webhooks.");
@@ -90,7 +90,7 @@ struct hook_revoke {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Revokes an incoming webhook.");
@@ -131,8 +131,8 @@ struct hook_info {
     d.required("active", is_active,
                "False if the creator no longer has the permissions that the "
                "webhook requires.");
-    d.optional("refused", hook.refused_ms, api::time);
-    d.optional("refusal", api::when(hook.refused_ms != 0, hook.refusal),
+    d.optional("refused", hook.rejected_ms, api::time);
+    d.optional("refusal", api::when(hook.rejected_ms != 0, hook.rejection),
                "The error message from the last time that a post to this "
                "webhook was rejected. The `refused` field holds that time.");
   }

@@ -27,7 +27,7 @@ struct invite_create {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct invite_info;
+  using response = struct invite_info;
 
   void describe(auto& d) {
     d.about("Creates an invite link to the server or to a group.");
@@ -73,7 +73,7 @@ struct invite_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::always};
-  using answer = struct invite_page;
+  using response = struct invite_page;
 
   void describe(auto& d) {
     d.about(
@@ -108,7 +108,7 @@ struct invite_revoke {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about(
@@ -141,7 +141,7 @@ struct invite_accept {
                                         .audit = audited::always};
   /// The group is unknown until the invite has been read.
   static constexpr bool is_barrier = true;
-  using answer = struct invite_accepted;
+  using response = struct invite_accepted;
 
   void describe(auto& d) {
     d.about("Accepts an invite link and joins its group.");

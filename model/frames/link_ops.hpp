@@ -28,7 +28,7 @@ struct link_preview {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct link_previewed;
+  using response = struct link_previewed;
 
   void describe(auto& d) {
     d.about("Fetches a link preview to attach with `msg.send`.",

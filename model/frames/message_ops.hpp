@@ -61,7 +61,7 @@ struct msg_send {
                                         .overlap = overlaps::with_sends,
                                         .audit = audited::unless_service};
   static constexpr bool is_pipelined = true;
-  using answer = struct msg_sent;
+  using response = struct msg_sent;
 
   void describe(auto& d) {
     d.about("Sends a message.",
@@ -180,7 +180,7 @@ struct msg_edit {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Edits a message by replacing its body.",
@@ -238,7 +238,7 @@ struct msg_delete {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Deletes a message.",
@@ -278,7 +278,7 @@ struct msg_react {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Adds or removes a reaction.");
@@ -330,7 +330,7 @@ struct msg_pin {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Pins or unpins a message.",
@@ -376,7 +376,7 @@ struct msg_history {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct ranged_page;
+  using response = struct ranged_page;
 
   void describe(auto& d) {
     d.about("Retrieves a page of message history.",
@@ -426,7 +426,7 @@ struct msg_get {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct history_page;
+  using response = struct history_page;
 
   void describe(auto& d) {
     d.about("Retrieves messages by seq, in the order given in `seqs`.",
@@ -457,7 +457,7 @@ struct conv_pins {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct history_page;
+  using response = struct history_page;
 
   void describe(auto& d) {
     d.about("Lists pinned messages, newest first.");
@@ -489,7 +489,7 @@ struct mark_delivered {
                                         .overlap
                                         = overlaps::with_later_commands,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Sends a delivery receipt, which advances the caller's delivery "
@@ -521,7 +521,7 @@ struct mark_read {
                                         .overlap
                                         = overlaps::with_later_commands,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Sends a read receipt, which advances the caller's read and "
@@ -552,7 +552,7 @@ struct typing_set {
                                         .is_paged = false,
                                         .overlap = overlaps::with_sends,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Starts or stops the caller's typing indicator.",

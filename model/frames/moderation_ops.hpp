@@ -25,7 +25,7 @@ struct conv_mute {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct entry_made;
+  using response = struct entry_made;
 
   void describe(auto& d) {
     d.about("Times out (mutes) a member, who then cannot write in the "
@@ -65,7 +65,7 @@ struct conv_bans {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct ban_page;
+  using response = struct ban_page;
 
   void describe(auto& d) {
     d.about("Lists the users who are banned from a group.",
@@ -97,7 +97,7 @@ struct conv_unban {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Lifts a user's ban from a group, without adding the user.",

@@ -21,7 +21,7 @@ struct block_add {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Blocks a user.");
@@ -50,7 +50,7 @@ struct block_remove {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Unblocks a user.");
@@ -79,7 +79,7 @@ struct block_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct block_page;
+  using response = struct block_page;
 
   void describe(auto& d) {
     d.about("Lists the users that the caller has blocked.");
@@ -128,7 +128,7 @@ struct conv_notify {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Sets the caller's notification level for a conversation.");
@@ -167,7 +167,7 @@ struct conv_move {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Moves a conversation between the caller's main list, favourites "
@@ -197,7 +197,7 @@ struct conv_draft {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Saves the caller's draft and syncs it to all their devices. Omit "
@@ -228,7 +228,7 @@ struct mark_unread {
                                         .is_paged = false,
                                         .overlap = overlaps::not_even_marks,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Marks messages as unread for the caller.");
@@ -259,7 +259,7 @@ struct mark_thread {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Marks the caller's unread thread replies (`unread_replies`) as "

@@ -22,7 +22,7 @@ struct presence_set {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Sets the caller's presence status.");
@@ -52,7 +52,7 @@ struct presence_get {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct presence_list;
+  using response = struct presence_list;
 
   void describe(auto& d) {
     d.about("Retrieves the presence of the given users.",
@@ -92,7 +92,7 @@ struct presence_watch {
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
   static constexpr bool is_ordered = true;
-  using answer = struct presence_list;
+  using response = struct presence_list;
 
   void describe(auto& d) {
     d.about(
@@ -143,7 +143,7 @@ struct presence_unwatch {
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
   static constexpr bool is_ordered = true;
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about(
@@ -174,7 +174,7 @@ struct contact_add {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct presence_row;
+  using response = struct presence_row;
 
   void describe(auto& d) {
     d.about(
@@ -205,7 +205,7 @@ struct contact_remove {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Removes a contact.");
@@ -232,7 +232,7 @@ struct contact_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct contact_page;
+  using response = struct contact_page;
 
   void describe(auto& d) {
     d.about("Lists the caller's contacts.");

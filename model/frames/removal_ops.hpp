@@ -26,7 +26,7 @@ struct user_remove {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct user_reply;
+  using response = struct user_reply;
 
   void describe(auto& d) {
     d.about("Permanently deletes a user's account.",
@@ -57,7 +57,7 @@ struct account_remove {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct user_reply;
+  using response = struct user_reply;
 
   void describe(auto& d) {
     d.about("Permanently deletes the caller's account.",

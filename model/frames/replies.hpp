@@ -703,9 +703,9 @@ struct reply : reply_content {
   std::uint32_t units = 0;
 };
 
-[[nodiscard]] inline reply with_units(reply answer, std::size_t units) {
-  answer.units += static_cast<std::uint32_t>(units);
-  return answer;
+[[nodiscard]] inline reply with_units(reply response, std::size_t units) {
+  response.units += static_cast<std::uint32_t>(units);
+  return response;
 }
 
 /// Why a command failed: `{"re":rid,"err":{...}}`.

@@ -30,7 +30,7 @@ struct msg_report {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Reports a message to the server admins.");
@@ -65,7 +65,7 @@ struct report_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::always};
-  using answer = struct report_page;
+  using response = struct report_page;
 
   void describe(auto& d) {
     d.about("Lists open message reports.");
@@ -89,7 +89,7 @@ struct report_count {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::never};
-  using answer = struct report_total;
+  using response = struct report_total;
 
   void describe(auto& d) {
     d.about("Returns the number of open message reports, for example to show "
@@ -121,7 +121,7 @@ struct report_close {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Closes and deletes all reports about a message.");

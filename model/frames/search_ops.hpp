@@ -37,7 +37,7 @@ struct msg_search {
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
   static constexpr bool is_ordered = true;
-  using answer = struct match_page;
+  using response = struct match_page;
 
   void describe(auto& d) {
     d.about("Searches messages by text, author, time or attachments.",
@@ -81,7 +81,7 @@ struct mention_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct mention_page;
+  using response = struct mention_page;
 
   void describe(auto& d) {
     d.about("Lists messages that mention or reply to the caller.");

@@ -29,7 +29,7 @@ struct hello {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct hello_ok;
+  using response = struct hello_ok;
 
   void describe(auto& d) {
     d.about("Authenticates the connection with an access token.",
@@ -72,7 +72,7 @@ struct session_set {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Reports whether the user is actively using this connection.",
@@ -102,7 +102,7 @@ struct token_renew {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct token_renewed;
+  using response = struct token_renewed;
 
   void describe(auto& d) {
     d.about(
@@ -136,7 +136,7 @@ struct sync {
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
   static constexpr std::size_t page_bytes_max = limits::sync_bytes_max;
-  using answer = struct sync_page;
+  using response = struct sync_page;
 
   void describe(auto& d) {
     d.about(
@@ -178,7 +178,7 @@ struct notifications_get {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct notification_state;
+  using response = struct notification_state;
 
   void describe(auto& d) {
     d.about("Retrieves the caller's notification settings.");
@@ -208,7 +208,7 @@ struct notifications_set {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Replaces the caller's notification settings.",
@@ -245,7 +245,7 @@ struct push_register {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Registers a device for push notifications.",
@@ -316,7 +316,7 @@ struct push_unregister {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::always};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Unregisters a device from push notifications.");
@@ -343,7 +343,7 @@ struct push_test {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Sends a test notification to the caller's devices.",

@@ -29,7 +29,7 @@ struct msg_append {
                                         .is_paged = false,
                                         .overlap = overlaps::with_appends,
                                         .audit = audited::unless_service};
-  using answer = struct stream_reply;
+  using response = struct stream_reply;
 
   void describe(auto& d) {
     d.about("Appends text to a streamed message.",
@@ -92,7 +92,7 @@ struct msg_close {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct closed_stream;
+  using response = struct closed_stream;
 
   void describe(auto& d) {
     d.about("Closes a streamed message.",

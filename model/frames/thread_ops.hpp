@@ -23,7 +23,7 @@ struct thread_follow {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about(
@@ -56,7 +56,7 @@ struct thread_unfollow {
                                         .is_paged = false,
                                         .overlap = overlaps::never,
                                         .audit = audited::unless_service};
-  using answer = struct done;
+  using response = struct done;
 
   void describe(auto& d) {
     d.about("Unfollows a thread, and clears its unread replies.",
@@ -91,7 +91,7 @@ struct thread_info {
                                         .is_paged = false,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct thread_status;
+  using response = struct thread_status;
 
   void describe(auto& d) {
     d.about("Returns whether the caller follows a thread, and the read "
@@ -121,7 +121,7 @@ struct thread_list {
                                         .is_paged = true,
                                         .overlap = overlaps::with_reads,
                                         .audit = audited::unless_service};
-  using answer = struct thread_page;
+  using response = struct thread_page;
 
   void describe(auto& d) {
     d.about("Lists the caller's followed threads in all conversations.");

@@ -47,7 +47,7 @@ struct check_mark {
   /// True if the moderation webhook rejected the message. The state machine
   /// then returns `refused`, unless an earlier attempt with the same
   /// idempotency key was stored.
-  bool is_refused = false;
+  bool is_rejected = false;
 };
 
 } // namespace caucus

@@ -38,13 +38,13 @@ struct hook_row {
   key_list provenance{};
   /// When and why a request to this incoming webhook was last rejected. Stored
   /// because the calling tools rarely show the HTTP response.
-  unix_ms refused_ms = 0;
-  std::string refusal{};
+  unix_ms rejected_ms = 0;
+  std::string rejection{};
   std::optional<stored_secret> secret{};
 
   static constexpr std::tuple added_fields{
-    added_field{&hook_row::refused_ms, 3}, added_field{&hook_row::refusal, 3},
-    added_field{&hook_row::secret, 3}};
+    added_field{&hook_row::rejected_ms, 3},
+    added_field{&hook_row::rejection, 3}, added_field{&hook_row::secret, 3}};
 
   [[nodiscard]] std::string id() const { return token.substr(0, hook_id_size); }
 

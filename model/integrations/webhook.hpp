@@ -88,7 +88,7 @@ struct webhook_call {
 
 /// The response to any webhook management request: a list of all webhooks.
 /// Secrets are omitted unless newly generated.
-struct webhook_answer {
+struct webhook_response {
   std::vector<webhook_status> webhooks{};
 };
 

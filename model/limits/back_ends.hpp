@@ -60,8 +60,8 @@ inline constexpr std::size_t event_types_max = 32;
 /// Maximum total response size for one `POST /api/v1/commands`. Above this
 /// limit, further long responses are replaced with `too_large`. Short responses
 /// are always returned, because they may acknowledge a write.
-inline constexpr std::size_t answers_bytes_max = 4 * 1024 * 1024;
-inline constexpr std::size_t short_answer_bytes_max = 16 * 1024;
+inline constexpr std::size_t responses_bytes_max = 4 * 1024 * 1024;
+inline constexpr std::size_t short_response_bytes_max = 16 * 1024;
 
 // -- incoming webhooks --------------------------------------------------------
 
@@ -88,6 +88,6 @@ inline constexpr std::size_t hook_bytes_per_unit = 256;
 inline constexpr std::size_t hook_posts_waiting_max = 256;
 /// How often a node stores the latest error of an incoming webhook. Further
 /// errors are only logged.
-inline constexpr std::uint32_t hook_refusals_per_minute = 6;
+inline constexpr std::uint32_t hook_rejections_per_minute = 6;
 
 } // namespace caucus::limits

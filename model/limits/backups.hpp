@@ -73,7 +73,7 @@ inline constexpr unsigned backup_shard_attempts = 16;
 
 /// Timeout for a request to another node. On timeout, the node is treated as
 /// absent, or the backup fails.
-inline constexpr std::chrono::seconds backup_answer_time{15};
+inline constexpr std::chrono::seconds backup_response_timeout{15};
 /// How long a backup waits for every shard to have a leader. After that, the
 /// backup is marked incomplete.
 inline constexpr std::chrono::seconds backup_leader_wait{5};

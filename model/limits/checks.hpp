@@ -15,7 +15,7 @@ inline constexpr std::uint32_t check_timeout_ms_default = 2000;
 inline constexpr std::uint32_t check_timeout_ms_max = 5000;
 /// Maximum size of a moderation webhook's response. Above this limit, the
 /// webhook's `on_failure` action applies.
-inline constexpr std::size_t check_answer_bytes_max = 128 * 1024;
+inline constexpr std::size_t check_response_bytes_max = 128 * 1024;
 /// Maximum size of the reason that a moderation webhook gives for a rejection.
 /// A longer reason is replaced with a generic message.
 inline constexpr std::size_t check_reason_bytes_max = 1024;

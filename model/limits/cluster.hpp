@@ -120,7 +120,7 @@ inline constexpr auto discovery_interface_interval = 2s;
 inline constexpr auto discovery_memory = 3 * discovery_watch_interval;
 /// Minimum interval between multicast responses. Each response reaches all
 /// querying nodes.
-inline constexpr auto discovery_answer_interval = 200ms;
+inline constexpr auto discovery_response_interval = 200ms;
 /// How long a node searches for an existing cluster before bootstrapping one.
 inline constexpr auto discovery_listen_time = 1500ms;
 /// How often a node logs that it is still waiting for a cluster.

@@ -21,7 +21,7 @@ inline constexpr std::chrono::milliseconds store_check_retry{500};
 inline constexpr std::chrono::seconds store_check_wait{3};
 /// How long an operator's request waits for a file migration to start before
 /// returning `timeout`.
-inline constexpr std::chrono::seconds store_answer_time{90};
+inline constexpr std::chrono::seconds store_response_timeout{90};
 /// The number of files that a migration to another file store lists at once,
 /// and how long it runs between health checks.
 inline constexpr std::size_t store_move_batch = 1000;

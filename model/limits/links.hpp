@@ -41,7 +41,7 @@ inline constexpr std::size_t link_credit_bytes_min = 2 * link_batch_bytes_max;
 inline constexpr std::size_t link_bytes_hard = 2 * link_credit_bytes;
 /// Responses up to this size are sent even if the flow control window is full.
 /// Larger responses are then replaced with `unavailable`.
-inline constexpr std::size_t link_small_answer_bytes = 4 * 1024;
+inline constexpr std::size_t link_small_response_bytes = 4 * 1024;
 /// While flow control blocks events to a peer node, the sender keeps only each
 /// conversation's latest sequence number, for at most this many conversations.
 /// Above this limit, the peer's clients must resync.

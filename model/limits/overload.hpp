@@ -32,7 +32,7 @@ inline constexpr std::size_t read_ahead_messages = 16;
 /// A command that arrives this soon after the node rejected an earlier one was
 /// probably already in transit, so the client is not penalised for ignoring
 /// `retry_after_ms`.
-inline constexpr auto refusal_grace_time = 100ms;
+inline constexpr auto rejection_grace_time = 100ms;
 /// How many times a client may ignore `retry_after_ms` and be rejected again. A
 /// few times are normal, because clients back off per conversation. Above this
 /// limit, the node stops reading the socket for the retry delay.
@@ -41,7 +41,7 @@ inline constexpr std::size_t early_commands_max = 8;
 /// Each further rejected command extends the pause, because one WebSocket
 /// message can contain many commands. The cap is below the 3 s after which the
 /// SDKs would reconnect.
-inline constexpr auto read_pause_per_refusal = 50ms;
+inline constexpr auto read_pause_per_rejection = 50ms;
 inline constexpr auto read_pause_max = 2s;
 /// The node stops throttling reads from a client's socket after this long
 /// without a rejected command.

@@ -21,7 +21,7 @@ inline constexpr std::size_t push_secret_bytes_max = 128;
 inline constexpr std::size_t push_secret_bytes_min = 16;
 /// An outbound request fails if the raw response, including headers and
 /// framing, exceeds twice the body limit plus this allowance.
-inline constexpr std::size_t answer_framing_bytes_max = 256 << 10;
+inline constexpr std::size_t response_framing_bytes_max = 256 << 10;
 /// Maximum size of the localised notification text that a push device registers
 /// (`notification_body`). Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t push_body_bytes_max = 200;
@@ -99,7 +99,7 @@ inline constexpr auto push_retry_max = 30min;
 inline constexpr std::uint32_t push_tries_max = 16;
 /// The timeout for a push request, and the maximum response bytes read.
 inline constexpr auto push_timeout = 15s;
-inline constexpr std::size_t push_answer_bytes_max = 16 * 1024;
+inline constexpr std::size_t push_response_bytes_max = 16 * 1024;
 /// A signed Web Push (VAPID) header is reused for at most this long, and cached
 /// for this many push services. At either limit, the cache is cleared.
 inline constexpr auto vapid_reuse_time = 1h;

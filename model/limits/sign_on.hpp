@@ -19,7 +19,7 @@ inline constexpr std::size_t sign_on_search_pages_max = 100;
 /// A request to the identity provider fails with `unavailable` after this time.
 inline constexpr auto oidc_timeout = 5s;
 /// Maximum size of an identity provider response. A larger one fails the login.
-inline constexpr std::size_t oidc_answer_bytes_max = 128 * 1024;
+inline constexpr std::size_t oidc_response_bytes_max = 128 * 1024;
 /// More deeply nested JSON values in a provider response are ignored.
 inline constexpr int oidc_depth_max = 16;
 /// Maximum cached signing keys of the provider. Further keys are ignored.

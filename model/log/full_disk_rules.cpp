@@ -54,7 +54,7 @@ struct full_disk_rules {
   bool operator()(const set_notifications&) const { return true; }
 
   bool operator()(const create_hook&) const { return false; }
-  bool operator()(const note_hook_refusal&) const { return true; }
+  bool operator()(const note_hook_rejection&) const { return true; }
   bool operator()(const revoke_hook&) const { return true; }
 
   // Allowed on a full disk: account deletion writes a bounded amount, because

@@ -36,7 +36,7 @@ struct revoke_hook {
 };
 
 /// Records the webhook's most recent error, if the webhook still exists.
-struct note_hook_refusal {
+struct note_hook_rejection {
   static constexpr unsigned wire_id = 107;
   static constexpr version_number added_in = 3;
 
@@ -56,6 +56,6 @@ struct hide_hook_token {
 };
 
 using commands_of_hooks
-  = type_list<create_hook, note_hook_refusal, revoke_hook, hide_hook_token>;
+  = type_list<create_hook, note_hook_rejection, revoke_hook, hide_hook_token>;
 
 } // namespace caucus

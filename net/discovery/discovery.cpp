@@ -145,15 +145,15 @@ struct discovery::impl {
       return;
     learn_from_peer(sender.address().to_string());
     if (note->type == discovery_note::kind::ask)
-      return answer();
+      return respond();
     keep({note->address, note->cluster});
   }
 
-  void answer() {
+  void respond() {
     const auto now = std::chrono::steady_clock::now();
-    if (now < next_answer)
+    if (now < next_response)
       return;
-    next_answer = now + limits::discovery_answer_interval;
+    next_response = now + limits::discovery_response_interval;
     send({discovery_note::kind::here, options.cluster_name, member,
           own_address.get()});
   }
@@ -222,7 +222,7 @@ struct discovery::impl {
   std::array<char, limits::discovery_datagram_bytes_max + 1> datagram{};
   asio::steady_timer interface_timer{context};
   tcp::resolver resolver{context};
-  std::chrono::steady_clock::time_point next_answer{};
+  std::chrono::steady_clock::time_point next_response{};
   cluster_id member{};
   bool resolving = false;
   std::mutex mutex;
@@ -270,7 +270,7 @@ void discovery::announce(cluster_id cluster) {
   asio::post(impl_->context, [impl = impl_.get(), cluster] {
     impl->member = cluster;
     if (impl->options.multicast)
-      impl->answer();
+      impl->respond();
   });
 }
 

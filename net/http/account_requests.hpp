@@ -87,7 +87,7 @@ struct second_factor_facts {
 
 /// The response to any request in this file. Errors use this struct too,
 /// because they may include a retry delay.
-struct account_answer {
+struct account_response {
   errc error = errc::none;
   std::string text{}; // error message
   /// On error, set only if the password or the reset link was valid.

@@ -146,12 +146,12 @@ parsed_http_command read_http_command(const http_request& request) {
   if (found == nullptr)
     return allowed.empty()
              ? parsed_http_command{}
-             : parsed_http_command{.refusal = http_bad_method(allowed)};
+             : parsed_http_command{.rejection = http_bad_method(allowed)};
   // Only GET requests read the query string. Silently ignoring `as` (the user
   // to act on behalf of) would run the command with the backend's own
   // permissions.
   if (request.method != http_method::get && query_has(request.target, "as"))
-    return {.refusal = http_error(
+    return {.rejection = http_error(
               errc::bad_request,
               "put `as` in the request body, or use the `Caucus-User` header")};
   http_command command{
@@ -160,9 +160,9 @@ parsed_http_command read_http_command(const http_request& request) {
                         ? command.batch.emplace().read(request.body, request.as)
                         : read_fields(request, *found, command);
   if (!parsed)
-    return {.refusal = http_error(errc::bad_request, parsed.error())};
+    return {.rejection = http_error(errc::bad_request, parsed.error())};
   if (command.token.empty())
-    return {.refusal = http_error(errc::bad_token, {})};
+    return {.rejection = http_error(errc::bad_token, {})};
   command.reads_feed
     = command.batch ? command.batch->reads_feed() : found->op == feed_op;
   return {.command = std::move(command)};
@@ -223,9 +223,9 @@ expected<void> command_batch::read(std::string_view body, std::string_view as) {
 
 void command_batch::add(json_value command, std::string_view as) {
   auto& item = items_.emplace_back();
-  item.answer = "{";
+  item.reply_text = "{";
   if (command.kind != json_kind::object)
-    return refuse("a command must be an object");
+    return reject("a command must be an object");
   std::string op;
   json_value rid;
   for (json_walk walk{command}; walk.next();) {
@@ -236,14 +236,14 @@ void command_batch::add(json_value command, std::string_view as) {
   }
   if (rid.kind != json_kind::null) {
     if (!json_uint(rid))
-      return refuse("`rid` must be a non-negative integer");
-    json_fields{item.answer}("re", raw_json{rid.raw});
+      return reject("`rid` must be a non-negative integer");
+    json_fields{item.reply_text}("re", raw_json{rid.raw});
   }
   const auto* declared = frame::find_declaration(op);
   if (declared != nullptr && declared->where == runs_at::session)
-    return refuse("`" + op + "` requires a WebSocket connection");
+    return reject("`" + op + "` requires a WebSocket connection");
   if (contradicts(command, as))
-    return refuse(two_users);
+    return reject(two_users);
   reads_feed_ = reads_feed_ || op == feed_op;
   item.is_page = declared != nullptr && declared->is_paged;
   item.command = begin_command(as, command);
@@ -254,21 +254,21 @@ void command_batch::add(json_value command, std::string_view as) {
 }
 
 /// Fails the most recently added command with `bad_request`.
-void command_batch::refuse(std::string_view why) {
+void command_batch::reject(std::string_view why) {
   const auto rid = http_command::rid + items_.size() - 1;
   take(read_reply(encode_failure(rid, {errc::bad_request, std::string{why}})));
 }
 
 bool command_batch::complete() const noexcept {
   return std::ranges::all_of(
-    items_, [](const item& one) { return one.state == stage::answered; });
+    items_, [](const item& one) { return one.state == stage::on_reply; });
 }
 
 std::string command_batch::next_frame() {
   std::string result;
   std::size_t pages = 0;
   for (auto& item : items_) {
-    if (item.state == stage::answered)
+    if (item.state == stage::on_reply)
       continue;
     if (item.is_page && ++pages > limits::pages_in_flight_max)
       break; // later commands wait too, so that all arrive in order
@@ -280,23 +280,23 @@ std::string command_batch::next_frame() {
 
 void command_batch::take(const reply_view& reply) {
   const auto at = reply.re.value_or(0) - http_command::rid;
-  if (!reply.re || at >= items_.size() || items_[at].state == stage::answered)
+  if (!reply.re || at >= items_.size() || items_[at].state == stage::on_reply)
     return;
   auto& item = items_[at];
-  if (reply.ok.size() > limits::short_answer_bytes_max
-      && bytes_ + reply.ok.size() > limits::answers_bytes_max) {
+  if (reply.ok.size() > limits::short_response_bytes_max
+      && bytes_ + reply.ok.size() > limits::responses_bytes_max) {
     constexpr auto why
       = "the combined response is too large; send fewer commands";
     return take(read_reply(encode_failure(*reply.re, {errc::too_large, why})));
   }
-  json_fields put{item.answer};
+  json_fields put{item.reply_text};
   if (reply.err.empty())
     put("ok", raw_json{reply.ok});
   else
     put("err", raw_json{reply.err});
-  item.answer.push_back('}');
-  item.state = stage::answered;
-  bytes_ += item.answer.size();
+  item.reply_text.push_back('}');
+  item.state = stage::on_reply;
+  bytes_ += item.reply_text.size();
 }
 
 void command_batch::give_up() {
@@ -309,16 +309,16 @@ http_response command_batch::response() const {
   if (is_list_) {
     std::string body;
     for (const auto& item : items_)
-      body.append(body.empty() ? "[" : ",").append(item.answer);
+      body.append(body.empty() ? "[" : ",").append(item.reply_text);
     return http_json(body + "]");
   }
-  const auto& answer = items_.front().answer;
-  const auto err = read_reply(answer).err;
+  const auto& reply_text = items_.front().reply_text;
+  const auto err = read_reply(reply_text).err;
   if (err.empty())
-    return http_json(answer);
+    return http_json(reply_text);
   auto result = http_failure(err);
   result.body.back() = ','; // append the reply's fields to the problem document
-  result.body.append(answer, 1);
+  result.body.append(reply_text, 1);
   return result;
 }
 
@@ -355,7 +355,7 @@ void http_call::push(const outgoing& outgoing) {
     has_changes_ = false;
     ask();
   } else if (reply.re) {
-    answered(reply);
+    on_reply(reply);
   } else if (outgoing.kind != traffic::ephemeral) {
     has_changes_ = true;
     if (!asking_)
@@ -373,7 +373,7 @@ void http_call::ask() {
     owner_->on_message(frame);
 }
 
-void http_call::answered(const reply_view& reply) {
+void http_call::on_reply(const reply_view& reply) {
   if (command_.batch && reply.re != hello_rid) {
     command_.batch->take(reply);
     if (hooks_)
@@ -382,11 +382,11 @@ void http_call::answered(const reply_view& reply) {
   } else if (reply.ok.empty()) {
     finish(http_failure(reply.err));
   } else {
-    answered_page(reply.ok);
+    on_page(reply.ok);
   }
 }
 
-void http_call::answered_page(std::string_view page) {
+void http_call::on_page(std::string_view page) {
   // A message that is still being streamed ends a long poll only after a new
   // event. Otherwise clients would poll in a busy loop.
   if (command_.wait.count() == 0 || !is_empty_page(page, page_.empty()))

@@ -59,17 +59,18 @@ public:
   [[nodiscard]] http_response response() const;
 
 private:
-  enum class stage : std::uint8_t { waiting, sent, answered };
+  enum class stage : std::uint8_t { waiting, sent, on_reply };
 
   struct item {
     std::string command; // empty if rejected during parsing
-    std::string answer;  // the response, starting with the client's request id
+    std::string
+      reply_text; // the response, starting with the client's request id
     stage state = stage::waiting;
     bool is_page = false;
   };
 
   void add(json_value command, std::string_view as);
-  void refuse(std::string_view why);
+  void reject(std::string_view why);
 
   std::vector<item> items_;
   std::size_t bytes_ = 0; // total response size
@@ -95,7 +96,7 @@ struct http_command {
 /// not match a command route.
 struct parsed_http_command {
   std::optional<http_command> command{};
-  std::optional<http_response> refusal{};
+  std::optional<http_response> rejection{};
 };
 
 /// Parses a request to `/api/v1/commands`, or to a command's own REST route.
@@ -161,8 +162,8 @@ public:
 
 private:
   void ask();
-  void answered(const reply_view& reply);
-  void answered_page(std::string_view page);
+  void on_reply(const reply_view& reply);
+  void on_page(std::string_view page);
   void finish(http_response response);
 
   http_command command_;

@@ -23,13 +23,13 @@ std::string_view without_default_port(std::string_view host,
 }
 
 /// Only files are cached. Browsers must revalidate those that can change.
-std::string cache_rule_of(const http_response& answer) {
-  if (answer.private_for_s != 0)
+std::string cache_rule_of(const http_response& response) {
+  if (response.private_for_s != 0)
     return "private, immutable, max-age="
-           + std::to_string(answer.private_for_s);
-  if (answer.is_immutable)
+           + std::to_string(response.private_for_s);
+  if (response.is_immutable)
     return "public, max-age=31536000, immutable";
-  return answer.etag.empty() ? "no-store" : "no-cache";
+  return response.etag.empty() ? "no-store" : "no-cache";
 }
 
 /// Beast's reason phrases predate RFC 9110.
@@ -277,10 +277,10 @@ unsigned http_status_of(errc code) noexcept {
   return 500;
 }
 
-std::string head_of(const http_response& answer, bool keep_alive,
+std::string head_of(const http_response& response, bool keep_alive,
                     const std::vector<http_header>& others) {
-  std::string head = "HTTP/1.1 " + std::to_string(answer.status);
-  head.append(" ").append(phrase_of(answer.status)).append("\r\n");
+  std::string head = "HTTP/1.1 " + std::to_string(response.status);
+  head.append(" ").append(phrase_of(response.status)).append("\r\n");
   const auto put = [&head](std::string_view name, std::string_view value) {
     if (!value.empty())
       head.append(name).append(": ").append(value).append("\r\n");
@@ -289,23 +289,23 @@ std::string head_of(const http_response& answer, bool keep_alive,
   put("Server", "caucus");
   for (const auto& [name, value] : others)
     put(name, value);
-  for (const auto& [name, value] : answer.headers)
+  for (const auto& [name, value] : response.headers)
     put(name, value);
   put("X-Content-Type-Options", "nosniff");
   put("Referrer-Policy", "no-referrer");
-  put("Cache-Control", cache_rule_of(answer));
-  put("Vary", answer.etag.empty() ? "" : "Accept-Encoding");
-  put("ETag", answer.etag);
-  put("Allow", answer.allow);
-  if (answer.retry_after_s != 0)
-    put("Retry-After", std::to_string(answer.retry_after_s));
-  put("WWW-Authenticate", answer.status == 401 ? "Bearer" : "");
-  put("Upgrade", answer.status == 426 ? "websocket" : "");
-  if (answer.status != 204 && answer.status != 304) {
-    put("Content-Type", answer.content_type);
-    put("Content-Encoding", answer.is_gzipped ? "gzip" : "");
+  put("Cache-Control", cache_rule_of(response));
+  put("Vary", response.etag.empty() ? "" : "Accept-Encoding");
+  put("ETag", response.etag);
+  put("Allow", response.allow);
+  if (response.retry_after_s != 0)
+    put("Retry-After", std::to_string(response.retry_after_s));
+  put("WWW-Authenticate", response.status == 401 ? "Bearer" : "");
+  put("Upgrade", response.status == 426 ? "websocket" : "");
+  if (response.status != 204 && response.status != 304) {
+    put("Content-Type", response.content_type);
+    put("Content-Encoding", response.is_gzipped ? "gzip" : "");
     put("Content-Length",
-        std::to_string(answer.length.value_or(answer.bytes().size())));
+        std::to_string(response.length.value_or(response.bytes().size())));
   }
   return head.append("\r\n");
 }

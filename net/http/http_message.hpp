@@ -174,7 +174,8 @@ auto find_resource(const auto& table, http_method method, std::string_view path,
 
 /// Serialises a response's status line and headers, including the final blank
 /// line.
-[[nodiscard]] std::string head_of(const http_response& answer, bool keep_alive,
+[[nodiscard]] std::string head_of(const http_response& response,
+                                  bool keep_alive,
                                   const std::vector<http_header>& others);
 
 } // namespace caucus::net

@@ -22,8 +22,8 @@ bool reads(const http_request& request) noexcept {
          || request.method == http_method::head;
 }
 
-void answer_hook(http_service& service, const http_request& request,
-                 on_response done) {
+void respond_to_hook(http_service& service, const http_request& request,
+                     on_response done) {
   if (request.method != http_method::post)
     return done(http_bad_method("POST"));
   auto token = path_of(request.target).substr(hooks_prefix.size());
@@ -36,7 +36,7 @@ void answer_hook(http_service& service, const http_request& request,
 
 /// Rejects an admin request that is cross-origin, or is made on behalf of a
 /// user.
-std::optional<http_response> refuse_privilege(const http_request& request) {
+std::optional<http_response> reject_privilege(const http_request& request) {
   if (!same_origin(request.origin, request.host))
     return http_error(errc::forbidden, origin_mismatch_text);
   if (!request.as.empty() || query_has(request.target, "as"))
@@ -45,15 +45,15 @@ std::optional<http_response> refuse_privilege(const http_request& request) {
   return std::nullopt;
 }
 
-void answer_metrics(http_service& service, const http_request& request,
-                    on_response done) {
+void respond_to_metrics(http_service& service, const http_request& request,
+                        on_response done) {
   const auto token = bearer_token(request.authorization);
   if (token.empty())
     return done(http_error(
       errc::bad_token,
       "send the token from --metrics-token-file, or an operator token"));
-  if (const auto refusal = refuse_privilege(request))
-    return done(*refusal);
+  if (const auto rejection = reject_privilege(request))
+    return done(*rejection);
   service.read_metrics(token, std::move(done));
 }
 
@@ -86,8 +86,8 @@ allowed_origins http_router::origins_for(std::string_view origin,
   return result;
 }
 
-void http_router::report_if_refused(std::string_view origin,
-                                    std::string_view host) const {
+void http_router::report_if_rejected(std::string_view origin,
+                                     std::string_view host) const {
   if (same_origin(origin, host)
       || origins_for(origin, host).may_use(origin, host))
     return;
@@ -114,18 +114,18 @@ void http_router::route(const http_request& request, on_response done) const {
   if (path.starts_with("/api/"))
     return run_operation(request, std::move(done));
   if (path.starts_with(hooks_prefix))
-    return answer_hook(service_, request, std::move(done));
+    return respond_to_hook(service_, request, std::move(done));
   if (!reads(request)) {
-    auto refusal = http_text(405, "method not allowed\n");
-    refusal.allow = "GET, HEAD";
-    return done(std::move(refusal));
+    auto rejection = http_text(405, "method not allowed\n");
+    rejection.allow = "GET, HEAD";
+    return done(std::move(rejection));
   }
   if (path == "/healthz")
     return done(http_text(200, "ok"));
   if (path == "/readyz")
     return done(readiness());
   if (path == "/metrics")
-    return answer_metrics(service_, request, std::move(done));
+    return respond_to_metrics(service_, request, std::move(done));
   if (path == "/ws")
     return done(http_text(426, std::string{missing_upgrade_text} + '\n'));
   done(page(path, request));
@@ -142,8 +142,8 @@ void http_router::run_operation(const http_request& request,
                                 : http_bad_method(allowed));
   const auto sender = http_ops::declaration_of(*found).sender;
   if (is_privileged(sender)) {
-    if (const auto refusal = refuse_privilege(request))
-      return done(*refusal);
+    if (const auto rejection = reject_privilege(request))
+      return done(*rejection);
   } else if (sender != access::anybody
              && !origins_for(request.origin, request.host)
                    .may_use(request.origin, request.host)) {

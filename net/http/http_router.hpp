@@ -45,7 +45,7 @@ public:
                                             std::string_view host) const;
 
   /// Logs a warning if `origin` is not allowed to use the node at `host`.
-  void report_if_refused(std::string_view origin, std::string_view host) const;
+  void report_if_rejected(std::string_view origin, std::string_view host) const;
 
   /// See `http_service::warn_once`.
   void warn_once(std::string_view event, std::string_view text) const {

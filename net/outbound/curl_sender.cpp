@@ -28,12 +28,12 @@ namespace {
 /// One pending request. libcurl keeps pointers into it.
 struct transfer {
   request http_request;
-  on_answer done;
+  on_response done;
   const sender_options* options = nullptr;
   bool private_addresses = false;
   bool allows_plain_http = false;
   std::string proxy{}; // empty: none
-  answer result{};
+  response result{};
   std::size_t wire_bytes = 0; // received, with headers and framing
   std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> handle{curl_easy_init(),
                                                              curl_easy_cleanup};
@@ -60,7 +60,7 @@ curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
 std::size_t keep_body(char* bytes, std::size_t, std::size_t count, void* data) {
   auto& call = *static_cast<transfer*>(data);
   auto& text = call.result.text;
-  if (text.size() + count > call.http_request.answer_bytes_max)
+  if (text.size() + count > call.http_request.response_bytes_max)
     return 0;
   text.append(bytes, count);
   return count;
@@ -76,8 +76,8 @@ int count_wire_bytes(CURL*, curl_infotype kind, char*, std::size_t count,
 int abort_if_flooded(void* data, curl_off_t, curl_off_t, curl_off_t,
                      curl_off_t) {
   const auto& call = *static_cast<transfer*>(data);
-  return call.wire_bytes > 2 * call.http_request.answer_bytes_max
-                             + limits::answer_framing_bytes_max;
+  return call.wire_bytes > 2 * call.http_request.response_bytes_max
+                             + limits::response_framing_bytes_max;
 }
 
 /// Throws if libcurl rejects an option, for example because it was built
@@ -127,7 +127,7 @@ void set_trusted_authorities(transfer& call) {
 /// Limits the response size, including trailers and chunk extensions, which
 /// libcurl does not bound. Only the debug callback sees every byte. It cannot
 /// abort a transfer, so the progress callback does that.
-void limit_answer(transfer& call) {
+void limit_response(transfer& call) {
   set(call, CURLOPT_WRITEFUNCTION, keep_body);
   set(call, CURLOPT_WRITEDATA, &call);
   set(call, CURLOPT_DEBUGFUNCTION, count_wire_bytes);
@@ -163,7 +163,7 @@ void prepare(transfer& call) {
       static_cast<long>(http_version(call.http_request)));
   set(call, CURLOPT_OPENSOCKETFUNCTION, open_socket);
   set(call, CURLOPT_OPENSOCKETDATA, &call);
-  limit_answer(call);
+  limit_response(call);
   set_trusted_authorities(call);
   set_headers(call);
 }
@@ -241,7 +241,7 @@ public:
   curl_sender(const curl_sender&) = delete;
   curl_sender& operator=(const curl_sender&) = delete;
 
-  void send(request request, on_answer done) override {
+  void send(request request, on_response done) override {
     auto call = std::make_unique<transfer>();
     call->http_request = std::move(request);
     call->done = std::move(done);

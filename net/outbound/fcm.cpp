@@ -53,7 +53,7 @@ public:
     : account_(std::move(account)), now_(std::move(now)),
       below_(std::move(below)) {}
 
-  void send(request request, on_answer done) override {
+  void send(request request, on_response done) override {
     const auto account = account_();
     // Require an exact match, or a user could register a similar URL and
     // receive the access token.
@@ -77,7 +77,7 @@ private:
 
   struct job {
     request http_request;
-    on_answer done;
+    on_response done;
   };
 
   /// Requests an access token. On failure, all queued requests fail, and the
@@ -89,7 +89,7 @@ private:
     } catch (const std::exception& why) { // OpenSSL could not sign
       return got_token(account, {.text = why.what()});
     }
-    below_->send(std::move(question), [this, account](const answer& got) {
+    below_->send(std::move(question), [this, account](const response& got) {
       got_token(account, got);
     });
   }
@@ -97,7 +97,7 @@ private:
   void pass_on(job job, const std::string& token) {
     job.http_request.headers.push_back("Authorization: Bearer " + token);
     below_->send(std::move(job.http_request),
-                 [this, done = std::move(job.done)](answer got) {
+                 [this, done = std::move(job.done)](response got) {
                    constexpr int unauthorized = 401;
                    if (got.status == unauthorized) {
                      forget_token();
@@ -107,7 +107,7 @@ private:
                  });
   }
 
-  void got_token(const account_ptr& account, const answer& got) {
+  void got_token(const account_ptr& account, const response& got) {
     const auto said = parse(got.text);
     const auto token = text_of(said, "access_token");
     const auto life = said.find("expires_in");

@@ -29,12 +29,12 @@ struct request {
   bool is_get = false;
   std::chrono::milliseconds timeout = limits::push_timeout;
   /// A longer response body is truncated.
-  std::size_t answer_bytes_max = limits::push_answer_bytes_max;
+  std::size_t response_bytes_max = limits::push_response_bytes_max;
   /// True if an operator, and not a user, chose the URL's host.
   bool has_operator_url = false;
 };
 
-struct answer {
+struct response {
   /// The HTTP status, or 0 if there was no response. `text` then holds the
   /// error.
   int status = 0;
@@ -43,12 +43,12 @@ struct answer {
   /// The destination is blocked, so the caller should not retry.
   bool forbidden = false;
   std::string text;    // the response body, possibly truncated
-  bool is_cut = false; // the body was longer than `answer_bytes_max`
+  bool is_cut = false; // the body was longer than `response_bytes_max`
   std::string content_type{};
   std::string location{}; // redirect target; never followed automatically
 };
 
-using on_answer = std::function<void(answer)>;
+using on_response = std::function<void(response)>;
 
 /// Thread safe.
 class sender {
@@ -56,7 +56,7 @@ public:
   virtual ~sender() = default;
   /// Calls `done` at most once, on any thread, and never after the destructor.
   /// The caller must limit the number of its pending requests.
-  virtual void send(request request, on_answer done) = 0;
+  virtual void send(request request, on_response done) = 0;
 };
 
 struct sender_options {

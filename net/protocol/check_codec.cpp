@@ -96,7 +96,7 @@ std::string encode_check_request(const update_conversation& command) {
   return encode_text_check(command, "settings", lines);
 }
 
-expected<check_verdict> decode_check_answer(std::string_view text) {
+expected<check_verdict> decode_check_response(std::string_view text) {
   auto in = field_reader::of_body(text);
   check_verdict verdict;
   verdict.action

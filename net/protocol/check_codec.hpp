@@ -25,6 +25,6 @@ encode_check_request(const update_conversation& command);
 /// both count as rejections. If they were errors, the webhook's failure policy
 /// (`on_failure`) could allow a message that the webhook objected to.
 [[nodiscard]] expected<check_verdict>
-decode_check_answer(std::string_view text);
+decode_check_response(std::string_view text);
 
 } // namespace caucus::net

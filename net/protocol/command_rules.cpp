@@ -22,7 +22,7 @@ std::optional<json_value> find_body_text(std::string_view body) {
 /// Rejects duplicate `text` keys, ignoring case. Go and .NET match JSON keys
 /// case-insensitively, so a moderation webhook could otherwise inspect
 /// different text from what members receive.
-void refuse_second_text(field_reader& in, std::string_view body) {
+void reject_second_text(field_reader& in, std::string_view body) {
   std::size_t texts = 0;
   for (json_walk walk{json_root(body)}; walk.next();)
     if (ascii_lowercase(json_unescape(walk.key())) == "text" && ++texts > 1)
@@ -32,7 +32,7 @@ void refuse_second_text(field_reader& in, std::string_view body) {
 /// Rejects a body whose only field is a `text` of invisible characters. An
 /// empty string is allowed, because that is how clients remove an image's
 /// caption.
-void refuse_invisible_text(field_reader& in, std::string_view body) {
+void reject_invisible_text(field_reader& in, std::string_view body) {
   json_walk walk{json_root(body)};
   if (!walk.next() || !json_key_is(walk.key(), "text"))
     return;
@@ -55,7 +55,7 @@ void begin_stream(field_reader& in, frame::msg_send& send) {
   if (!find_body_text(body))
     body.insert(1, json_walk{json_root(body)}.next() ? R"("text":"",)"
                                                      : R"("text":"")");
-  refuse_second_text(in, body);
+  reject_second_text(in, body);
   const auto value = find_body_text(body).value_or(json_value{});
   if (auto text = json_string(value)) {
     const auto at
@@ -75,16 +75,16 @@ bool has_setting(const frame::conv_update& update) {
 } // namespace
 
 void apply_rules(field_reader& in, frame::msg_send& send) {
-  refuse_second_text(in, send.body);
+  reject_second_text(in, send.body);
   if (send.stream)
     begin_stream(in, send);
   else if (send.files.empty())
-    refuse_invisible_text(in, send.body);
+    reject_invisible_text(in, send.body);
 }
 
 void apply_rules(field_reader& in, frame::msg_edit& edit) {
-  refuse_second_text(in, edit.body);
-  refuse_invisible_text(in, edit.body);
+  reject_second_text(in, edit.body);
+  reject_invisible_text(in, edit.body);
 }
 
 void apply_rules(field_reader& in, frame::msg_append& append) {

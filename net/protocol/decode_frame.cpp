@@ -92,7 +92,7 @@ element read_command(json_value command) {
     // newer client's command while silently dropping part of it.
     if (const auto& declared = frame::declaration_of(op);
         declared.does != effect::reads && declared.where != runs_at::session)
-      in.refuse_unknown();
+      in.reject_unknown();
     if (in.ok())
       return frame::command{rid, std::move(op), std::move(as)};
   } else {
@@ -124,7 +124,7 @@ expected<void, std::string_view> check_encoding(json_value command,
 /// Rejects a command beyond the limit on commands per WebSocket message. There
 /// may be thousands, so consecutive commands without a request id (`rid`) share
 /// one error.
-void refuse_further(json_value command, frame::incoming& out) {
+void reject_further(json_value command, frame::incoming& out) {
   const auto rid = rid_of(command);
   const auto* last = std::get_if<frame::bad_command>(&out.back());
   constexpr auto why = "too many commands in one frame";
@@ -163,7 +163,7 @@ frame::incoming decode_frame(std::string_view text) {
     if (result.size() < limits::frame_commands_max)
       result.push_back(read(walk.value()));
     else
-      refuse_further(walk.value(), result);
+      reject_further(walk.value(), result);
   }
   if (result.empty())
     result.push_back(bad({}, errc::bad_request, "the command array is empty"));

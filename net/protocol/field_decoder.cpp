@@ -43,8 +43,8 @@ std::uint64_t field_decoder::read_number(const api::field& field,
       || (value == 0 && shape.allows_zero))
     return std::min(value, max);
   const auto least = std::to_string(shape.min);
-  if (shape.refusal != nullptr)
-    in_.wrong(field.name, shape.refusal);
+  if (shape.rejection != nullptr)
+    in_.wrong(field.name, shape.rejection);
   else if (clamps || max == api::unbounded)
     in_.wrong(field.name, "must be at least " + least);
   else

@@ -76,7 +76,7 @@ private:
 
 /// Decodes into `out`, and records the first error in `in`. Rejects unknown
 /// fields only in nested objects. For the top level, call
-/// `in.refuse_unknown()`.
+/// `in.reject_unknown()`.
 void decode_fields(field_reader& in, auto& out) {
   field_decoder{in}.include(out);
 }

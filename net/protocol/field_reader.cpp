@@ -63,7 +63,7 @@ const json_value* field_reader::find_any(std::string_view name) const {
   return nullptr;
 }
 
-void field_reader::refuse_unknown() {
+void field_reader::reject_unknown() {
   const std::span all{fields_.data(), count_};
   for (const auto& one : all) {
     if (one.is_known || one.value.kind == json_kind::null || !ok())
@@ -407,7 +407,7 @@ void field_reader::nested(std::string_view name,
     return wrong(name, "has a value that is not an object");
   field_reader object{*found};
   read(object);
-  object.refuse_unknown();
+  object.reject_unknown();
   adopt_error(object);
 }
 

@@ -18,7 +18,7 @@
 
 namespace caucus::net {
 
-/// Ignores unknown fields unless `refuse_unknown` is called. For duplicate
+/// Ignores unknown fields unless `reject_unknown` is called. For duplicate
 /// keys, the last value wins. `null` counts as absent, except in access control
 /// fields, where it is an error.
 class field_reader {
@@ -132,7 +132,7 @@ public:
   void reject_lone_surrogates(std::string_view name);
 
   /// Fails if any field has not been read. Call after all reads.
-  void refuse_unknown();
+  void reject_unknown();
 
   void fail(errc code, std::string text);
   /// Fails with `bad_request`. The message is the field name followed by `why`.

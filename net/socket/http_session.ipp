@@ -124,7 +124,7 @@ private:
   std::size_t buffered_bytes() const override {
     constexpr std::size_t bytes_per_line = 80; // Beast's overhead
     auto bytes = buffer_.capacity() + parser_->get().body().size()
-                 + answer_.body.size() + piece_bytes_
+                 + response_.body.size() + piece_bytes_
                  + (call_ ? call_->waiting_bytes() : 0);
     for (const auto& line : parser_->get())
       bytes += bytes_per_line + line.name_string().size() + line.value().size();
@@ -302,7 +302,7 @@ private:
       return cut();
     context_.io.counters().http_requests.add(error ? 0 : 1);
     if (error)
-      return refuse(error);
+      return reject(error);
     keep_alive_ = parser_->get().keep_alive() && !context_.io.draining();
     is_head_ = parser_->get().method() == http::verb::head;
     report_proxy_problems();
@@ -333,7 +333,7 @@ private:
       context_.router.warn_once(problem.event, problem.text);
   }
 
-  void refuse(error_code error) {
+  void reject(error_code error) {
     is_head_ = false;
     if (error == http::error::header_limit
         || error == http::error::buffer_overflow)
@@ -414,8 +414,8 @@ private:
     if (declared_cost(request) != http_ops::rate_class::request)
       return change_account(request, std::move(done));
     auto asked = read_http_command(request);
-    if (asked.refusal)
-      return done(std::move(*asked.refusal));
+    if (asked.rejection)
+      return done(std::move(*asked.rejection));
     if (asked.command)
       return command(std::move(*asked.command), std::move(done));
     request.from = find_caller();
@@ -605,12 +605,12 @@ private:
   void write_piece(http_response piece, std::function<void()> then) override {
     if (over_)
       return;
-    answer_ = std::move(piece);
+    response_ = std::move(piece);
     if (!head_)
       charge_address();
     head_ = head_ ? std::string{} : make_head();
     on_piece_written_ = std::move(then);
-    const auto body = is_head_ ? std::string_view{} : answer_.bytes();
+    const auto body = is_head_ ? std::string_view{} : response_.bytes();
     unsent_ = {asio::buffer(*head_), asio::buffer(body)};
     if (body.size() > limits::unmeasured_output_bytes_max)
       stream_.limit_unsent(has_buffer_space()
@@ -644,9 +644,9 @@ private:
   /// are not charged, because transfers are scheduled round-robin.
   void charge_address() {
     settle_input();
-    if (has_session_ && answer_.status != 401)
+    if (has_session_ && response_.status != 401)
       return;
-    const auto bytes = parser_->get().body().size() + answer_.bytes().size();
+    const auto bytes = parser_->get().body().size() + response_.bytes().size();
     context_.guard.charge(admitted_, transfer_ ? 0 : bytes, now());
   }
 
@@ -664,7 +664,8 @@ private:
     keep_alive_ = keep_alive_ && parser_->is_done() && !context_.io.draining();
     const auto& request = parser_->get();
     const auto target = request.target();
-    context_.router.report_if_refused(page_origin(), header(http::field::host));
+    context_.router.report_if_rejected(page_origin(),
+                                       header(http::field::host));
     auto headers = origins().headers(header(http::field::origin), target,
                                      request.method() == http::verb::options);
     const auto policy
@@ -672,7 +673,7 @@ private:
     headers.emplace_back("Content-Security-Policy", policy);
     if (context_.is_https) // a year (RFC 6797)
       headers.emplace_back("Strict-Transport-Security", "max-age=31536000");
-    return head_of(answer_, keep_alive_, headers);
+    return head_of(response_, keep_alive_, headers);
   }
 
   void on_written(error_code error, std::size_t size) {
@@ -687,16 +688,16 @@ private:
       return stream_.async_write_some(unsent_,
                                       bound(&http_session::on_written));
     }
-    std::exchange(answer_, {}); // an assignment would keep the body's memory
+    std::exchange(response_, {}); // an assignment would keep the body's memory
     update_charge();
     if (!on_piece_written_)
-      return end_answer();
+      return end_response();
     wake_after(limits::transfer_wait_max);
     poll_for_close(true);
     std::exchange(on_piece_written_, nullptr)();
   }
 
-  void end_answer() {
+  void end_response() {
     head_.reset();
     transfer_ = nullptr;
     self_ = nullptr;
@@ -790,12 +791,12 @@ private:
   address_guard::admission admitted_; // for the current request
   boost::beast::flat_buffer buffer_;
   std::optional<parser> parser_;
-  http_response answer_;
-  std::optional<std::string> head_;    // set while `answer_` is sent
+  http_response response_;
+  std::optional<std::string> head_;    // set while `response_` is sent
   std::shared_ptr<http_session> self_; // set while a request is processed
   std::shared_ptr<http_call> call_;    // set while a client's command runs
   cancel_token client_;                // set during an account request
-  std::array<asio::const_buffer, 2> unsent_; // of `head_` and `answer_`
+  std::array<asio::const_buffer, 2> unsent_; // of `head_` and `response_`
   std::shared_ptr<http_session> closing_;    // set while output is unsent
   std::shared_ptr<http_transfer> transfer_;
   on_piece on_piece_;

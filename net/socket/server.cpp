@@ -154,12 +154,12 @@ private:
                                  std::chrono::milliseconds{io_.now()});
     if (admitted.wait_ms != 0) {
       counters.limited.add();
-      return refuse(std::move(socket), "429 Too Many Requests",
+      return reject(std::move(socket), "429 Too Many Requests",
                     seconds_of(admitted.wait_ms));
     }
     if (!gauge_.enter_or_evict(max_, admitted.held.ip_prefix())) {
-      counters.refused.add();
-      return refuse(std::move(socket), "503 Service Unavailable", 5);
+      counters.rejected.add();
+      return reject(std::move(socket), "503 Service Unavailable", 5);
     }
     connection_slot slot{gauge_};
     slot.count(std::move(admitted.held));
@@ -174,14 +174,14 @@ private:
   }
 
   /// Does not block: the send buffer of a new socket is empty.
-  static void refuse(tcp_socket socket, std::string_view why, unsigned wait_s) {
-    std::string answer{"HTTP/1.1 "};
-    answer.append(why).append("\r\nRetry-After: ");
-    answer.append(std::to_string(wait_s));
-    answer.append("\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
+  static void reject(tcp_socket socket, std::string_view why, unsigned wait_s) {
+    std::string response{"HTTP/1.1 "};
+    response.append(why).append("\r\nRetry-After: ");
+    response.append(std::to_string(wait_s));
+    response.append("\r\nContent-Length: 0\r\nConnection: close\r\n\r\n");
     error_code ignored;
     socket.non_blocking(true, ignored);
-    socket.write_some(asio::buffer(answer.data(), answer.size()), ignored);
+    socket.write_some(asio::buffer(response.data(), response.size()), ignored);
     socket.shutdown(asio::socket_base::shutdown_send, ignored);
   }
 

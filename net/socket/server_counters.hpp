@@ -26,7 +26,7 @@ private:
 template <class Number>
 struct server_numbers {
   Number accepted{};       // TCP connections
-  Number refused{};        // TCP connections beyond connections_max
+  Number rejected{};       // TCP connections beyond connections_max
   Number limited{};        // rejections by per-IP limits
   Number tls_handshakes{}; // successful TLS handshakes
   Number tls_failed{};     // TLS handshakes that failed or took too long
@@ -53,7 +53,7 @@ struct server_counts : server_numbers<std::uint64_t> {
 
   server_counts& operator+=(const server_counters& more) noexcept {
     accepted += more.accepted.get();
-    refused += more.refused.get();
+    rejected += more.rejected.get();
     limited += more.limited.get();
     tls_handshakes += more.tls_handshakes.get();
     tls_failed += more.tls_failed.get();

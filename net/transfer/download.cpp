@@ -32,7 +32,7 @@ public:
       range_ = read_range(stream.field("Range"), file_.size);
     left_ = range_.value_or(byte_range{0, file_.size});
     if (left_.begin == left_.end)
-      return stream.respond(range_ ? refuse_range() : make_head());
+      return stream.respond(range_ ? reject_range() : make_head());
     if (!acquire_slot())
       return stream.respond(no_slot());
     read_next();
@@ -81,22 +81,23 @@ private:
     context_.stream.reserve_piece(length);
     context_.files->read_piece(
       {file_.object, left_.begin, length, context_.request.from},
-      resume_with<file_answer>(
-        [this](file_answer answer) { send_piece(std::move(answer)); }));
+      resume_with<file_response>(
+        [this](file_response response) { send_piece(std::move(response)); }));
   }
 
-  void send_piece(file_answer answer) {
+  void send_piece(file_response response) {
     auto& stream = context_.stream;
-    if (answer.error == errc::none && must_check_image())
-      if (auto rejection = check_image(answer.bytes))
+    if (response.error == errc::none && must_check_image())
+      if (auto rejection = check_image(response.bytes))
         return stream.respond(std::move(*rejection));
     const bool is_first = !std::exchange(has_begun_, true);
-    if (answer.error != errc::none)
-      return is_first ? stream.respond(http_error(answer.error, answer.text))
-                      : stream.cut();
+    if (response.error != errc::none)
+      return is_first
+               ? stream.respond(http_error(response.error, response.text))
+               : stream.cut();
     auto piece = is_first ? make_head() : http_response{};
-    left_.begin += answer.bytes.size();
-    piece.body = std::move(answer.bytes);
+    left_.begin += response.bytes.size();
+    piece.body = std::move(response.bytes);
     if (is_head() || left_.begin == left_.end)
       return stream.write_piece(std::move(piece), nullptr);
     stream.write_piece(std::move(piece), [this] { read_next(); });
@@ -124,7 +125,7 @@ private:
     return head;
   }
 
-  [[nodiscard]] http_response refuse_range() const {
+  [[nodiscard]] http_response reject_range() const {
     auto result = http_problem(416, errc::bad_request,
                                "the requested range is outside the file");
     result.headers

@@ -29,7 +29,7 @@ struct piece_request {
   caller from{};
 };
 
-struct file_answer {
+struct file_response {
   errc error = errc::none;
   std::string text{};       // error message
   std::uint64_t offset = 0; // `call_part` only: see `part_offset`
@@ -42,7 +42,7 @@ class file_service {
 public:
   virtual ~file_service() = default;
 
-  using on_answer = std::function<void(file_answer)>;
+  using on_response = std::function<void(file_response)>;
 
   [[nodiscard]] virtual std::uint64_t max_file() const = 0;
 
@@ -54,11 +54,11 @@ public:
   /// Runs an operation on a partial upload. Fails with errc::conflict if the
   /// offset is wrong or another request is using the upload, and with
   /// errc::node_not_found if the upload is lost or its node is unreachable.
-  virtual void call_part(part_call call, on_answer done) = 0;
+  virtual void call_part(part_call call, on_response done) = 0;
 
   /// Reads a byte range. Fails with errc::message_not_found if the file is
   /// missing.
-  virtual void read_piece(piece_request request, on_answer done) = 0;
+  virtual void read_piece(piece_request request, on_response done) = 0;
 };
 
 } // namespace caucus::net

@@ -83,13 +83,14 @@ protected:
 
   /// Returns a thread-safe callback that posts `then` to the I/O thread. `then`
   /// is skipped if the transfer has ended.
-  template <class Answer>
-  std::function<void(Answer)> resume_with(std::function<void(Answer)> then) {
+  template <class Response>
+  std::function<void(Response)>
+  resume_with(std::function<void(Response)> then) {
     return
-      [weak = weak_from_this(), post = context_.post, then](Answer answer) {
-        post([weak, then, answer = std::move(answer)]() mutable {
+      [weak = weak_from_this(), post = context_.post, then](Response response) {
+        post([weak, then, response = std::move(response)]() mutable {
           if (const auto self = weak.lock())
-            then(std::move(answer));
+            then(std::move(response));
         });
       };
   }

@@ -32,11 +32,11 @@ public:
     if (method_ == "OPTIONS")
       return describe_server();
     if (field("Tus-Resumable") != tus_version)
-      return refuse_version();
+      return reject_version();
     // Reject the `as` parameter (the user to act on behalf of). Silently
     // ignoring it would run the upload with the backend's own permissions.
     if (query_has(context_.request.target, "as"))
-      return refuse("use the `Caucus-User` header instead of `as`");
+      return reject("use the `Caucus-User` header instead of `as`");
     if (id_.empty())
       return method_ == "POST" ? create()
                                : respond(http_bad_method("POST, OPTIONS"));
@@ -61,21 +61,21 @@ private:
   // -- HTTP methods -----------------------------------------------------------
 
   void describe_server() {
-    http_response answer{.status = 204};
-    answer.headers
+    http_response response{.status = 204};
+    response.headers
       = {{"Tus-Version", tus_version},
          {"Tus-Extension", "creation,expiration,termination"},
          {"Tus-Max-Size", std::to_string(context_.files->max_file())}};
-    respond(std::move(answer));
+    respond(std::move(response));
   }
 
   void create() {
     const auto size = parse_number<std::uint64_t>(field("Upload-Length"));
     if (!size)
-      return refuse("`Upload-Length` must be the size of the file");
+      return reject("`Upload-Length` must be the size of the file");
     const auto metadata = read_upload_metadata(field("Upload-Metadata"));
     if (!metadata)
-      return refuse("the values of `Upload-Metadata` must be base64");
+      return reject("the values of `Upload-Metadata` must be base64");
     std::string command = "{";
     json_fields put{command};
     put("size", *size);
@@ -109,7 +109,7 @@ private:
                      "`Content-Type` must be application/offset+octet-stream"));
     const auto offset = parse_number<std::uint64_t>(field("Upload-Offset"));
     if (!offset)
-      return refuse("`Upload-Offset` must be a non-negative integer");
+      return reject("`Upload-Offset` must be a non-negative integer");
     offset_ = *offset;
     run_for_id("file.info", [this] {
       if (offset_ > size_ || is_stored_ != (offset_ == size_))
@@ -144,11 +144,11 @@ private:
 
   /// Requires that an earlier command has verified the upload's owner. Deleting
   /// the partial upload is best effort: its node also cleans up periodically.
-  void cancel(http_response answer) {
-    run_for_id("file.cancel", [this, answer] {
+  void cancel(http_response response) {
+    run_for_id("file.cancel", [this, response] {
       context_.files->call_part({part_op::remove, file_id{id_}},
-                                [](const file_answer&) {});
-      respond(answer);
+                                [](const file_response&) {});
+      respond(response);
     });
   }
 
@@ -173,10 +173,10 @@ private:
       put("as", context_.request.as);
     call_ = std::make_shared<http_call>(
       http_command{std::string{token}, command + '}'},
-      resume_with<http_response>([this, then](http_response answer) {
-        if (answer.status != 200)
-          return respond(std::move(answer));
-        read_upload(answer.body);
+      resume_with<http_response>([this, then](http_response response) {
+        if (response.status != 200)
+          return respond(std::move(response));
+        read_upload(response.body);
         then();
       }),
       context_.post);
@@ -200,14 +200,14 @@ private:
   void call_part(part_op op, step then, std::string bytes = {}) {
     context_.files->call_part(
       {op, file_id{id_}, user_, size_, offset_, std::move(bytes)},
-      resume_with<file_answer>([this, then](file_answer answer) {
-        if (answer.error == errc::node_not_found)
+      resume_with<file_response>([this, then](file_response response) {
+        if (response.error == errc::node_not_found)
           return on_part_lost();
-        if (answer.error == errc::too_large) // no retry can succeed
-          return cancel(http_error(answer.error, answer.text));
-        if (answer.error != errc::none)
-          return respond(http_error(answer.error, answer.text));
-        offset_ = answer.offset;
+        if (response.error == errc::too_large) // no retry can succeed
+          return cancel(http_error(response.error, response.text));
+        if (response.error != errc::none)
+          return respond(http_error(response.error, response.text));
+        offset_ = response.offset;
         then();
       }));
   }
@@ -218,33 +218,34 @@ private:
   void on_part_lost() {
     if (method_ == "HEAD")
       return cancel(unknown_upload());
-    auto answer = http_error(errc::unavailable,
-                             "the node that holds this upload is unreachable");
+    auto response = http_error(
+      errc::unavailable, "the node that holds this upload is unreachable");
     // Cancel the upload, or a retry with the same idempotency key (`cid`) would
     // return the lost upload.
     if (method_ == "POST")
-      return cancel(std::move(answer));
-    respond(std::move(answer));
+      return cancel(std::move(response));
+    respond(std::move(response));
   }
 
   // -- responses --------------------------------------------------------------
 
   [[nodiscard]] http_response progress(unsigned status) const {
-    http_response answer{.status = status};
-    answer.headers
+    http_response response{.status = status};
+    response.headers
       = {{"Upload-Offset", std::to_string(is_stored_ ? size_ : offset_)},
          {"Upload-Length", std::to_string(size_)}};
     if (expires_ms_ != 0)
-      answer.headers.emplace_back("Upload-Expires", http_date(expires_ms_));
-    return answer;
+      response.headers.emplace_back("Upload-Expires", http_date(expires_ms_));
+    return response;
   }
 
   /// `Location` is relative, so that it works behind any reverse proxy.
   void respond_created() {
-    auto answer = progress(201);
+    auto response = progress(201);
     const bool has_slash = path_of(context_.request.target).ends_with('/');
-    answer.headers.emplace_back("Location", has_slash ? id_ : "uploads/" + id_);
-    respond(std::move(answer));
+    response.headers.emplace_back("Location",
+                                  has_slash ? id_ : "uploads/" + id_);
+    respond(std::move(response));
   }
 
   [[nodiscard]] static http_response unknown_upload() {
@@ -255,23 +256,23 @@ private:
     return http_error(errc::too_large, "the data exceeds `Upload-Length`");
   }
 
-  void refuse_version() {
-    auto answer
+  void reject_version() {
+    auto response
       = http_problem(412, errc::bad_request, "`Tus-Resumable` must be 1.0.0");
-    answer.headers = {{"Tus-Version", tus_version}};
-    respond(std::move(answer));
+    response.headers = {{"Tus-Version", tus_version}};
+    respond(std::move(response));
   }
 
-  void refuse(std::string_view why) {
+  void reject(std::string_view why) {
     respond(http_error(errc::bad_request, why));
   }
 
-  void respond(http_response answer) {
+  void respond(http_response response) {
     // tus-js-client discards its progress after any HEAD error except 423.
-    if (method_ == "HEAD" && (answer.status == 429 || answer.status >= 500))
-      answer.status = 423;
-    answer.headers.emplace_back("Tus-Resumable", tus_version);
-    context_.stream.respond(std::move(answer));
+    if (method_ == "HEAD" && (response.status == 429 || response.status >= 500))
+      response.status = 423;
+    response.headers.emplace_back("Tus-Resumable", tus_version);
+    context_.stream.respond(std::move(response));
   }
 
   std::string method_;

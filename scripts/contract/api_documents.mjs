@@ -84,7 +84,7 @@ export function asyncapi(contract, document) {
 
 const jsonOf = schema => ({ content: { "application/json": { schema } } });
 
-function refusals(needsToken) {
+function rejections(needsToken) {
   const special = { 401: needsToken && "Unauthorized", 429: "TryAgain", 503: "TryAgain" };
   return Object.fromEntries(
     [400, 401, 403, 404, 409, 410, 413, 429, 500, 503, 504].map(status => [
@@ -149,7 +149,7 @@ function describeRoute(contract, operation, route, schemas) {
     requestBody,
     responses: {
       [route.status]: { description: "Success.", ...jsonOf(ref(operation.answer)) },
-      ...refusals(security.length > 0),
+      ...rejections(security.length > 0),
     },
   };
 }

@@ -73,7 +73,7 @@ struct operation {
   std::string_view name;
   json declared;
   description request{};
-  description answer{};
+  description response{};
   right_list rights{};
   strings methods{};
 };
@@ -168,7 +168,7 @@ void add_command() {
   description::is_request = true;
   added.request = describe_struct<Command>();
   description::is_request = false;
-  added.answer = describe_struct<typename Command::answer>();
+  added.response = describe_struct<typename Command::response>();
   if constexpr (requires { Command{}.named_rights(added.rights); })
     Command{}.named_rights(added.rights);
   add_operation(added);
@@ -183,12 +183,12 @@ void add_operations() {
 
 json operation_json(const operation& one) {
   one.request.define_schema();
-  one.answer.define_schema();
+  one.response.define_schema();
   auto result = one.declared;
   add(result, "summary", quote(one.request.summary));
   add(result, "description", quote(one.request.details));
   add(result, "request", quote(one.request.name));
-  add(result, "answer", quote(one.answer.name));
+  add(result, "answer", quote(one.response.name));
   add(result, "methods", array_of(one.methods));
   add(result, "routes", array_of(one.request.routes));
   add(result, "errors", array_of(one.request.errors));

@@ -156,9 +156,9 @@ struct account_rows {
 };
 
 apply_result no_password_here() {
-  return refused(errc::forbidden,
-                 "this user authenticates with an API key or through an "
-                 "external issuer, and cannot have a password");
+  return rejected(errc::forbidden,
+                  "this user authenticates with an API key or through an "
+                  "external issuer, and cannot have a password");
 }
 
 apply_result too_many_grants() {
@@ -311,9 +311,9 @@ struct account_commands : state_machine {
     if (created)
       account = new_account(command);
     else if (!command.origin.empty() && command.origin != account.row.origin)
-      return refused(errc::conflict,
-                     "this user has a different `origin`, or none, so the "
-                     "existing account cannot be updated");
+      return rejected(errc::conflict,
+                      "this user has a different `origin`, or none, so the "
+                      "existing account cannot be updated");
     // An import sets the password of an existing account only if the account
     // has never been activated and has the role `member`.
     const bool keeps_login
@@ -365,15 +365,15 @@ struct account_commands : state_machine {
     const auto role = command.role.value_or(row.role);
     const bool is_service = role == user_role::service;
     if (row.removal)
-      return refused(errc::conflict,
-                     "this user was deleted, and the id cannot be reused");
+      return rejected(errc::conflict,
+                      "this user was deleted, and the id cannot be reused");
     if (const auto allowed
         = check_may_update(row, account.credentials, command, sets_password);
         !allowed)
-      return refused(errc::forbidden, allowed.error());
+      return rejected(errc::forbidden, allowed.error());
     // A bot account must not become a human's account, or vice versa.
     if (is_service != (row.role == user_role::service))
-      return refused(
+      return rejected(
         errc::conflict,
         "an existing user's role cannot be changed to or from `service`");
     if (sets_password
@@ -384,8 +384,8 @@ struct account_commands : state_machine {
     const bool other_rights
       = command.disabled.value_or(false) || role != row.role;
     if (other_rights && issuer == key_issuer())
-      return refused(errc::forbidden,
-                     "this user's permissions are determined by its API key");
+      return rejected(errc::forbidden,
+                      "this user's permissions are determined by its API key");
     return {};
   }
 
@@ -436,22 +436,22 @@ struct account_commands : state_machine {
       return {.error = errc::user_not_found};
     const auto& rule = account.credentials.tokens;
     if (account.row.role == user_role::service)
-      return refused(
+      return rejected(
         errc::forbidden,
         "this user is a service, and must authenticate with an API key");
     // A backend gets no tokens for an account with a password: an unrelated
     // user may have registered this name before the backend started to use it.
     if (!account.credentials.password_hash.empty())
-      return refused(errc::forbidden, "this user logs in with a password");
+      return rejected(errc::forbidden, "this user logs in with a password");
     // Without this check, a backend could bypass 2FA by removing the password.
     if (account.credentials.second_factor)
-      return refused(errc::forbidden,
-                     "this user has 2FA enabled; an operator can remove it");
+      return rejected(errc::forbidden,
+                      "this user has 2FA enabled; an operator can remove it");
     if (rule.disabled)
-      return refused(errc::forbidden, "this user is disabled");
+      return rejected(errc::forbidden, "this user is disabled");
     if (rule.issuer != 0 || !account.credentials.identity.empty())
-      return refused(errc::forbidden,
-                     "this user's tokens come from another issuer");
+      return rejected(errc::forbidden,
+                      "this user's tokens come from another issuer");
     if (!account.grant_login(command.provenance, grant_kind::tokens,
                              command.now_ms))
       return too_many_grants();
@@ -500,7 +500,7 @@ struct account_commands : state_machine {
     if (account.credentials.tokens.issuer != 0)
       return no_password_here();
     if (account.credentials.tokens.epoch != command.epoch)
-      return refused(
+      return rejected(
         errc::conflict,
         "the user's tokens were revoked in the meantime; log in again");
     account.credentials.password_hash = command.password_hash;
@@ -527,7 +527,7 @@ struct account_commands : state_machine {
       return {.error = errc::user_not_found};
     auto& factor = account.credentials.second_factor;
     if (!factor || factor->secret != command.secret)
-      return refused(errc::conflict, std::string{second_factor_has_changed});
+      return rejected(errc::conflict, std::string{second_factor_has_changed});
     const auto before = *factor;
     const auto result = use_code(*factor, command);
     if (*factor != before)
@@ -546,7 +546,7 @@ struct account_commands : state_machine {
       return {}; // recovery codes are random, so this must be a retry
     if (account.credentials.tokens.epoch != command.epoch
         || next.secret != command.before)
-      return refused(errc::conflict, std::string{second_factor_has_changed});
+      return rejected(errc::conflict, std::string{second_factor_has_changed});
     if (!factor)
       next.follows_key
         = std::ranges::count(account.row.grants, grant_kind::password,
@@ -588,7 +588,7 @@ struct account_commands : state_machine {
     if (const auto allowed = check_may_log_out(account.row, account.credentials,
                                                command.by_operator);
         !allowed)
-      return refused(errc::forbidden, allowed.error());
+      return rejected(errc::forbidden, allowed.error());
     auto result = on(end_all_tokens{command.user, command.now_ms});
     result.units = result.outbox_rows * account.row.conversations.all;
     return result;
@@ -603,7 +603,7 @@ struct account_commands : state_machine {
     if (const auto allowed = check_may_reset(account.row, account.credentials,
                                              command.by_operator);
         !allowed)
-      return refused(errc::forbidden, allowed.error());
+      return rejected(errc::forbidden, allowed.error());
     account.drop_reset_link();
     account.credentials.reset = command.reset;
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
@@ -624,7 +624,7 @@ struct account_commands : state_machine {
     if (!reset || reset->link != link || is_fenced(reset->provenance)
         || !check_may_reset(account.row, account.credentials,
                             command.by_operator))
-      return refused(errc::forbidden, std::string{reset_link_is_gone});
+      return rejected(errc::forbidden, std::string{reset_link_is_gone});
     if (!account.row.unclaimed) // setting the first password is not a reset
       account.row.last_reset = password_reset{link.by, command.now_ms,
                                               account.credentials.tokens.epoch};
@@ -656,7 +656,7 @@ struct account_commands : state_machine {
       return command.creates ? create_for_identity(command)
                              : apply_result{.error = errc::user_not_found};
     if (account.row.disabled)
-      return refused(errc::forbidden, "This account is disabled.");
+      return rejected(errc::forbidden, "This account is disabled.");
     if (adopts) {
       auto& login = account.credentials;
       login.identity = command.identity;
@@ -703,19 +703,19 @@ struct account_commands : state_machine {
       return {.error = errc::user_not_found};
     auto& login = account.credentials;
     if (account.row.is_operator)
-      return refused(
+      return rejected(
         errc::forbidden,
         "operators must log in with a password: make another account an "
         "operator, and use it to revoke this user's operator status");
     if (login.tokens.issuer == key_issuer())
-      return refused(errc::forbidden,
-                     "this user is a bot, and authenticates with an API key");
+      return rejected(errc::forbidden,
+                      "this user is a bot, and authenticates with an API key");
     if (login.identity == command.after && login.password_hash.empty()
         && login.tokens.issuer == 0)
       return {};
     if (login.identity != command.before)
-      return refused(errc::conflict,
-                     "this user's identity has changed in the meantime");
+      return rejected(errc::conflict,
+                      "this user's identity has changed in the meantime");
     // `iat` has whole seconds, and a JWT issued just after linking must be
     // valid. The previous login method's JWTs are rejected regardless of `iat`.
     account.end_all_tokens(command.after.empty() ? command.now_ms
@@ -808,7 +808,7 @@ struct account_commands : state_machine {
                           devices_row& devices) {
     const auto& rule = account.credentials.tokens;
     if (command.by && !rule.allows(*command.by))
-      return refused(errc::forbidden, "this session has ended");
+      return rejected(errc::forbidden, "this session has ended");
     const auto limit = limits::push_devices_max;
     if (devices.all.size() >= limit)
       return too_many(limit, "push devices per user");
@@ -820,7 +820,7 @@ struct account_commands : state_machine {
           ? keys_behind_login(account.row.grants, command.now_ms)
           : command.provenance;
     if (is_fenced(provenance))
-      return refused(errc::forbidden, revoked_key_text);
+      return rejected(errc::forbidden, revoked_key_text);
     if (!add_grants(account.row.grants, provenance, grant_kind::device,
                     command.now_ms, command.device.device))
       return too_many_grants();

@@ -18,29 +18,29 @@ apply_result check_click(const click_button& command,
   const auto& message = *target.as<message_entry>();
   const auto& buttons = *message.buttons;
   if (!buttons.find(command.action))
-    return refused(errc::bad_request, "the message has no such action");
+    return rejected(errc::bad_request, "the message has no such action");
   if (!buttons.allowed.empty()
       && std::ranges::count(buttons.allowed, command.from) == 0)
-    return refused(errc::forbidden,
-                   "these buttons are restricted to other users");
+    return rejected(errc::forbidden,
+                    "these buttons are restricted to other users");
   if (command.by_bot && command.from == target.from)
-    return refused(errc::forbidden, "a bot cannot click its own buttons");
+    return rejected(errc::forbidden, "a bot cannot click its own buttons");
   if (command.by_bot && buttons.is_once && buttons.allowed.empty())
-    return refused(
+    return rejected(
       errc::forbidden,
       "a bot can decide only approvals that name the bot in `for`");
   if (buttons.decision)
-    return refused(errc::conflict,
-                   buttons.decision->by.value() + " has already decided");
+    return rejected(errc::conflict,
+                    buttons.decision->by.value() + " has already decided");
   // Reject clicks on imported messages. An import includes the vote counts but
   // not the voters, so users could otherwise vote twice.
   if (message.imported)
-    return refused(errc::conflict,
-                   "buttons on an imported message cannot be clicked");
+    return rejected(errc::conflict,
+                    "buttons on an imported message cannot be clicked");
   if (message.stream && message.stream->status != stream_status::done)
-    return refused(errc::conflict, "the streamed message is incomplete");
+    return rejected(errc::conflict, "the streamed message is incomplete");
   if (message.edited_ms.value_or(0) != command.edited_ms)
-    return refused(errc::conflict, "the message was edited since you saw it");
+    return rejected(errc::conflict, "the message was edited since you saw it");
   return {};
 }
 
@@ -70,12 +70,12 @@ struct button_commands : state_machine {
                      conv_entry& target) {
     auto& message = *target.as<message_entry>();
     if (!message.buttons)
-      return refused(errc::bad_request, "the message has no buttons");
+      return rejected(errc::bad_request, "the message has no buttons");
     auto& buttons = *message.buttons;
     // Retracting a vote, like removing a reaction, is always allowed.
     if (buttons.is_once || !command.action.empty()) {
-      if (auto refusal = refusal_to_click(at, time_of_entry(command)))
-        return std::move(*refusal);
+      if (auto rejection = rejection_of_click(at, time_of_entry(command)))
+        return std::move(*rejection);
       if (auto verdict = check_click(command, target);
           verdict.error != errc::none)
         return verdict;
@@ -112,15 +112,15 @@ struct button_commands : state_machine {
 
   /// A button click posts no text, so members who can only read an announcement
   /// channel may still vote.
-  static std::optional<apply_result> refusal_to_click(const context& at,
-                                                      unix_ms now_ms) {
+  static std::optional<apply_result> rejection_of_click(const context& at,
+                                                        unix_ms now_ms) {
     if (at.is_blocked())
-      return refused_by_block();
+      return rejected_by_block();
     if (at.is_muted(now_ms))
-      return refused_by_mute();
+      return rejected_by_mute();
     if (!at.privileged
         && policy_of(at.conv->row).read_only == read_only_mode::all)
-      return refused(errc::forbidden, "this conversation is read-only");
+      return rejected(errc::forbidden, "this conversation is read-only");
     return std::nullopt;
   }
 

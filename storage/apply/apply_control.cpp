@@ -110,8 +110,8 @@ struct control_commands : state_machine {
     if (!find_living(command.node, found))
       return {.error = errc::node_not_found};
     if (command.map_version != control().version)
-      return refused(errc::unavailable,
-                     "the cluster map was changed concurrently");
+      return rejected(errc::unavailable,
+                      "the cluster map was changed concurrently");
     found.forgotten_at = index_;
     view_.put(keys_.node(command.node), found);
     map_changed();
@@ -216,12 +216,12 @@ struct control_commands : state_machine {
     const auto& wanted = command.format;
     if (const auto shards = read_number(setting_shards);
         shards != 0 && shards != wanted.shards)
-      return refused(errc::conflict, "the number of shards cannot be changed");
+      return rejected(errc::conflict, "the number of shards cannot be changed");
     if (wanted.version <= read_number(setting_cluster_version))
       return {};
     if (command.map_version != control().version)
-      return refused(errc::unavailable,
-                     "the cluster map was changed concurrently");
+      return rejected(errc::unavailable,
+                      "the cluster map was changed concurrently");
     put_number(setting_cluster_version, wanted.version);
     put_number(setting_shards, wanted.shards);
     map_changed();

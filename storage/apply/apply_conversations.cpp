@@ -82,7 +82,7 @@ struct conversation_commands : state_machine {
       return {.error = errc::internal};
     const bool blocked = has_block(command.conv);
     if (blocked && !command.adder.value().empty())
-      return refused_by_block();
+      return rejected_by_block();
     if (const auto* there = view_.conversation(keys_, command.conv);
         there != nullptr)
       return there->row.unannounced ? join_unannounced(command)
@@ -114,8 +114,8 @@ struct conversation_commands : state_machine {
                                 const create_conversation& command) {
     if (version_ >= version_1_0 && view_.exists(keys_.former(row.conv))
         && !list_members(row.conv, {}, 1).empty())
-      return refused(errc::unavailable,
-                     "a group with this id is still being deleted");
+      return rejected(errc::unavailable,
+                      "a group with this id is still being deleted");
     view_.put(keys_.conversation(command.conv), row);
     note_event(feed_kind::conv_added, command.conv.value(), {}, command.now_ms);
     continue_former(command.conv);
@@ -311,7 +311,7 @@ struct conversation_commands : state_machine {
       return verdict;
     if (has_sanctions() && at.is_admin())
       if (const auto* user = find_unbannable(command))
-        return refused(
+        return rejected(
           errc::not_member,
           "This group has no record of " + user->value()
             + ". To ban them, first time them out, and then remove them.");
@@ -347,7 +347,7 @@ struct conversation_commands : state_machine {
     if (at.error != errc::none && !(joins && may_be_joined(at.conv->row)))
       return {.error = errc::conv_not_found};
     if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
-      return refused(
+      return rejected(
         errc::forbidden,
         "only owners and admins may add members to a private group");
     const auto fresh
@@ -372,17 +372,17 @@ struct conversation_commands : state_machine {
       if (view_.member(keys_, command.conv, user) != nullptr)
         continue;
       if (at.self != nullptr) {
-        if (auto refusal = refusal_to_invite(at, now_ms))
-          return std::move(*refusal);
+        if (auto rejection = rejection_of_invite(at, now_ms))
+          return std::move(*rejection);
         if (at.is_admin())
           return {};
       }
       if (const auto allowed = check_may_rejoin(at.conv->row, command, user);
           !allowed)
-        return refused(errc::forbidden,
-                       "Only an admin can add "
-                         + (user == command.from ? "you" : user.value())
-                         + " to this group" + allowed.error());
+        return rejected(errc::forbidden,
+                        "Only an admin can add "
+                          + (user == command.from ? "you" : user.value())
+                          + " to this group" + allowed.error());
     }
     return {};
   }
@@ -420,7 +420,7 @@ struct conversation_commands : state_machine {
       return not_a_group();
     const bool leaves = command.users == std::vector{command.from};
     if (is_timed_out_actor(at, command))
-      return leaves ? apply_result{} : refused_by_mute();
+      return leaves ? apply_result{} : rejected_by_mute();
     std::uint32_t going = 0;
     std::uint32_t owners = 0;
     for (const auto& user : command.users) {
@@ -429,11 +429,11 @@ struct conversation_commands : state_machine {
         continue;
       const auto role = member->row.role;
       if (user != command.from && !at.is_admin())
-        return refused(errc::forbidden,
-                       "only owners and admins may remove other members");
+        return rejected(errc::forbidden,
+                        "only owners and admins may remove other members");
       if (user != command.from && role != member_role::member && !at.is_owner())
-        return refused(errc::forbidden,
-                       "only owners may remove admins and owners");
+        return rejected(errc::forbidden,
+                        "only owners may remove admins and owners");
       ++going;
       owners += role == member_role::owner ? 1 : 0;
     }
@@ -445,13 +445,13 @@ struct conversation_commands : state_machine {
   }
 
   static apply_result not_a_group() {
-    return refused(errc::forbidden,
-                   "this operation is only available in groups");
+    return rejected(errc::forbidden,
+                    "this operation is only available in groups");
   }
 
   static apply_result no_owner_left() {
-    return refused(errc::conflict,
-                   "the last owner must first make another member an owner");
+    return rejected(errc::conflict,
+                    "the last owner must first make another member an owner");
   }
 
   /// New members start with no unread messages.
@@ -523,25 +523,25 @@ struct conversation_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_admin())
-      return refused(errc::forbidden,
-                     command.lifts_ban
-                       ? "only owners and admins may lift bans"
-                       : "only owners and admins may time out members");
+      return rejected(errc::forbidden,
+                      command.lifts_ban
+                        ? "only owners and admins may lift bans"
+                        : "only owners and admins may time out members");
     if (is_timed_out_actor(at, command))
-      return refused_by_mute();
+      return rejected_by_mute();
     auto* member = view_.member(keys_, command.conv, command.user);
     if (member == nullptr && at.is_group())
       return mute_outsider(at, command);
     if (command.lifts_ban)
       return at.is_group() ? apply_result{} : not_a_group();
     if (member == nullptr)
-      return refused(errc::not_member,
-                     command.user.value() + " is not in this conversation");
+      return rejected(errc::not_member,
+                      command.user.value() + " is not in this conversation");
     if (command.user == command.from && !at.privileged)
-      return refused(errc::forbidden, "you cannot change your own timeout");
+      return rejected(errc::forbidden, "you cannot change your own timeout");
     if (member->row.role != member_role::member && !at.is_owner())
-      return refused(errc::forbidden,
-                     "only owners may time out admins and owners");
+      return rejected(errc::forbidden,
+                      "only owners may time out admins and owners");
     if (member->row.muted_until_ms == command.until_ms)
       return {};
     member->row.muted_until_ms = command.until_ms;
@@ -645,16 +645,16 @@ struct conversation_commands : state_machine {
     if (!at.is_group())
       return not_a_group();
     if (!at.is_owner())
-      return refused(errc::forbidden, "only owners may change roles");
+      return rejected(errc::forbidden, "only owners may change roles");
     if (is_timed_out_actor(at, command))
-      return refused_by_mute();
+      return rejected_by_mute();
     std::vector<apply_view::cached_member*> others;
     std::uint32_t owners = 0;
     for (const auto& user : command.users) {
       auto* member = view_.member(keys_, command.conv, user);
       if (member == nullptr)
-        return refused(errc::not_member,
-                       user.value() + " is not in this group");
+        return rejected(errc::not_member,
+                        user.value() + " is not in this group");
       if (member->row.role == command.role)
         continue;
       owners += member->row.role == member_role::owner ? 1 : 0;
@@ -690,12 +690,12 @@ struct conversation_commands : state_machine {
     if (!at.is_group() && !fits_direct(command))
       return not_a_group();
     if (!at.is_admin())
-      return refused(errc::forbidden,
-                     "only owners and admins may change the group");
+      return rejected(errc::forbidden,
+                      "only owners and admins may change the group");
     // An admin in a moderation timeout must not change the group, or they could
     // use its title to message all members.
     if (at.is_muted(time_of_entry(command)))
-      return refused_by_mute();
+      return rejected_by_mute();
     // An admin who cannot read the messages from before they joined must not
     // open the history to new members. They could then leave, rejoin and read
     // everything.
@@ -703,7 +703,7 @@ struct conversation_commands : state_machine {
         && command.policy->history == history_mode::shared
         && policy_of(at.conv->row).history == history_mode::joined
         && at.hides(at.conv->row.first_seq))
-      return refused(
+      return rejected(
         errc::forbidden,
         "only an admin who can read the whole history may share it");
     return {};

@@ -13,7 +13,7 @@ namespace caucus::storage {
 namespace {
 
 apply_result no_such_file() {
-  return refused(errc::message_not_found, unknown_file_text);
+  return rejected(errc::message_not_found, unknown_file_text);
 }
 
 struct file_commands : state_machine {
@@ -125,8 +125,8 @@ struct file_commands : state_machine {
     if (const auto first = find_first_attempt(file)) {
       if (first->size != file.size || first->name != file.name
           || first->type != file.type)
-        return refused(errc::conflict,
-                       "this `cid` was already used for a different upload");
+        return rejected(errc::conflict,
+                        "this `cid` was already used for a different upload");
       return {.content = file_result{*first}};
     }
     if (!file.conv.value().empty()) {
@@ -136,10 +136,10 @@ struct file_commands : state_machine {
         return {.error = at.error};
       if (!rights_in(at.conv->row, command.rights, command.privileged)
              .has(right::upload))
-        return refused(errc::forbidden, describe_missing(right::upload));
+        return rejected(errc::forbidden, describe_missing(right::upload));
       const auto now_ms = file.expires_ms - in_ms(limits::upload_lifetime);
-      if (auto refusal = at.refusal_to_write(right::upload, now_ms))
-        return std::move(*refusal);
+      if (auto rejection = at.rejection_of_write(right::upload, now_ms))
+        return std::move(*rejection);
     }
     put_file(file);
     return {.fresh = true, .content = file_result{file}};
@@ -150,7 +150,7 @@ struct file_commands : state_machine {
     if (!file || file->is_released())
       return no_such_file();
     if (!file->sha256.empty() && file->sha256 != command.sha256)
-      return refused(
+      return rejected(
         errc::conflict,
         "this upload was already completed with different content");
     file->sha256 = command.sha256;
@@ -203,8 +203,8 @@ struct file_commands : state_machine {
       return {};
     if (file->state == file_state::attached
         && !may_detach(*file, command.rights))
-      return refused(errc::conflict,
-                     "this file is in use: delete its message or avatar");
+      return rejected(errc::conflict,
+                      "this file is in use: delete its message or avatar");
     note_removed_text(command.now_ms);
     return release(*file, index_);
   }
@@ -256,7 +256,7 @@ struct file_commands : state_machine {
       return {};
     const auto total = read_usage(command.user) + command.size;
     if (command.quota != 0 && total > command.quota)
-      return refused(
+      return rejected(
         errc::quota_exceeded,
         "your file storage quota is full: delete some of your files first");
     view_.put(key, file_usage_row{command.size});
@@ -291,12 +291,12 @@ apply_result state_machine::check_files(const std::vector<file_ref>& files,
         || (file->owner != use.from && !use.privileged))
       return no_such_file();
     if (file->state == file_state::begun)
-      return refused(errc::conflict, "a file upload is incomplete");
+      return rejected(errc::conflict, "a file upload is incomplete");
     if (file->state == file_state::attached || !seen.insert(id).second)
-      return refused(errc::conflict, "an upload can be used only once");
+      return rejected(errc::conflict, "an upload can be used only once");
     if (is_thumbnail && !is_avatar_type(file->type))
-      return refused(errc::bad_request,
-                     "a thumbnail must be a PNG, JPEG, WebP or GIF image");
+      return rejected(errc::bad_request,
+                      "a thumbnail must be a PNG, JPEG, WebP or GIF image");
     if (is_thumbnail && file->size > limits::avatar_bytes_max)
       return too_many(limits::avatar_bytes_max, "bytes for a thumbnail");
   }
@@ -353,7 +353,7 @@ apply_result state_machine::set_avatar(file_id& avatar,
       return verdict;
     const auto file = file_commands{*this}.find_file(*wanted);
     if (!file || !is_avatar_type(file->type))
-      return refused(errc::bad_request, avatar_types_text);
+      return rejected(errc::bad_request, avatar_types_text);
     if (file->size > limits::avatar_bytes_max)
       return too_many(limits::avatar_bytes_max, "bytes for an avatar");
     attach_files(files, seq);

@@ -14,7 +14,7 @@ struct hook_commands : state_machine {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group() || !at.is_admin())
-      return refused(errc::forbidden, hook_admins_text);
+      return rejected(errc::forbidden, hook_admins_text);
     return {};
   }
 
@@ -47,34 +47,34 @@ struct hook_commands : state_machine {
         = right_set{right::send, right::invite}
           - rights_in(at.conv->row, command.rights, hook.privileged);
         !missing.empty())
-      return refused(errc::forbidden, describe_missing(missing));
-    if (auto refusal = refusal_to_invite(at, hook.created_ms))
-      return std::move(*refusal);
+      return rejected(errc::forbidden, describe_missing(missing));
+    if (auto rejection = rejection_of_invite(at, hook.created_ms))
+      return std::move(*rejection);
     const auto others = read_hooks_of(hook.conv);
     const auto units = reading{.rows = 2 * others.size()}.units();
     const auto same = std::ranges::find(others, hook.name, &hook_row::name);
     if (same != others.end())
       return same->creator == hook.creator && !is_fenced(same->provenance)
                ? apply_result{.units = units}
-               : refused(errc::conflict,
-                         "another incoming webhook has this name");
+               : rejected(errc::conflict,
+                          "another incoming webhook has this name");
     if (others.size() >= limits::hooks_per_group_max)
       return too_many(limits::hooks_per_group_max,
                       "incoming webhooks per group");
     if (view_.exists(keys_.hook(hook.id())))
-      return refused(errc::conflict,
-                     "another incoming webhook has this id: try again");
+      return rejected(errc::conflict,
+                      "another incoming webhook has this id: try again");
     view_.put(keys_.hook(hook.id()), hook);
     view_.put(keys_.hook_index(hook.conv, hook.id()), hook_index_row{});
     return {.fresh = true, .units = units};
   }
 
-  apply_result on(const note_hook_refusal& command) {
+  apply_result on(const note_hook_rejection& command) {
     hook_row hook;
     if (!view_.read(keys_.hook(command.hook_id), hook))
       return {};
-    hook.refused_ms = command.now_ms;
-    hook.refusal = command.reason;
+    hook.rejected_ms = command.now_ms;
+    hook.rejection = command.reason;
     view_.put(keys_.hook(command.hook_id), hook);
     return {.fresh = true};
   }
@@ -101,7 +101,7 @@ struct hook_commands : state_machine {
       return {};
     if (hook.creator != command.from && command.now_ms != 0
         && at.is_muted(command.now_ms))
-      return refused_by_mute();
+      return rejected_by_mute();
     erase_hook(hook);
     return {.fresh = true};
   }
@@ -113,12 +113,12 @@ apply_result state_machine::check_hook(const append_message& command) {
   hook_row hook;
   if (!view_.read(keys_.hook(hook_id_in(command.from)), hook)
       || hook.conv != command.conv)
-    return refused(errc::conv_not_found, unknown_hook_text);
+    return rejected(errc::conv_not_found, unknown_hook_text);
   const auto at = find_context(hook.conv, hook.creator, hook.privileged);
   if (!hook.is_backed_by(at.self != nullptr ? &at.self->row : nullptr)
       || is_fenced(hook.provenance))
-    return refused(errc::forbidden, inactive_hook_text);
-  return at.refusal_to_write(right::send, time_of_entry(command))
+    return rejected(errc::forbidden, inactive_hook_text);
+  return at.rejection_of_write(right::send, time_of_entry(command))
     .value_or(apply_result{});
 }
 

@@ -27,10 +27,10 @@ struct invite_commands : state_machine {
                         unix_ms now_ms, invite_row& invite) {
     if (!view_.read(keys_.invite(invite_id(code)), invite)
         || !code.starts_with(invite.code))
-      return refused(errc::forbidden, unknown_invite_text);
+      return rejected(errc::forbidden, unknown_invite_text);
     if (const auto state = find_state(invite, now_ms);
         !admits(invite, state, user))
-      return refused(errc::forbidden, describe(state));
+      return rejected(errc::forbidden, describe(state));
     if (invite.has_group()
         && view_.conversation(keys_, invite.conv)->row.member_count
              >= limits::members_max.in(version_))
@@ -60,17 +60,17 @@ struct invite_commands : state_machine {
       if (at.error != errc::none)
         return {.error = at.error};
       if (!at.is_group())
-        return refused(errc::forbidden,
-                       "this operation is only available in groups");
+        return rejected(errc::forbidden,
+                        "this operation is only available in groups");
       if (!rights_in(at.conv->row, command.rights, invite.privileged)
              .has(right::invite))
-        return refused(errc::forbidden, describe_missing(right::invite));
+        return rejected(errc::forbidden, describe_missing(right::invite));
       if (!at.is_admin() && !at.conv->row.open)
-        return refused(
+        return rejected(
           errc::forbidden,
           "only owners and admins may invite users to a private group");
-      if (auto refusal = refusal_to_invite(at, invite.created_ms))
-        return std::move(*refusal);
+      if (auto rejection = rejection_of_invite(at, invite.created_ms))
+        return std::move(*rejection);
       invite.group_start = at.conv->row.start;
     }
     if (invite_row old; view_.read(keys_.invite(invite_id(invite.code)), old))
@@ -138,11 +138,11 @@ struct invite_commands : state_machine {
     if (!command.privileged && command.from != invite.creator) {
       const auto at = find_context(invite.conv, command.from);
       if (at.error != errc::none || !at.is_admin())
-        return refused(
+        return rejected(
           errc::forbidden,
           "only admins and the link's creator may revoke an invite link");
       if (command.now_ms != 0 && at.is_muted(command.now_ms))
-        return refused_by_mute();
+        return rejected_by_mute();
     }
     return std::exchange(invite.revoked, true) ? apply_result{} : store(invite);
   }

@@ -92,8 +92,9 @@ std::optional<thread_place>& thread_of(conv_entry& message) {
 }
 
 apply_result no_original() {
-  return refused(errc::message_not_found,
-                 "`reply_to` does not refer to a message in this conversation");
+  return rejected(
+    errc::message_not_found,
+    "`reply_to` does not refer to a message in this conversation");
 }
 
 message_entry content_of(const imported_message& message) {
@@ -125,7 +126,8 @@ struct message_commands : state_machine {
         earlier
         && !view_.exists(
           keys_.dedupe(command.conv, earlier->from, earlier->cid)))
-      return refused(errc::unavailable, "an earlier message is not stored yet");
+      return rejected(errc::unavailable,
+                      "an earlier message is not stored yet");
     auto* sender = view_.member(keys_, command.conv, command.from);
     if (sender == nullptr && !command.privileged && command.hook.empty()
         && !may_write_first(conv->row, command.from))
@@ -145,10 +147,10 @@ struct message_commands : state_machine {
       if (auto verdict = check_hook(command); verdict.error != errc::none)
         return verdict;
     const context at{conv, sender, errc::none, command.privileged};
-    if (auto refusal = at.refusal_to_write(right::send, at_ms);
-        refusal && command.hook.empty())
-      return std::move(*refusal);
-    if (command.checked && command.checked->is_refused)
+    if (auto rejection = at.rejection_of_write(right::send, at_ms);
+        rejection && command.hook.empty())
+      return std::move(*rejection);
+    if (command.checked && command.checked->is_rejected)
       return {.error = errc::refused};
     auto original = find_original(conv->row, command.reply_to);
     if (command.reply_to != message_seq{}
@@ -506,24 +508,25 @@ struct message_commands : state_machine {
   }
 
   apply_result edit(const context& at, const edit_message& command) {
-    if (auto refusal = at.refusal_to_write(right::edit, time_of_entry(command)))
-      return std::move(*refusal);
+    if (auto rejection
+        = at.rejection_of_write(right::edit, time_of_entry(command)))
+      return std::move(*rejection);
     conv_entry target;
     if (!find_target(at, command.target, target))
       return {.error = errc::message_not_found};
     if (target.from != command.from)
-      return refused(errc::forbidden, "only the author may edit a message");
+      return rejected(errc::forbidden, "only the author may edit a message");
     auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {.error = errc::message_not_found};
-    if (command.checked && command.checked->is_refused)
+    if (command.checked && command.checked->is_rejected)
       return {.error = errc::refused};
     if (!message->hook.empty())
-      return refused(errc::forbidden,
-                     "messages from incoming webhooks cannot be edited");
+      return rejected(errc::forbidden,
+                      "messages from incoming webhooks cannot be edited");
     if (message->is_open())
-      return refused(errc::conflict,
-                     "close the streamed message before editing it");
+      return rejected(errc::conflict,
+                      "close the streamed message before editing it");
     // Clear the content hashes of the message's earlier versions, from which
     // short text could be brute-forced. Do so even for a no-op edit, because
     // its idempotency record also stores a hash of the text.
@@ -597,11 +600,11 @@ struct message_commands : state_machine {
     if (!find_target(at, command.target, target))
       return {.error = had_reports ? errc::none : errc::message_not_found};
     if (target.from != command.from && !at.is_admin())
-      return refused(errc::forbidden,
-                     "only the author, or a group's owners and admins, may "
-                     "delete a message");
+      return rejected(errc::forbidden,
+                      "only the author, or a group's owners and admins, may "
+                      "delete a message");
     if (target.from != command.from && is_timed_out_actor(at, command))
-      return refused_by_mute();
+      return rejected_by_mute();
     const auto* message = target.as<message_entry>();
     if (message == nullptr)
       return {};
@@ -666,10 +669,10 @@ struct message_commands : state_machine {
   }
 
   apply_result react(const context& at, const react_message& command) {
-    if (auto refusal
-        = at.refusal_to_write(right::react, time_of_entry(command));
-        refusal && command.on)
-      return std::move(*refusal);
+    if (auto rejection
+        = at.rejection_of_write(right::react, time_of_entry(command));
+        rejection && command.on)
+      return std::move(*rejection);
     conv_entry target;
     auto* message = find_message(at, command.target, target);
     if (message == nullptr)
@@ -693,10 +696,11 @@ struct message_commands : state_machine {
       = find_context(command.conv, command.from, command.privileged);
     if (at.error != errc::none)
       return {.error = at.error};
-    if (auto refusal = at.refusal_to_write(right::pin, time_of_entry(command)))
-      return std::move(*refusal);
+    if (auto rejection
+        = at.rejection_of_write(right::pin, time_of_entry(command)))
+      return std::move(*rejection);
     if (at.is_group() && !at.is_admin() && !at.conv->row.open)
-      return refused(
+      return rejected(
         errc::forbidden,
         "only owners and admins may pin or unpin messages in a private group");
     conv_entry target;

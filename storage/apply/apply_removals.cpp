@@ -33,11 +33,11 @@ struct removal_commands : state_machine {
     // Operators cannot demote themselves, so this check also ensures that at
     // least one operator remains.
     if (row.is_operator)
-      return refused(errc::forbidden,
-                     "an operator's account cannot be deleted: another "
-                     "operator must first revoke its operator status");
+      return rejected(errc::forbidden,
+                      "an operator's account cannot be deleted: another "
+                      "operator must first revoke its operator status");
     if (login.tokens.issuer == key_issuer())
-      return refused(
+      return rejected(
         errc::forbidden,
         "this user is a bot: an operator must remove its API key instead");
     return close_account(command, row, login);

@@ -37,9 +37,9 @@ struct stream_commands : state_machine {
     auto key = keys_.stream(command.conv, append.target);
     stream_row stream;
     if (!view_.read(key, stream) || stream.author != append.from)
-      return explain_refusal(at, append, command.now_ms);
-    if (auto refusal = at.refusal_to_write(right::stream, command.now_ms))
-      return {compatible_error(refusal->error), std::move(refusal->reason)};
+      return explain_rejection(at, append, command.now_ms);
+    if (auto rejection = at.rejection_of_write(right::stream, command.now_ms))
+      return {compatible_error(rejection->error), std::move(rejection->reason)};
     if (auto verdict = check_offset(command.conv, append, stream);
         verdict.error != errc::none)
       return verdict;
@@ -61,8 +61,8 @@ struct stream_commands : state_machine {
 
   /// Determines the error for an append whose target is not one of the sender's
   /// open streamed messages.
-  stream_outcome explain_refusal(const context& at, const text_append& append,
-                                 unix_ms now_ms) {
+  stream_outcome explain_rejection(const context& at, const text_append& append,
+                                   unix_ms now_ms) {
     conv_entry target;
     const auto* message = find_message(at, append.target, target);
     // A delayed append may have written deleted text to the Raft log again, so
@@ -124,18 +124,18 @@ struct stream_commands : state_machine {
     if (message == nullptr)
       return {.error = errc::message_not_found};
     if (!message->stream || message->imported)
-      return refused(errc::conflict, not_streamed);
+      return rejected(errc::conflict, not_streamed);
     const bool is_author = target.from == command.from;
     const auto status = command.status.value_or(
       is_author ? stream_status::done : stream_status::cancelled);
     if (!is_author && !command.may_cancel)
-      return refused(errc::forbidden, "you lack the permission `cancel`");
-    if (auto refusal
-        = at.refusal_to_write(right::cancel, time_of_entry(command));
-        refusal && !is_author)
-      return std::move(*refusal);
+      return rejected(errc::forbidden, "you lack the permission `cancel`");
+    if (auto rejection
+        = at.rejection_of_write(right::cancel, time_of_entry(command));
+        rejection && !is_author)
+      return std::move(*rejection);
     if (!is_author && !at.privileged && status != stream_status::cancelled)
-      return refused(
+      return rejected(
         errc::forbidden,
         "members other than the author may only cancel a streamed message");
     if (!message->is_open())
@@ -146,8 +146,9 @@ struct stream_commands : state_machine {
         command.length
         && view_.read(keys_.stream(command.conv, command.target), stream)
         && stream.length() != *command.length)
-      return refused(errc::conflict,
-                     "`length` does not match the length of the streamed text");
+      return rejected(
+        errc::conflict,
+        "`length` does not match the length of the streamed text");
     return close(at, command, status, target);
   }
 

@@ -28,7 +28,7 @@ apply_result state_machine::apply(const command& command, log_index index,
       // Reject the command if one of them has been revoked.
       const auto* keys = find_field<key_list>(chosen);
       if (keys && is_fenced(*keys))
-        return refused(errc::forbidden, revoked_key_text);
+        return rejected(errc::forbidden, revoked_key_text);
       if constexpr (requires { chosen.target_id; })
         if (names_other_message(chosen.conv, chosen, chosen.target,
                                 chosen.target_id))
@@ -53,18 +53,18 @@ state_machine::context state_machine::find_context(const conv_id& conv,
 }
 
 std::optional<apply_result>
-state_machine::context::refusal_to_write(right needed, unix_ms now_ms) const {
+state_machine::context::rejection_of_write(right needed, unix_ms now_ms) const {
   if (is_blocked())
-    return refused_by_block();
+    return rejected_by_block();
   const auto role = self != nullptr ? self->row.role : member_role::member;
   const auto until_ms = self != nullptr ? self->row.muted_until_ms : 0;
   if (privileged
       || !withheld_rights(conv->row, role, until_ms, now_ms).has(needed))
     return std::nullopt;
   if (!is_read_only_for(conv->row, role))
-    return refused_by_mute();
-  return refused(errc::forbidden,
-                 describe_missing(needed) + ": this conversation is read-only");
+    return rejected_by_mute();
+  return rejected(errc::forbidden, describe_missing(needed)
+                                     + ": this conversation is read-only");
 }
 
 bool state_machine::is_fenced(const key_list& provenance) {
@@ -104,8 +104,8 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
     return std::nullopt;
   if (before.body_hash != hash && before.body_hash != 0
       && before.body_hash != checksum_of(hash)) // see `forget_hash`
-    return refused(errc::conflict,
-                   "this `cid` was already used for a different request");
+    return rejected(errc::conflict,
+                    "this `cid` was already used for a different request");
   const bool superseded = before.body_hash != hash && version_ >= version_1_1;
   return apply_result{
     .content = duplicate_result{before.seq, before.id, before.ts, superseded}};

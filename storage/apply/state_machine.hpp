@@ -18,7 +18,7 @@
 namespace caucus::storage {
 
 /// Builds the result of a rejected command, which has changed nothing.
-[[nodiscard]] inline apply_result refused(errc error, std::string reason) {
+[[nodiscard]] inline apply_result rejected(errc error, std::string reason) {
   return {.error = error, .reason = std::move(reason)};
 }
 
@@ -26,16 +26,16 @@ namespace caucus::storage {
 /// such as "the limit is 50 pins per conversation".
 [[nodiscard]] inline apply_result too_many(std::size_t limit,
                                            const char* things) {
-  return refused(errc::too_large,
-                 "the limit is " + std::to_string(limit) + ' ' + things);
+  return rejected(errc::too_large,
+                  "the limit is " + std::to_string(limit) + ' ' + things);
 }
 
-[[nodiscard]] inline apply_result refused_by_block() {
-  return refused(errc::forbidden, "one of you has blocked the other");
+[[nodiscard]] inline apply_result rejected_by_block() {
+  return rejected(errc::forbidden, "one of you has blocked the other");
 }
 
-[[nodiscard]] inline apply_result refused_by_mute() {
-  return refused(errc::muted, std::string{caucus::describe(errc::muted)});
+[[nodiscard]] inline apply_result rejected_by_mute() {
+  return rejected(errc::muted, std::string{caucus::describe(errc::muted)});
 }
 
 /// The timestamp of the conversation event (message, edit, ...) that a command
@@ -131,7 +131,7 @@ protected:
     /// Returns an error if the user is blocked, is in a moderation timeout, or
     /// has read-only access. Returns nullopt if the user may write.
     [[nodiscard]] std::optional<apply_result>
-    refusal_to_write(right needed, unix_ms now_ms) const;
+    rejection_of_write(right needed, unix_ms now_ms) const;
   };
   context find_context(const conv_id& conv, const user_id& from,
                        bool privileged = false);
@@ -163,8 +163,8 @@ protected:
   /// Returns an error if the user may not currently add members, or create
   /// invite links or incoming webhooks.
   [[nodiscard]] std::optional<apply_result>
-  refusal_to_invite(const context& at, unix_ms now_ms) const {
-    return has_sanctions() ? at.refusal_to_write(right::invite, now_ms)
+  rejection_of_invite(const context& at, unix_ms now_ms) const {
+    return has_sanctions() ? at.rejection_of_write(right::invite, now_ms)
                            : std::nullopt;
   }
   /// Whether the sender is in a moderation timeout, which suspends an admin's

@@ -36,16 +36,16 @@ struct s3_call {
   std::uint64_t upload_bytes = 0;
   std::string range{};
   std::string query{}; // set only for bucket-level requests
-  std::size_t answer_bytes_max = error_bytes_max;
+  std::size_t response_bytes_max = error_bytes_max;
   // The remaining fields hold the HTTP response.
   long status = 0;
   std::string body{};
 };
 
-std::size_t append_answer(char* bytes, std::size_t, std::size_t size,
-                          void* context) {
+std::size_t append_response(char* bytes, std::size_t, std::size_t size,
+                            void* context) {
   auto& call = *static_cast<s3_call*>(context);
-  if (call.body.size() + size > call.answer_bytes_max)
+  if (call.body.size() + size > call.response_bytes_max)
     return 0; // aborts the transfer
   call.body.append(bytes, size);
   return size;
@@ -85,7 +85,7 @@ public:
     const auto last = offset + std::max<std::size_t>(length, 1) - 1;
     s3_call call{"GET", name};
     call.range = std::to_string(offset) + '-' + std::to_string(last);
-    call.answer_bytes_max = std::max(length, error_bytes_max);
+    call.response_bytes_max = std::max(length, error_bytes_max);
     auto found = perform(call);
     if (call.status == 416) // the object ends before `offset`
       return {};
@@ -109,7 +109,7 @@ public:
     do {
       s3_call call{"GET", {}};
       call.query = make_list_query(path + prefix, next);
-      call.answer_bytes_max = listing_bytes_max;
+      call.response_bytes_max = listing_bytes_max;
       const auto page = perform(call);
       if (!page.ok())
         return failure(page.problem);
@@ -155,14 +155,14 @@ private:
     long proxy_status = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_HTTP_CONNECTCODE, &proxy_status);
     keep_handle(std::move(curl));
-    auto answer = code == CURLE_OK
-                    ? read_s3_answer(call.status, std::move(call.body))
-                    : failure(curl_easy_strerror(code));
+    auto response = code == CURLE_OK
+                      ? read_s3_response(call.status, std::move(call.body))
+                      : failure(curl_easy_strerror(code));
     if (code != CURLE_OK && uses_proxy())
-      answer.problem = describe_proxy_failure(answer.problem, proxy_status);
-    if (!answer.ok())
-      answer.problem = url() + ": " + answer.problem;
-    return answer;
+      response.problem = describe_proxy_failure(response.problem, proxy_status);
+    if (!response.ok())
+      response.problem = url() + ": " + response.problem;
+    return response;
   }
 
   void set_connection(CURL* curl) const {
@@ -206,7 +206,7 @@ private:
     curl_easy_setopt(curl, CURLOPT_AWS_SIGV4, scope.c_str());
     curl_easy_setopt(curl, CURLOPT_USERNAME, key_.key_id.c_str());
     curl_easy_setopt(curl, CURLOPT_PASSWORD, key_.secret.c_str());
-    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_answer);
+    curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, append_response);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &call);
     if (!call.range.empty())
       curl_easy_setopt(curl, CURLOPT_RANGE, call.range.c_str());

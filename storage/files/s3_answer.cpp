@@ -64,7 +64,7 @@ expected<s3_listing> read_s3_listing(std::string_view body,
   return listing;
 }
 
-result read_s3_answer(long status, std::string body) {
+result read_s3_response(long status, std::string body) {
   if (status == 200 || status == 204 || status == 206)
     return {.bytes = std::move(body)};
   const auto code = error_code_in(body);

@@ -12,7 +12,7 @@ namespace caucus::files {
 /// Returns `missing` only for the error code NoSuchKey, because a proxy or a
 /// missing bucket also causes a 404. Error messages quote only the code,
 /// because the rest of the body may echo the request.
-result read_s3_answer(long status, std::string body);
+result read_s3_response(long status, std::string body);
 
 /// Builds the ListObjectsV2 query string for one prefix. It is already sorted
 /// and escaped, because libcurl 7.88 signs it verbatim. `next` is the

@@ -56,15 +56,15 @@ bool known(const std::string& column_family) {
 }
 
 /// Thrown if a data directory cannot be opened. `database::open` catches it.
-using refusal = std::runtime_error;
+using rejection = std::runtime_error;
 
 /// The data directory may be intact, but belongs to another Caucus version.
-struct wrong_version : refusal {
-  explicit wrong_version(const std::string& why) : refusal{why} {}
+struct wrong_version : rejection {
+  explicit wrong_version(const std::string& why) : rejection{why} {}
 };
 
-[[noreturn]] void refuse_damaged(const std::string& why) {
-  throw refusal{"is damaged: " + why + ". " + std::string{damage_advice}};
+[[noreturn]] void reject_damaged(const std::string& why) {
+  throw rejection{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
 
 void lock_or_throw(folder_lock& lock, const std::filesystem::path& dir) {
@@ -73,25 +73,25 @@ void lock_or_throw(folder_lock& lock, const std::filesystem::path& dir) {
     return;
   const auto& [is_held, detail] = locked.error();
   if (is_held)
-    throw refusal{"is in use by another node (process " + detail + ")"};
-  throw refusal{"cannot be written: " + detail};
+    throw rejection{"is in use by another node (process " + detail + ")"};
+  throw rejection{"cannot be written: " + detail};
 }
 
 /// Throws if `status` is an error. Call this only once the data directory is
 /// locked and known to be writable, so that most errors indicate corruption.
-void refuse_if(const rocksdb::Status& status) {
+void reject_if(const rocksdb::Status& status) {
   if (status.ok())
     return;
   const auto text = status.ToString();
   if (status.IsNoSpace())
-    throw refusal{"no space left on the disk"};
+    throw rejection{"no space left on the disk"};
   // We hold the data directory lock, so only an external RocksDB tool can be
   // holding RocksDB's own lock.
   if (status.IsIOError() && text.find("lock") != std::string::npos)
-    throw refusal{"is in use by another process: " + text};
+    throw rejection{"is in use by another process: " + text};
   if (status.IsIOError() && !status.IsPathNotFound())
-    throw refusal{"cannot be used: " + text};
-  refuse_damaged(text);
+    throw rejection{"cannot be used: " + text};
+  reject_damaged(text);
 }
 
 /// Checks an existing database before RocksDB opens it. Rejects column families
@@ -100,13 +100,13 @@ void refuse_if(const rocksdb::Status& status) {
 void check_files(const std::string& rocks_dir, rocksdb::Env& env) {
   if (!env.FileExists(rocks_dir + "/CURRENT").ok()) {
     if (has_data_file(rocks_dir, env))
-      refuse_damaged("it has data but no CURRENT file");
+      reject_damaged("it has data but no CURRENT file");
     return;
   }
   rocksdb::DBOptions options;
   options.env = &env;
   std::vector<std::string> names;
-  refuse_if(rocksdb::DB::ListColumnFamilies(options, rocks_dir, &names));
+  reject_if(rocksdb::DB::ListColumnFamilies(options, rocks_dir, &names));
   if (!std::ranges::all_of(names, known))
     throw wrong_version{"was written by a newer Caucus (unknown tables)"};
 }
@@ -120,10 +120,10 @@ std::optional<std::string> read_fact(const rocks_handles& handles,
   const auto status = handles.db->Get({}, handles.node, key, &value);
   if (status.IsNotFound())
     return std::nullopt;
-  refuse_if(status);
+  reject_if(status);
   auto fact = decode_fact(value);
   if (!fact)
-    throw refusal{"is damaged: its " + name + " cannot be read"};
+    throw rejection{"is damaged: its " + name + " cannot be read"};
   return fact;
 }
 
@@ -162,7 +162,7 @@ void open_facts(const std::string& rocks_dir, rocks_handles& handles) {
   const std::vector<rocksdb::ColumnFamilyDescriptor> named{
     {rocksdb::kDefaultColumnFamilyName, {}}, {"node", {}}};
   std::vector<rocksdb::ColumnFamilyHandle*> opened;
-  refuse_if(rocksdb::DB::OpenForReadOnly(options, rocks_dir, named, &opened,
+  reject_if(rocksdb::DB::OpenForReadOnly(options, rocks_dir, named, &opened,
                                          &handles.db));
   handles.db->DestroyColumnFamilyHandle(opened[0]).PermitUncheckedError();
   handles.node = opened[1];
@@ -180,7 +180,7 @@ void check_synced(const rocksdb::DBOptions& options,
       || !open_rocks(options, rocks_dir, families, found, true).ok())
     return; // the real open will report any error
   if (const auto last = found.db->GetLatestSequenceNumber(); last < synced)
-    refuse_damaged("the disk has lost the last " + std::to_string(synced - last)
+    reject_damaged("the disk has lost the last " + std::to_string(synced - last)
                    + " changes that it had reported as synced");
 }
 
@@ -202,7 +202,7 @@ void open_stores(const database_options& options, rocksdb::Env* env,
     how.avoid_unnecessary_blocking_io = false;
   if (on_disk)
     check_synced(how, families, rocks_dir);
-  refuse_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
+  reject_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
   handles.cached_rows.set_capacity(limits::row_cache_bytes / 100
                                    * options.cache_percent);
 }
@@ -214,10 +214,10 @@ void check_schema(const rocks_handles& handles) {
   // A new database gets its schema version before any other row, so data
   // without a version means corruption.
   if (!empty(handles, handles.raft) || !empty(handles, handles.data))
-    throw refusal{"is damaged: it has data but no schema version"};
+    throw rejection{"is damaged: it has data but no schema version"};
   rocksdb::WriteOptions synced;
   synced.sync = true;
-  refuse_if(handles.db->Put(synced, handles.node, schema_key(),
+  reject_if(handles.db->Put(synced, handles.node, schema_key(),
                             encode_fact(schema_version)));
 }
 
@@ -227,7 +227,7 @@ void recover_stale_lists(const rocks_handles& handles,
   for (std::uint16_t i = 0; i < limits::shard_count; ++i)
     stale_list{handles, shard_id{i}}.recover(batch, table.applied(shard_id{i}));
   if (batch.Count() > 0)
-    refuse_if(handles.db->Write({}, &batch));
+    reject_if(handles.db->Write({}, &batch));
 }
 
 /// Stores the node's metadata in RocksDB.
@@ -318,7 +318,7 @@ expected<void> check_data_version(const std::filesystem::path& dir) {
     (void)check_versions(handles);
   } catch (const wrong_version& why) {
     return unexpected{why.what()};
-  } catch (const refusal&) {
+  } catch (const rejection&) {
     // The directory is new or corrupt. `database::open` handles both cases.
   }
   return {};
@@ -330,7 +330,7 @@ struct database::parts {
   parts(std::size_t cache_percent, std::size_t appliers)
     : writer(handles, table, cache_percent, appliers) {}
 
-  /// Throws `refusal` if the database cannot be opened.
+  /// Throws `rejection` if the database cannot be opened.
   void open(const database_options& options, rocksdb::Env* env);
 
   folder_lock lock;
@@ -377,7 +377,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     env = rocksdb::Env::Default();
     // Check the version first, because even locking writes a file.
     if (const auto compatible = check_data_version(dir); !compatible)
-      throw refusal{compatible.error()};
+      throw rejection{compatible.error()};
     if (!options.read_only || folder_lock::was_taken(dir))
       lock_or_throw(lock, dir);
   } else if (env == nullptr) {
@@ -396,7 +396,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   if (status && !options.read_only)
     status = delete_bulk_load_file(handles);
   if (!status)
-    refuse_damaged(status.error().message);
+    reject_damaged(status.error().message);
   if (!options.read_only)
     recover_stale_lists(handles, table);
 }

@@ -98,7 +98,7 @@ std::size_t size_of(std::span<const log_write> writes) {
   return bytes;
 }
 
-io_status refused(shard_id shard, std::string_view why) {
+io_status rejected(shard_id shard, std::string_view why) {
   return unexpected{io_error{"shard " + std::to_string(shard.value()) + ": "
                              + std::string{why}}};
 }
@@ -109,8 +109,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
                     const log_write& write, rocksdb::WriteBatch& batch,
                     std::set<shard_id>& dropped) {
   if (!contiguous(write))
-    return refused(write.shard,
-                   "refused a write that would leave a gap in the Raft log");
+    return rejected(write.shard,
+                    "refused a write that would leave a gap in the Raft log");
   if (write.drop) {
     for (auto* family : {handles.raft, handles.data})
       batch.DeleteRange(family, shard_begin(write.shard),
@@ -130,8 +130,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
           !status)
         return status;
     if (before)
-      return refused(write.shard, "already exists as replica "
-                                    + std::to_string(before->value()));
+      return rejected(write.shard, "already exists as replica "
+                                     + std::to_string(before->value()));
     batch.Put(handles.raft, keys.replica(), encode(*write.create));
   }
   put_shard(batch, handles.raft, write);
@@ -140,8 +140,8 @@ io_status add_write(const rocks_handles& handles, shard_table& table,
   const auto* staged = table.staged(write.shard);
   if (staged == nullptr || !staged->is_complete
       || staged->meta != *write.install)
-    return refused(write.shard,
-                   "the snapshot to install has not been fully received");
+    return rejected(write.shard,
+                    "the snapshot to install has not been fully received");
   batch.DeleteRange(handles.raft, keys.entry(log_index{0}), keys.entries_end());
   batch.Put(handles.raft, keys.snapshot(), encode(staged->meta));
   batch.Put(handles.data, shard_state_key(write.shard),

@@ -70,7 +70,7 @@ private:
 
   /// A CBOR value with no JSON equivalent. Once it has been parsed, its output
   /// is replaced with the placeholder in the `instead` field.
-  struct refusal {
+  struct rejection {
     std::size_t start;
     std::size_t level; // nesting depth
     std::string_view instead;
@@ -83,7 +83,7 @@ private:
     if (!take(head))
       return false;
     if (is_key && head.type != text)
-      refuse("map keys must be strings", R"("")");
+      reject("map keys must be strings", R"("")");
     if (!write(head))
       return false;
     end_value();
@@ -101,20 +101,20 @@ private:
     return around.type == map && !has_key;
   }
 
-  void refuse(std::string_view why, std::string_view instead = "null") {
-    if (refused_)
+  void reject(std::string_view why, std::string_view instead = "null") {
+    if (rejected_)
       return; // this is part of a value that will be replaced
     flaws_.push_back({out_.size(), why});
-    refused_ = {out_.size(), open_.size(), instead};
+    rejected_ = {out_.size(), open_.size(), instead};
   }
 
   /// Finishes the current value, and closes any containers that it completes.
   void end_value() {
     for (;;) {
-      if (refused_ && refused_->level == open_.size()) {
-        out_.resize(refused_->start);
-        out_.append(refused_->instead);
-        refused_.reset();
+      if (rejected_ && rejected_->level == open_.size()) {
+        out_.resize(rejected_->start);
+        out_.append(rejected_->instead);
+        rejected_.reset();
       }
       if (open_.empty() || !is_complete(open_.back()))
         return;
@@ -160,15 +160,15 @@ private:
       case positive: append_number(out_, head.number); return sized;
       case negative:
         if (head.number > std::numeric_limits<std::int64_t>::max())
-          refuse("an integer does not fit in 64 bits");
+          reject("an integer does not fit in 64 bits");
         append_number(out_, -1 - static_cast<std::int64_t>(head.number));
         return sized;
       case bytes:
-        refuse("CBOR byte strings are not supported");
+        reject("CBOR byte strings are not supported");
         [[fallthrough]];
       case text: return string(head);
       case tag:
-        refuse("CBOR tags are not supported");
+        reject("CBOR tags are not supported");
         open_.push_back({tag, 1});
         return sized;
       case rest: return simple(head);
@@ -178,7 +178,7 @@ private:
 
   bool open(const head& head) {
     if (open_.size() == depth_max_)
-      refuse("nested too deeply");
+      reject("nested too deeply");
     out_.push_back(head.type == map ? '{' : '[');
     const auto items = head.type == map ? 2 * head.number : head.number;
     const bool sized = head.info != indefinite;
@@ -226,13 +226,13 @@ private:
         return true;
       case 27: real(std::bit_cast<double>(head.number)); return true;
       case indefinite: return false; // an unexpected "break" code
-      default: refuse("this CBOR simple value is not supported"); return true;
+      default: reject("this CBOR simple value is not supported"); return true;
     }
   }
 
   void real(double number) {
     if (!std::isfinite(number))
-      return refuse("NaN and Infinity are not supported");
+      return reject("NaN and Infinity are not supported");
     const auto size = std::fabs(number);
     if (std::signbit(number))
       out_.push_back('-');
@@ -250,7 +250,7 @@ private:
   std::string& out_;
   json_flaws& flaws_;
   std::vector<container> open_;
-  std::optional<refusal> refused_;
+  std::optional<rejection> rejected_;
 };
 
 // -- writing ------------------------------------------------------------------

@@ -98,7 +98,7 @@ inline issuer with(std::vector<issuer_key> keys) {
 
 inline errc judge(const issuer& who, const token_text& token) {
   claims ignored;
-  token_refusal why;
+  token_rejection why;
   return verify_external({who}, token.make(), now, ignored, why);
 }
 

@@ -10,7 +10,7 @@ using namespace caucus::auth::test;
 TEST_CASE("a token of an external issuer names its user") {
   const auto who = with({{"", signature_kind::hs256, shared}});
   claims out;
-  token_refusal why;
+  token_rejection why;
   REQUIRE(verify_external({who}, token_text{}.make(), now, out, why)
           == errc::none);
   CHECK(out.user == user_id{"ann"});
@@ -146,7 +146,7 @@ TEST_CASE(
   token_text token;
   token.claims = R"({"iss":"idp","preferred_username":"bob","exp":1800000060})";
   claims out;
-  token_refusal why;
+  token_rejection why;
   REQUIRE(verify_external({who}, token.make(), now, out, why) == errc::none);
   CHECK(out.user == user_id{"bob"});
 }
@@ -194,9 +194,9 @@ TEST_CASE("internal and external tokens are verified by their own rules") {
 
 TEST_CASE("an error names the invalid claim and the option it violates") {
   const auto who = with({{"", signature_kind::hs256, shared}});
-  const auto refusal = [&who](const token_text& token) {
+  const auto rejection = [&who](const token_text& token) {
     claims ignored;
-    token_refusal why;
+    token_rejection why;
     CHECK(verify_external({who}, token.make(), now, ignored, why)
           != errc::none);
     CHECK_FALSE(why.why.empty());
@@ -221,12 +221,12 @@ TEST_CASE("an error names the invalid claim and the option it violates") {
     CAPTURE(claims);
     token_text token;
     token.claims = claims;
-    CHECK(refusal(token) == fault);
+    CHECK(rejection(token) == fault);
   }
   token_text forged;
   forged.key = std::string(32, 'x');
-  CHECK(refusal(forged) == token_fault::signature);
-  CHECK(refusal(signed_by(ec(), JWT_ALG_ES256)) == token_fault::signature);
+  CHECK(rejection(forged) == token_fault::signature);
+  CHECK(rejection(signed_by(ec(), JWT_ALG_ES256)) == token_fault::signature);
 }
 
 } // namespace issuer_test

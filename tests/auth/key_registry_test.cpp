@@ -109,8 +109,8 @@ TEST_CASE_FIXTURE(one_key, "the day of the last use is reported until the map "
 
 TEST_CASE_FIXTURE(one_key,
                   "an API key authenticates the user with the key's name") {
-  const auto refusals = std::make_shared<token_refusals>();
-  const token_authority authority{std::string(32, 'a'), nullptr, refusals,
+  const auto rejections = std::make_shared<token_rejections>();
+  const token_authority authority{std::string(32, 'a'), nullptr, rejections,
                                   registry};
   claims who;
   REQUIRE(authority.verify(text, now, who) == errc::none);
@@ -120,11 +120,11 @@ TEST_CASE_FIXTURE(one_key,
   CHECK(who.token.issuer == key_issuer());
   CHECK(who.expires_ms > now + 3000 * day);
   CHECK(authority.verify("ck_wrong", now, who) == errc::bad_token);
-  CHECK(refusals->count(token_fault::key) == 1);
+  CHECK(rejections->count(token_fault::key) == 1);
   key.expires_ms = now;
   (void)registry->take({key});
   CHECK(authority.verify(text, now, who) == errc::token_expired);
-  CHECK(refusals->count(token_fault::expired) == 1);
+  CHECK(rejections->count(token_fault::expired) == 1);
   const token_authority without{std::string(32, 'a')};
   CHECK(without.verify(text, now, who) == errc::bad_token);
 }
@@ -133,12 +133,12 @@ TEST_CASE_FIXTURE(one_key,
                   "only an API key with the role admin has operator access") {
   const auto boss = new_key();
   (void)registry->take({key, key_of("boss", boss, user_role::admin)});
-  const auto refusals = std::make_shared<token_refusals>();
-  const token_authority authority{std::string(32, 'a'), nullptr, refusals,
+  const auto rejections = std::make_shared<token_rejections>();
+  const token_authority authority{std::string(32, 'a'), nullptr, rejections,
                                   registry};
   CHECK(authority.verify_admin(boss, now) == errc::none);
   CHECK(authority.verify_admin(text, now) == errc::forbidden);
-  CHECK(refusals->count(token_fault::role) == 1);
+  CHECK(rejections->count(token_fault::role) == 1);
   CHECK(authority.verify_admin("ck_wrong", now) == errc::bad_token);
 }
 

@@ -231,29 +231,31 @@ TEST_CASE(
 
 TEST_CASE("refused tokens are counted by reason") {
   std::vector<std::string> said;
-  const auto refusals = std::make_shared<token_refusals>(
-    [&said](const token_refusal& refusal) { said.push_back(refusal.why); });
-  const token_authority authority{key_a, nullptr, refusals};
+  const auto rejections = std::make_shared<token_rejections>(
+    [&said](const token_rejection& rejection) {
+      said.push_back(rejection.why);
+    });
+  const token_authority authority{key_a, nullptr, rejections};
   claims who;
   const auto good = authority.issue({user_id{"alice"}, now + 5000}, now);
   CHECK(authority.verify(good, now, who) == errc::none);
   CHECK(said.empty());
   (void)authority.verify("nonsense", now, who);
   (void)authority.verify(good, now + 5000, who);
-  (void)token_authority{key_b, nullptr, refusals}.verify(good, now, who);
+  (void)token_authority{key_b, nullptr, rejections}.verify(good, now, who);
   (void)authority.verify(authority.issue_admin(now + 5000, now), now, who);
   (void)authority.verify_admin(good, now);
-  CHECK(authority.refuse(errc::bad_token) == errc::bad_token);
-  CHECK(authority.refuse(errc::forbidden) == errc::bad_token);
-  CHECK(authority.refuse(errc::user_not_found) == errc::bad_token);
-  CHECK(authority.refuse(errc::unavailable) == errc::unavailable);
-  CHECK(refusals->count(token_fault::malformed) == 1);
-  CHECK(refusals->count(token_fault::expired) == 1);
-  CHECK(refusals->count(token_fault::signature) == 1);
-  CHECK(refusals->count(token_fault::role) == 2);
-  CHECK(refusals->count(token_fault::ended) == 1);
-  CHECK(refusals->count(token_fault::owner) == 1);
-  CHECK(refusals->count(token_fault::user) == 1);
+  CHECK(authority.reject(errc::bad_token) == errc::bad_token);
+  CHECK(authority.reject(errc::forbidden) == errc::bad_token);
+  CHECK(authority.reject(errc::user_not_found) == errc::bad_token);
+  CHECK(authority.reject(errc::unavailable) == errc::unavailable);
+  CHECK(rejections->count(token_fault::malformed) == 1);
+  CHECK(rejections->count(token_fault::expired) == 1);
+  CHECK(rejections->count(token_fault::signature) == 1);
+  CHECK(rejections->count(token_fault::role) == 2);
+  CHECK(rejections->count(token_fault::ended) == 1);
+  CHECK(rejections->count(token_fault::owner) == 1);
+  CHECK(rejections->count(token_fault::user) == 1);
   CHECK(said.size() == 8);
 }
 

@@ -66,8 +66,8 @@ struct machine {
 };
 
 bool shake_hands(machine& dialer, machine& other) {
-  const auto refusal = other.detector->check_peer(dialer.detector->report());
-  return !dialer.detector->check_peer(other.detector->report()) && !refusal;
+  const auto rejection = other.detector->check_peer(dialer.detector->report());
+  return !dialer.detector->check_peer(other.detector->report()) && !rejection;
 }
 
 /// Node C's disk has been rolled back. Only node A has seen the lost writes.

@@ -15,8 +15,8 @@ namespace {
 
 /// Returns why two nodes cannot connect. Also checks that both nodes come to
 /// the same result.
-std::string refusal_between(program_format one, program_format other,
-                            cluster_format heard_by_other = {}) {
+std::string rejection_between(program_format one, program_format other,
+                              cluster_format heard_by_other = {}) {
   const link_end a{node_id{0}, one, {}};
   const link_end b{node_id{1}, other, heard_by_other};
   const auto reason = check_link_versions(a, b).error_or("");
@@ -32,7 +32,7 @@ struct three_nodes {
     }
   }
 
-  [[nodiscard]] refusal verdict() const {
+  [[nodiscard]] rejection verdict() const {
     return validate_upgrade(
       map, programs, [this](node_id node) { return !down.contains(node); });
   }
@@ -45,21 +45,21 @@ struct three_nodes {
 } // namespace
 
 TEST_CASE("two nodes need one version in common") {
-  CHECK(refusal_between({1, 2, 64}, {2, 3, 64}).empty());
+  CHECK(rejection_between({1, 2, 64}, {2, 3, 64}).empty());
   CHECK(
-    refusal_between({1, 1, 64}, {2, 3, 64})
+    rejection_between({1, 1, 64}, {2, 3, 64})
     == "node 0 supports version 1, but node 1 supports versions 2 to 3: they "
        "have no version in common");
 }
 
 TEST_CASE(
   "both nodes must support the cluster version, whichever of them reports it") {
-  CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {1, 64}).empty());
-  CHECK(refusal_between({1, 1, 64}, {1, 2, 64}, {2, 64})
+  CHECK(rejection_between({1, 1, 64}, {1, 2, 64}, {1, 64}).empty());
+  CHECK(rejection_between({1, 1, 64}, {1, 2, 64}, {2, 64})
         == "node 0 supports version 1, but the cluster is at version 2: run a "
            "newer Caucus");
   CHECK(
-    refusal_between({4, 5, 64}, {2, 4, 64}, {3, 64})
+    rejection_between({4, 5, 64}, {2, 4, 64}, {3, 64})
     == "node 0 supports versions 4 to 5, but the data is at cluster version 3: "
        "first start or restore it with Caucus 1.1, then run `caucus admin "
        "upgrade finish`");
@@ -71,9 +71,9 @@ TEST_CASE("a node that has missed `upgrade finish` still gets a link") {
 }
 
 TEST_CASE("a node with another number of shards gets no link") {
-  CHECK(refusal_between({1, 1, 32}, {1, 1, 64})
+  CHECK(rejection_between({1, 1, 32}, {1, 1, 64})
         == "node 0 has 32 shards, but node 1 has 64");
-  CHECK(refusal_between({1, 1, 32}, {1, 1, 64}, {1, 64})
+  CHECK(rejection_between({1, 1, 32}, {1, 1, 64}, {1, 64})
         == "node 0 has 32 shards, but the cluster has 64");
 }
 

@@ -11,7 +11,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   using namespace caucus;
   const auto verdict
-    = net::decode_check_answer({reinterpret_cast<const char*>(data), size});
+    = net::decode_check_response({reinterpret_cast<const char*>(data), size});
   if (verdict && verdict->action == check_action::replace
       && (!verdict->body.starts_with('{')
           || verdict->body.size() > limits::body_bytes_max

@@ -28,7 +28,7 @@ void ask(http_method method, std::string_view target, std::string_view body) {
   request.body = body;
   request.authorization = "Bearer operator";
   auto asked = read_http_command(request);
-  if (asked.command && asked.refusal)
+  if (asked.command && asked.rejection)
     std::abort();
   if (asked.command && decode_frame(asked.command->text).size() != 1)
     std::abort();
@@ -40,10 +40,10 @@ void ask(http_method method, std::string_view target, std::string_view body) {
           std::abort(); // the request would never get a response
   static test::fake_service service;
   static const http_router router{service, test::fake_files()};
-  int answers = 0;
-  router.route(request, [&answers](const http_response&) { ++answers; });
+  int responses = 0;
+  router.route(request, [&responses](const http_response&) { ++responses; });
   service.calls.clear();
-  if (answers != 1)
+  if (responses != 1)
     std::abort();
 }
 

@@ -42,26 +42,26 @@ file_source split_files(const std::string& text) {
 /// Simulates Redis. The input's first line is the value of every hash field,
 /// the second is the only member of every set, and the other lines are
 /// messages.
-redis_answer answer_as_redis(const std::string& text,
-                             const std::vector<std::string>& command) {
+redis_response respond_as_redis(const std::string& text,
+                                const std::vector<std::string>& command) {
   constexpr std::size_t messages_max = 100; // less than a page
   std::istringstream in{text};
   std::string field, member;
   std::getline(in, field);
   std::getline(in, member);
   const auto& op = command.front();
-  redis_answer answer{field};
+  redis_response response{field};
   if (op == "SCAN" || op == "SSCAN") {
     const auto pattern = op == "SCAN" ? command[3] : "";
-    answer.list = {{"0"}, {}};
-    answer.list[1].list.push_back(
+    response.list = {{"0"}, {}};
+    response.list[1].list.push_back(
       {pattern.substr(0, pattern.find('*')) + member});
   }
   if (op == "ZRANGEBYSCORE")
     for (std::string line;
-         answer.list.size() < messages_max && std::getline(in, line);)
-      answer.list.insert(answer.list.end(), {{line}, {"1700000000"}});
-  return answer;
+         response.list.size() < messages_max && std::getline(in, line);)
+      response.list.insert(response.list.end(), {{line}, {"1700000000"}});
+  return response;
 }
 
 /// Imports the bytes as a Caucus export. Only a real node validates the fields,
@@ -107,7 +107,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   });
   import_twice([&] {
     return open_redis(
-      [&](const auto& command) { return answer_as_redis(text, command); }, {},
+      [&](const auto& command) { return respond_as_redis(text, command); }, {},
       {});
   });
   import_as_own(text);

@@ -12,8 +12,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (const auto url = files::complete_url(text);
       url && files::complete_url(*url) != url)
     std::abort();
-  const auto answer = files::read_s3_answer(404, text);
-  if (answer.ok() || answer.problem.find_first_of("\"\n") != text.npos)
+  const auto response = files::read_s3_response(404, text);
+  if (response.ok() || response.problem.find_first_of("\"\n") != text.npos)
     std::abort();
   if (const auto listing = files::read_s3_listing(text, "a/");
       listing

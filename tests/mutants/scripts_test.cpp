@@ -290,7 +290,7 @@ TEST_CASE("G13: without the guard, a forgotten demotion ends all elections") {
 
 TEST_CASE("G14: without the guard, a leader of an older term gets a success") {
   CHECK_FALSE(bad_with(mutant::none, takes_from_the_past, 1));
-  CHECK(bad_with(mutant::g14_stale_answers, takes_from_the_past, 1));
+  CHECK(bad_with(mutant::g14_stale_responses, takes_from_the_past, 1));
 }
 
 TEST_CASE("G17: without the guard, log truncation undoes a committed change") {

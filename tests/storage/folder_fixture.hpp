@@ -24,7 +24,7 @@ struct folder {
   std::unique_ptr<database> open_good() const { return open().value(); }
 
   /// Checks that opening fails with an error that contains `reason`.
-  void refuses(const std::string& reason) const {
+  void rejects(const std::string& reason) const {
     auto opened = open();
     CHECK_FALSE(opened);
     CHECK_MESSAGE(opened.error().find(reason) != std::string::npos,

@@ -13,10 +13,10 @@ export function reportBadge(store, signal) {
   const badge = h("span", { class: "badge report-count", hidden: true });
   async function load() {
     const mayCount = client.hello.role === "admin" && client.knows("report.count");
-    const answer = !mayCount ? { count: 0 } : !document.hidden && (await client.countReports().catch(() => null));
-    if (!answer) return;
-    badge.hidden = answer.count === 0;
-    badge.textContent = numberText(answer.count) + (answer.more ? "+" : "");
+    const response = !mayCount ? { count: 0 } : !document.hidden && (await client.countReports().catch(() => null));
+    if (!response) return;
+    badge.hidden = response.count === 0;
+    badge.textContent = numberText(response.count) + (response.more ? "+" : "");
   }
   const timer = setInterval(load, POLL_MS);
   signal.addEventListener("abort", () => clearInterval(timer));

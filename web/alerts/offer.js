@@ -11,7 +11,7 @@ const ASKED_KEY = keyOf("notifications-offered");
 /** `signal` aborts when the session ends. That also ends the push subscription, so the next session asks again. */
 export function notificationOffer(store, alerts, signal) {
   const element = h("div", { class: "offer", role: "status" });
-  const answer = (label, action) =>
+  const choice = (label, action) =>
     h(
       "button",
       {
@@ -28,8 +28,8 @@ export function notificationOffer(store, alerts, signal) {
     deviceStorage.setItem(ASKED_KEY, "yes");
     element.replaceChildren(
       h("span", {}, t("Get notified of new messages?")),
-      answer(t("Turn on"), () => alerts.toggle()),
-      answer(t("No, thanks")),
+      choice(t("Turn on"), () => alerts.toggle()),
+      choice(t("No, thanks")),
     );
   });
   signal.addEventListener("abort", () => deviceStorage.removeItem(ASKED_KEY));

@@ -15,9 +15,9 @@ export function deletionNotice({ token }, onClose) {
   const line = card.querySelector(".lead");
   line.setAttribute("role", "status");
   async function refresh() {
-    const refusal = await whySessionEnded({ token });
-    if (refusal?.reason) line.textContent = errorText(refusal);
-    if (card.isConnected && refusal?.reason !== "account_removed") setTimeout(refresh, POLL_MS);
+    const rejection = await whySessionEnded({ token });
+    if (rejection?.reason) line.textContent = errorText(rejection);
+    if (card.isConnected && rejection?.reason !== "account_removed") setTimeout(refresh, POLL_MS);
   }
   setTimeout(refresh, POLL_MS);
   return card;

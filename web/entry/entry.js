@@ -19,7 +19,7 @@ import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
 import { endedInviteCard, joinCard, resetCard, setupCard } from "./link_screens.js";
 import { entryLinkIn, activationOf } from "./links.js";
-import { isBackFromProvider, takeProviderAnswer } from "./sign_on.js";
+import { isBackFromProvider, takeProviderResponse } from "./sign_on.js";
 
 const expiredText = () => t("Your session has ended. Please log in again.");
 
@@ -62,7 +62,7 @@ class Entry {
     );
     if (isBackFromProvider()) {
       try {
-        this.#session = await takeProviderAnswer();
+        this.#session = await takeProviderResponse();
         this.#hasJustSignedOn = true;
       } catch (error) {
         this.#signOnProblem = errorText(error);

@@ -20,7 +20,7 @@ export function isBackFromProvider() {
 }
 
 /** Handles the SSO callback and restores the original URL. Returns the new session, or throws a user-facing error. */
-export function takeProviderAnswer() {
+export function takeProviderResponse() {
   const url = location.href;
   const { attempt, from = `${BASE}/` } = JSON.parse(tabStorage.getItem(ATTEMPT_KEY)) ?? {};
   tabStorage.removeItem(ATTEMPT_KEY);

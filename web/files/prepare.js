@@ -39,7 +39,7 @@ export function mayHaveCameraData(file) {
   return isPhoto(file) || MP4_TYPE.test(file.type);
 }
 
-function refuseToClean() {
+function rejectCleanup() {
   throw new Error(
     t("Location and camera data cannot be removed from this file. Choose “Original” to send it unchanged."),
   );
@@ -79,7 +79,7 @@ function drawScaled(source, { x = 0, y = 0, width, height }, scale) {
 async function encode(canvas, file) {
   const blob =
     (await new Promise(resolve => canvas.toBlob(resolve, OUTPUT_TYPES[file.type] ?? "image/jpeg", QUALITY))) ??
-    refuseToClean();
+    rejectCleanup();
   const name = blob.type === file.type ? file.name : `${file.name.replace(/\.\w+$/, "")}.${blob.type.split("/")[1]}`;
   return new File([blob], name, { type: blob.type });
 }
@@ -104,11 +104,11 @@ async function makeThumbnail(source, file, isAnimated = false) {
 
 async function preparePicture(file, mustClean) {
   const bitmap = await decodeImage(file);
-  if (!bitmap) return mustClean ? refuseToClean() : { file };
+  if (!bitmap) return mustClean ? rejectCleanup() : { file };
   try {
     const animation = await readAnimation(file);
     if (animation) {
-      const content = mustClean ? (animation.cleaned ?? refuseToClean()) : file;
+      const content = mustClean ? (animation.cleaned ?? rejectCleanup()) : file;
       const kept = new File([content], file.name, { type: animation.type });
       return { file: kept, ...measure(bitmap), thumbnail: await makeThumbnail(bitmap, kept, true) };
     }
@@ -142,7 +142,7 @@ async function measureVideo(file) {
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);
   if (isPhoto(file) || kindOf(file) === "picture") return preparePicture(file, mustClean);
-  const cleaned = mustClean && (await removeMp4Metadata(file).catch(refuseToClean));
+  const cleaned = mustClean && (await removeMp4Metadata(file).catch(rejectCleanup));
   return {
     file: cleaned ? new File([cleaned], file.name, { type: file.type }) : file,
     ...(kindOf(file) === "video" && (await measureVideo(file))),

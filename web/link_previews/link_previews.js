@@ -69,8 +69,8 @@ function findFirstLink(text) {
 export async function fetchPreview({ conv, text }, store) {
   const url = findFirstLink(text);
   if (!url || !store.may("link_preview") || !store.client.knows("link.preview")) return undefined;
-  const answer = await store.client.previewLink(conv, url).catch(() => {});
-  return answer?.card && answer;
+  const response = await store.client.previewLink(conv, url).catch(() => {});
+  return response?.card && response;
 }
 
 class DraftCard {
@@ -78,7 +78,7 @@ class DraftCard {
   #store;
   #draft = {}; // {conv, key, text, url, fetching, isSent}
   #timer;
-  #answer; // the `link.preview` response that is currently shown
+  #response; // the `link.preview` response that is currently shown
   #removed = new Map(); // draft key -> URL whose preview the user dismissed
 
   constructor(bar, store) {
@@ -106,12 +106,12 @@ class DraftCard {
   }
 
   async #fetch(draft) {
-    const answer = await (draft.fetching = fetchPreview(draft, this.#store));
-    if (!answer || draft.isSent) return;
-    if (draft !== this.#draft) return this.#deletePicture(answer);
-    this.#answer = answer;
+    const response = await (draft.fetching = fetchPreview(draft, this.#store));
+    if (!response || draft.isSent) return;
+    if (draft !== this.#draft) return this.#deletePicture(response);
+    this.#response = response;
     this.#bar.replaceChildren(
-      cardOf(answer.card, this.#store),
+      cardOf(response.card, this.#store),
       iconButton("close", t("Remove preview"), () => this.#remove()),
     );
   }
@@ -125,25 +125,25 @@ class DraftCard {
   #take() {
     this.update();
     const draft = Object.assign(this.#draft, { isSent: true });
-    const answer = this.#wantsPreview(draft)
-      ? (this.#answer ?? draft.fetching ?? fetchPreview(draft, this.#store))
+    const response = this.#wantsPreview(draft)
+      ? (this.#response ?? draft.fetching ?? fetchPreview(draft, this.#store))
       : undefined;
-    this.#answer = undefined;
+    this.#response = undefined;
     this.#drop();
     this.#draft = {};
-    return answer;
+    return response;
   }
 
   #drop() {
     clearTimeout(this.#timer);
-    this.#deletePicture(this.#answer);
-    this.#answer = undefined;
+    this.#deletePicture(this.#response);
+    this.#response = undefined;
     this.#bar.replaceChildren();
   }
 
   /** Deletes an unused preview image. If this fails, the image expires within a day. */
-  #deletePicture(answer) {
-    if (answer?.card.picture) this.#store.client.cancelUpload(answer.card.picture).catch(() => {});
+  #deletePicture(response) {
+    if (response?.card.picture) this.#store.client.cancelUpload(response.card.picture).catch(() => {});
   }
 }
 

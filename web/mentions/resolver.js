@@ -109,7 +109,7 @@ export class MentionResolver {
     if (client.state !== "online") return null;
     const search = wanted =>
       client.searchUsers({ text: wanted, conv }).then(
-        answer => answer.profiles,
+        response => response.profiles,
         () => [],
       );
     const lookup = this.#knowsAllMembers(conv)

@@ -71,10 +71,10 @@ export class PeopleSearch {
     const fields = { text: query.text || undefined, conv: query.conv, with_disabled: query.asAuthors || undefined };
     // If the search fails, cached users and exact ids can still be selected.
     const request = () => this.#store.profiles.search(fields).catch(() => null);
-    this.#guard.run(request, answer => {
-      if (!answer) return;
-      query.answer = answer;
-      this.#found = answer.profiles.map(({ user }) => user);
+    this.#guard.run(request, response => {
+      if (!response) return;
+      query.answer = response;
+      this.#found = response.profiles.map(({ user }) => user);
       this.#redraw();
     });
   }

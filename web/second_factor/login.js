@@ -29,18 +29,18 @@ async function askForCode(repeat) {
 }
 
 async function enroll({ user, password }) {
-  const answer = await showEnrollment(user, fields => enableSecondFactor(nodes, { user, password, ...fields }), {
+  const response = await showEnrollment(user, fields => enableSecondFactor(nodes, { user, password, ...fields }), {
     lead: t("This server requires two-factor authentication."),
   });
-  if (!answer) return null;
-  const { recovery_codes, ...session } = answer;
+  if (!response) return null;
+  const { recovery_codes, ...session } = response;
   await showRecoveryCodes(recovery_codes);
   return session;
 }
 
-/** `repeat(otp)` retries the login with a code. Returns the session, or rethrows `refusal` if the user cancels. */
-export async function finishLogin(refusal, account, repeat) {
-  const session = await (refusal.code === "otp_required" ? askForCode(repeat) : enroll(account));
-  if (!session) throw refusal;
+/** `repeat(otp)` retries the login with a code. Returns the session, or rethrows `rejection` if the user cancels. */
+export async function finishLogin(rejection, account, repeat) {
+  const session = await (rejection.code === "otp_required" ? askForCode(repeat) : enroll(account));
+  if (!session) throw rejection;
   return session;
 }

@@ -94,9 +94,9 @@ export async function showEnrollment(user, enable, { lead, proof = [], replaces 
     inputmode: "numeric",
   });
   async function action() {
-    const answer = await enable({ secret: start.secret, new_otp: code.value() });
+    const response = await enable({ secret: start.secret, new_otp: code.value() });
     unusedSecrets.delete(user);
-    return answer;
+    return response;
   }
   return showForm(
     replaces ? t("Use another app") : t("Set up two-factor authentication"),

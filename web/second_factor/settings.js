@@ -50,8 +50,8 @@ function prove(title, button, request, user) {
 }
 
 async function renewCodes({ store }) {
-  const answer = await prove(t("New recovery codes"), t("Continue"), renewRecoveryCodes, store.me);
-  if (answer) await showRecoveryCodes(answer.recovery_codes);
+  const response = await prove(t("New recovery codes"), t("Continue"), renewRecoveryCodes, store.me);
+  if (response) await showRecoveryCodes(response.recovery_codes);
 }
 
 async function turnOff({ store }) {

@@ -45,7 +45,7 @@ account_task enable_second_factor(account_steps& steps,
   const auto confirmed = second_factor_check::of_new_secret(
     steps, credentials.user, *key, request.new_otp);
   if (!confirmed.has_passed())
-    co_return confirmed.answer();
+    co_return confirmed.response();
   // If this TOTP secret is already stored, the request is a retry and needs no
   // separate one-time code (`otp`): a client that has the secret can compute
   // any code.
@@ -55,16 +55,16 @@ account_task enable_second_factor(account_steps& steps,
     proof = AWAIT(second_factor_check::of_code(steps, credentials, request.otp,
                                                first_factor::password));
   if (!proof.has_passed())
-    co_return proof.answer();
+    co_return proof.response();
   auto change = make_factor_change(steps, credentials, proof);
   change.after = confirmed.secret();
   change.step = confirmed.step();
   const auto codes = add_recovery_codes(change);
   const auto changed = AWAIT(steps.revoke(credentials.user, change));
-  auto answer = AWAIT(steps.issue_token(changed, confirmed, request.from));
-  answer.second_factor = proof.answer().second_factor;
-  answer.second_factor.recovery_codes = codes;
-  co_return answer;
+  auto response = AWAIT(steps.issue_token(changed, confirmed, request.from));
+  response.second_factor = proof.response().second_factor;
+  response.second_factor.recovery_codes = codes;
+  co_return response;
 }
 
 } // namespace
@@ -87,37 +87,37 @@ account_task change_own_second_factor(account_steps& steps,
   }
   const auto proof = AWAIT(second_factor_check::of_code(
     steps, credentials, request.otp, first_factor::password));
-  auto answer = proof.answer();
+  auto response = proof.response();
   if (!proof.has_passed())
-    co_return answer;
+    co_return response;
   auto change = make_factor_change(steps, credentials, proof);
   if (request.action == factor_action::renew) {
     change.after = change.before;
-    answer.second_factor.recovery_codes = add_recovery_codes(change);
+    response.second_factor.recovery_codes = add_recovery_codes(change);
   }
   AWAIT(steps.commit(shard_of(credentials.user), change));
-  co_return answer;
+  co_return response;
 }
 
 account_task describe_second_factor(account_steps& steps,
                                     storage::credentials_row credentials) {
-  auto answer = account_success(credentials.user);
-  auto& state = answer.second_factor;
+  auto response = account_success(credentials.user);
+  auto& state = response.second_factor;
   state.is_required = AWAIT(requires_second_factor(steps, credentials));
   state.is_available = !credentials.password_hash.empty();
   state.is_enabled = credentials.second_factor.has_value();
   if (credentials.second_factor)
     state.recovery_codes_left = static_cast<std::uint32_t>(
       credentials.second_factor->recovery_hashes.size());
-  co_return answer;
+  co_return response;
 }
 
 account_task remove_second_factor_of(account_steps& steps, user_id user) {
   const auto credentials = AWAIT(steps.require_credentials(user));
   AWAIT(steps.revoke(user, remove_second_factor{user, steps.services().now()}));
-  auto answer = account_success(user);
-  answer.second_factor.is_enabled = credentials.second_factor.has_value();
-  co_return answer;
+  auto response = account_success(user);
+  response.second_factor.is_enabled = credentials.second_factor.has_value();
+  co_return response;
 }
 
 } // namespace caucus

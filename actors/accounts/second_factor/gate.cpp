@@ -17,24 +17,24 @@ std::string secret_in(const storage::credentials_row& credentials) {
 
 /// Builds a 2FA error. It includes the user id, which exempts the failure from
 /// the audit log's rate limit.
-net::account_answer refuse_second_factor(const user_id& user, errc code,
-                                         std::string_view text = {}) {
-  auto refusal = account_refusal(code, text);
-  refusal.user = user;
-  return refusal;
+net::account_response reject_two_factor(const user_id& user, errc code,
+                                        std::string_view text = {}) {
+  auto rejection = account_rejection(code, text);
+  rejection.user = user;
+  return rejection;
 }
 
-net::account_answer answer_to_code(const user_id& user,
-                                   const otp_result& result) {
+net::account_response response_to_code(const user_id& user,
+                                       const otp_result& result) {
   if (result.is_accepted)
     return account_success(user);
   if (result.wait_ms == 0)
-    return refuse_second_factor(user, errc::bad_otp);
-  auto refusal = refuse_second_factor(
+    return reject_two_factor(user, errc::bad_otp);
+  auto rejection = reject_two_factor(
     user, errc::rate_limited,
     "Too many incorrect codes. Try again later, or use a recovery code.");
-  refusal.retry_after_ms = result.wait_ms;
-  return refusal;
+  rejection.retry_after_ms = result.wait_ms;
+  return rejection;
 }
 
 } // namespace
@@ -47,7 +47,7 @@ second_factor_check::of_code(account_steps& steps,
     co_return second_factor_check{account_success(credentials.user)};
   if (otp.empty())
     co_return second_factor_check{
-      refuse_second_factor(credentials.user, errc::otp_required)};
+      reject_two_factor(credentials.user, errc::otp_required)};
   try_code attempt{.user = credentials.user,
                    .secret = secret_in(credentials),
                    .recovery_hash
@@ -58,7 +58,7 @@ second_factor_check::of_code(account_steps& steps,
   if (attempt.recovery_hash.empty()) {
     const auto key = steps.tokens().decrypt(attempt.secret);
     if (!key)
-      co_return second_factor_check{refuse_second_factor(
+      co_return second_factor_check{reject_two_factor(
         credentials.user, errc::bad_otp,
         "The server can no longer decrypt your 2FA secret. Use a recovery "
         "code, then set up your authenticator app again.")};
@@ -67,13 +67,13 @@ second_factor_check::of_code(account_steps& steps,
   // Correct and incorrect codes are both committed through Raft, so an attacker
   // learns nothing from a guess unless it has been counted.
   const auto applied = AWAIT(steps.commit(shard_of(credentials.user), attempt));
-  auto answer
-    = answer_to_code(credentials.user, get<otp_result>(applied.content));
-  if (answer.error != errc::none)
+  auto response
+    = response_to_code(credentials.user, get<otp_result>(applied.content));
+  if (response.error != errc::none)
     ++steps.metrics().wrong_otp_count;
-  answer.second_factor.checked_code
+  response.second_factor.checked_code
     = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
-  co_return second_factor_check{answer, attempt.secret};
+  co_return second_factor_check{response, attempt.secret};
 }
 
 second_factor_check
@@ -81,7 +81,7 @@ second_factor_check::of_token(const storage::credentials_row& credentials,
                               const auth::claims& who) {
   second_factor_check check{credentials.tokens.allows(who.token)
                               ? account_success(credentials.user)
-                              : account_refusal(errc::bad_token),
+                              : account_rejection(errc::bad_token),
                             secret_in(credentials)};
   if (credentials.second_factor)
     check.passed_ms_ = who.login_ms;
@@ -95,7 +95,7 @@ second_factor_check::of_new_secret(const account_steps& steps,
   const auto step = auth::find_totp_step(key, otp, steps.services().now());
   return second_factor_check{step != 0
                                ? account_success(user)
-                               : refuse_second_factor(user, errc::bad_new_otp),
+                               : reject_two_factor(user, errc::bad_new_otp),
                              steps.tokens().encrypt(key), step};
 }
 
@@ -119,15 +119,15 @@ account_task pass_gate(account_steps& steps,
                        storage::credentials_row credentials,
                        second_factor_check check) {
   if (!check.has_passed())
-    co_return check.answer();
-  if (check.answer().user != credentials.user
+    co_return check.response();
+  if (check.response().user != credentials.user
       || check.secret() != secret_in(credentials))
-    co_return account_refusal(errc::conflict,
-                              storage::second_factor_has_changed);
+    co_return account_rejection(errc::conflict,
+                                storage::second_factor_has_changed);
   const bool must_enroll = AWAIT(lacks_second_factor(steps, credentials));
   co_return must_enroll
-    ? refuse_second_factor(credentials.user, errc::second_factor_required)
-    : check.answer();
+    ? reject_two_factor(credentials.user, errc::second_factor_required)
+    : check.response();
 }
 
 } // namespace caucus

@@ -37,10 +37,14 @@ public:
   of_new_secret(const account_steps& steps, const user_id& user,
                 std::string_view key, std::string_view otp);
 
-  [[nodiscard]] bool has_passed() const { return answer_.error == errc::none; }
+  [[nodiscard]] bool has_passed() const {
+    return response_.error == errc::none;
+  }
 
   /// The error response, or a success response that has no token yet.
-  [[nodiscard]] const net::account_answer& answer() const { return answer_; }
+  [[nodiscard]] const net::account_response& response() const {
+    return response_;
+  }
 
   /// The encrypted TOTP secret that was checked. Empty if 2FA is not enabled.
   [[nodiscard]] const std::string& secret() const { return secret_; }
@@ -53,11 +57,11 @@ public:
   [[nodiscard]] std::optional<unix_ms> passed_ms() const { return passed_ms_; }
 
 private:
-  explicit second_factor_check(net::account_answer answer,
+  explicit second_factor_check(net::account_response response,
                                std::string secret = {}, std::uint64_t step = 0)
-    : answer_(std::move(answer)), secret_(std::move(secret)), step_(step) {}
+    : response_(std::move(response)), secret_(std::move(secret)), step_(step) {}
 
-  net::account_answer answer_;
+  net::account_response response_;
   std::string secret_;
   std::uint64_t step_;
   std::optional<unix_ms> passed_ms_;
@@ -73,8 +77,8 @@ task<bool> lacks_second_factor(account_steps& steps,
 
 /// Returns success if a token may be issued: `check` has passed for the 2FA
 /// secret in `credentials`, and no mandatory enrolment is outstanding.
-task<net::account_answer> pass_gate(account_steps& steps,
-                                    storage::credentials_row credentials,
-                                    second_factor_check check);
+task<net::account_response> pass_gate(account_steps& steps,
+                                      storage::credentials_row credentials,
+                                      second_factor_check check);
 
 } // namespace caucus

@@ -215,17 +215,17 @@ task<link_outcome> link_account(link_context at, link_request request) {
   const auto& user = request.user;
   const auto own = AWAIT(ask_linking(at, read_credentials{user}));
   const auto link = AWAIT(find_requested_link(at, request, own.identity));
-  const auto refuse = [](const std::string& reason) {
+  const auto reject = [](const std::string& reason) {
     return error_with(errc::conflict,
                       reason + "; to link anyway, set `replace` (--replace)");
   };
   const bool is_taken = link.account && link.mapped != user;
   if (is_taken && link.mapped != request.from && !request.replaces)
-    co_return refuse("this identity belongs to " + link.mapped.value()
+    co_return reject("this identity belongs to " + link.mapped.value()
                      + ", which would be disabled");
   if (own.identity != link.identity && !own.identity.empty()
       && !request.replaces)
-    co_return refuse(user.value() + " is linked to another identity");
+    co_return reject(user.value() + " is linked to another identity");
   // The account comes first, so that nothing changes if it cannot be linked.
   link_outcome outcome;
   outcome.has_changed
@@ -242,7 +242,7 @@ task<link_outcome> link_account(link_context at, link_request request) {
   const auto mapped
     = AWAIT(commit_mapping(at, {link.identity, user, link.mapped}));
   if (mapped != user)
-    co_return refuse("this identity has just been linked to " + mapped.value());
+    co_return reject("this identity has just been linked to " + mapped.value());
   outcome.has_changed |= link.mapped != user;
   co_return outcome;
 }

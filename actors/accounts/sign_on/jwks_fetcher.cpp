@@ -81,14 +81,14 @@ private:
   /// A failure keeps the cached keys, so that an outage of the issuer does not
   /// invalidate its tokens. An empty JWK set removes all keys.
   task<expected<void>> fetch(std::string url) {
-    const auto answer = AWAIT(http_.send({.url = url, .is_get = true}));
-    if (answer.status != 200)
+    const auto response = AWAIT(http_.send({.url = url, .is_get = true}));
+    if (response.status != 200)
       co_return unexpected{
-        report(url, describe_http_failure("jwks_url", answer))};
-    if (!auth::claim_set{answer.text}.has("keys"))
+        report(url, describe_http_failure("jwks_url", response))};
+    if (!auth::claim_set{response.text}.has("keys"))
       co_return unexpected{
         report(url, "jwks_url: the response is not a JWK set")};
-    const auto keys = auth::oidc::read_public_keys(answer.text);
+    const auto keys = auth::oidc::read_public_keys(response.text);
     deps_.issuers->set_keys(url, keys);
     sources_.at(url).stale_at = mono_now(self_) + in_ms(limits::jwks_age_max);
     if (keys.empty())

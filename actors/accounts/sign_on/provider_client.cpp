@@ -8,29 +8,29 @@
 
 namespace caucus {
 
-task<outbound::answer> provider_client::send(outbound::request request) {
+task<outbound::response> provider_client::send(outbound::request request) {
   request.headers.emplace_back("Accept: application/json");
   request.timeout = limits::oidc_timeout;
-  request.answer_bytes_max = limits::oidc_answer_bytes_max;
-  auto answer = calls_[++last_call_].get_task();
+  request.response_bytes_max = limits::oidc_response_bytes_max;
+  auto response = calls_[++last_call_].get_task();
   sender_->send(std::move(request),
                 [number = last_call_, owner = caf::actor_cast<caf::actor>(
-                                        self_)](outbound::answer got) {
+                                        self_)](outbound::response got) {
                   caf::anon_send(owner, push_done{number, std::move(got)});
                 });
-  return answer;
+  return response;
 }
 
 void provider_client::on_response(const push_done& done) {
   if (const auto call = calls_.extract(done.job))
-    call.mapped().succeed(done.answer);
+    call.mapped().succeed(done.response);
 }
 
 std::string describe_http_failure(const std::string& endpoint,
-                                  const outbound::answer& answer) {
+                                  const outbound::response& response) {
   return endpoint + ": "
-         + (answer.status == 0 ? answer.text
-                               : "status " + std::to_string(answer.status));
+         + (response.status == 0 ? response.text
+                                 : "status " + std::to_string(response.status));
 }
 
 task<> shared_fetch::join() {

@@ -20,7 +20,7 @@ public:
                   std::shared_ptr<outbound::sender> sender)
     : self_(self), sender_(std::move(sender)) {}
 
-  task<outbound::answer> send(outbound::request request);
+  task<outbound::response> send(outbound::request request);
   void on_response(const push_done& done);
 
   [[nodiscard]] std::size_t in_flight() const noexcept { return calls_.size(); }
@@ -28,12 +28,13 @@ public:
 private:
   caf::scheduled_actor* self_;
   std::shared_ptr<outbound::sender> sender_;
-  std::map<std::uint64_t, task_source<outbound::answer>> calls_;
+  std::map<std::uint64_t, task_source<outbound::response>> calls_;
   std::uint64_t last_call_ = 0;
 };
 
-[[nodiscard]] std::string describe_http_failure(const std::string& endpoint,
-                                                const outbound::answer& answer);
+[[nodiscard]] std::string
+describe_http_failure(const std::string& endpoint,
+                      const outbound::response& response);
 
 /// Lets concurrent callers share one fetch of a provider's keys, and pauses for
 /// limits::oidc_fetch_pause after each fetch. Must not be destroyed before its

@@ -49,22 +49,22 @@ private:
   task<> prepare() {
     if (!deps_.services->settings.are_current(mono_now(self_)))
       AWAIT(failed_task(
-        refuse(errc::unavailable,
+        reject(errc::unavailable,
                "this node has lost contact with the cluster controller")));
     if (http_.in_flight() + fetches_.waiting() >= limits::sign_ons_max)
       AWAIT(
-        failed_task(refuse(errc::unavailable, "too many concurrent logins")));
+        failed_task(reject(errc::unavailable, "too many concurrent logins")));
     if (provider_.keys.empty() || mono_now(self_) >= stale_at_)
       AWAIT(wait_for_provider());
   }
 
   account_task make_login_url(net::sign_on_request request) {
     AWAIT(prepare());
-    net::account_answer answer;
-    answer.url = oidc::make_login_url(deps_.settings, provider_,
-                                      {request.redirect_uri, request.verifier},
-                                      request.state);
-    co_return answer;
+    net::account_response response;
+    response.url = oidc::make_login_url(
+      deps_.settings, provider_, {request.redirect_uri, request.verifier},
+      request.state);
+    co_return response;
   }
 
   task<oidc::person> identify(net::sign_on_request request) {
@@ -73,14 +73,14 @@ private:
     const oidc::attempt attempt{request.redirect_uri, request.verifier};
     const auto post
       = oidc::make_token_request(settings, provider_, attempt, request.code);
-    auto answer
+    auto response
       = AWAIT(http_.send({provider_.token_url, post.headers, post.body}));
-    if (answer.status == 0 || answer.status >= 500)
-      co_return refuse(errc::unavailable,
-                       describe_http_failure("token_endpoint", answer));
-    const auto tokens = oidc::read_tokens(answer.text);
+    if (response.status == 0 || response.status >= 500)
+      co_return reject(errc::unavailable,
+                       describe_http_failure("token_endpoint", response));
+    const auto tokens = oidc::read_tokens(response.text);
     if (!tokens)
-      co_return refuse(errc::forbidden, tokens.error());
+      co_return reject(errc::forbidden, tokens.error());
     const auto check_id_token = [&] {
       return oidc::check_id_token(settings, provider_.keys, attempt,
                                   tokens->id_token, deps_.services->now());
@@ -91,7 +91,7 @@ private:
       checked = check_id_token();
     }
     if (!checked)
-      co_return refuse(errc::forbidden, checked.error().text);
+      co_return reject(errc::forbidden, checked.error().text);
     if (provider_.userinfo_url.empty()
         || !oidc::lacks_claims(settings, *checked))
       co_return *checked;
@@ -101,23 +101,23 @@ private:
   /// If the OIDC UserInfo request fails, the login fails too: continuing
   /// without the claims could remove the user's admin role.
   task<oidc::person> fetch_userinfo(oidc::person known, std::string token) {
-    const auto answer
+    const auto response
       = AWAIT(http_.send({.url = provider_.userinfo_url,
                           .headers = {"Authorization: Bearer " + token},
                           .is_get = true}));
-    if (answer.status != 200)
-      co_return refuse(errc::unavailable,
-                       describe_http_failure("userinfo_endpoint", answer));
-    const auto more = oidc::add_userinfo(deps_.settings, known, answer.text);
+    if (response.status != 200)
+      co_return reject(errc::unavailable,
+                       describe_http_failure("userinfo_endpoint", response));
+    const auto more = oidc::add_userinfo(deps_.settings, known, response.text);
     if (!more)
-      co_return refuse(errc::forbidden, more.error());
+      co_return reject(errc::forbidden, more.error());
     co_return *more;
   }
 
   account_task finish_login(net::sign_on_request request) {
     const auto known = AWAIT(identify(request));
     if (!known.admission)
-      co_return refuse_sign_on(*deps_.services, known.admission.error());
+      co_return reject_sso(*deps_.services, known.admission.error());
     const auto& settings = deps_.settings;
     sign_on_account account{
       settings.issuer, known.subject,  oidc::describe_newcomer(settings, known),
@@ -126,11 +126,11 @@ private:
     if (!settings.admin_value.empty())
       account.role
         = known.is_admin.value_or(false) ? user_role::admin : user_role::member;
-    auto answer = AWAIT(ask(self_, deps_.accounts, std::move(account)));
-    if (answer.error == errc::none && !settings.admin_value.empty()
+    auto response = AWAIT(ask(self_, deps_.accounts, std::move(account)));
+    if (response.error == errc::none && !settings.admin_value.empty()
         && !known.is_admin.has_value())
-      log_missing_admin_claim(answer.user, known.claims);
-    co_return answer;
+      log_missing_admin_claim(response.user, known.claims);
+    co_return response;
   }
 
   /// Some providers omit the claim for every user without groups. A group
@@ -150,7 +150,7 @@ private:
 
   /// Logs `reason` and returns a generic error, because the reason may reveal
   /// the server's configuration.
-  caf::error refuse(errc code, std::string_view reason) const {
+  caf::error reject(errc code, std::string_view reason) const {
     const bool is_down = code == errc::unavailable;
     deps_.services->events.add(log_level::warning,
                                is_down ? "oidc_unavailable" : "oidc_refused",
@@ -179,16 +179,16 @@ private:
 
   task<expected<oidc::provider>> discover() {
     const auto url = oidc::discovery_url(deps_.settings);
-    auto answer = AWAIT(http_.send({.url = url, .is_get = true}));
-    if (answer.status != 200)
-      co_return unexpected{describe_http_failure(url, answer)};
-    auto found = oidc::read_discovery(deps_.settings, answer.text);
+    auto response = AWAIT(http_.send({.url = url, .is_get = true}));
+    if (response.status != 200)
+      co_return unexpected{describe_http_failure(url, response)};
+    auto found = oidc::read_discovery(deps_.settings, response.text);
     if (!found)
       co_return found;
-    answer = AWAIT(http_.send({.url = found->keys_url, .is_get = true}));
-    if (answer.status != 200)
-      co_return unexpected{describe_http_failure("jwks_uri", answer)};
-    found->keys = oidc::read_public_keys(answer.text);
+    response = AWAIT(http_.send({.url = found->keys_url, .is_get = true}));
+    if (response.status != 200)
+      co_return unexpected{describe_http_failure("jwks_uri", response)};
+    found->keys = oidc::read_public_keys(response.text);
     if (found->keys.empty())
       co_return unexpected{"jwks_uri has no key for RS256 or ES256"};
     co_return found;

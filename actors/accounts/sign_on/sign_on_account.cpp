@@ -179,8 +179,7 @@ task<user_id> enter_account(account_steps& steps, sign_on_account person,
 
 } // namespace
 
-caf::error refuse_sign_on(const node_services& services,
-                          std::string_view reason) {
+caf::error reject_sso(const node_services& services, std::string_view reason) {
   services.events.add(log_level::warning, "oidc_refused", {}, reason);
   return error_with(errc::forbidden, reason);
 }
@@ -192,13 +191,13 @@ account_task open_sign_on_account(account_steps& steps,
   person.identity = link.identity;
   const auto user = AWAIT_RESULT(enter_account(steps, person, link));
   if (code_of(user) == errc::forbidden)
-    co_return refuse_sign_on(steps.services(), text_of(user.error()));
+    co_return reject_sso(steps.services(), text_of(user.error()));
   if (!user)
     co_return user.error();
   const auto credentials = AWAIT(steps.check_sessions(*user));
   // An operator may have unlinked the account in the meantime.
   if (credentials.tokens.disabled || credentials.identity != person.identity)
-    co_return account_refusal(errc::forbidden);
+    co_return account_rejection(errc::forbidden);
   const auto check = AWAIT(second_factor_check::of_code(
     steps, credentials, {}, first_factor::provider));
   co_return AWAIT(steps.issue_token(credentials, check, person.from));

@@ -9,7 +9,7 @@ namespace caucus {
 account_task open_sign_on_account(account_steps& steps, sign_on_account person);
 
 /// Logs `reason` and returns it as a user-facing error.
-[[nodiscard]] caf::error refuse_sign_on(const node_services& services,
-                                        std::string_view reason);
+[[nodiscard]] caf::error reject_sso(const node_services& services,
+                                    std::string_view reason);
 
 } // namespace caucus

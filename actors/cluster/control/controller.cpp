@@ -416,13 +416,13 @@ private:
 
   task<apply_result> write(command change) override {
     const auto& actors = deps_.services->actors;
-    const auto answer = AWAIT_RESULT(
+    const auto response = AWAIT_RESULT(
       ask(self_, actors.router, make_proposal(control_shard, change)));
     apply_result result;
-    if (answer)
-      result = *answer;
+    if (response)
+      result = *response;
     else
-      result.error = to_errc(answer.error());
+      result.error = to_errc(response.error());
     // Reload the cluster map after a write. Also do so after `unavailable`,
     // which may mean that this node's copy is out of date.
     if (result.error == errc::none || result.error == errc::unavailable) {
@@ -483,16 +483,16 @@ private:
   }
 
   /// The node that the new node has contacted adds the high-water mark.
-  task<join_answer> admit_or_forward(join_request request) {
+  task<join_response> admit_or_forward(join_request request) {
     auto admission
-      = ready() ? admission_.admit(request) : pass_on<join_answer>(request);
+      = ready() ? admission_.admit(request) : pass_on<join_response>(request);
     auto response = AWAIT(std::move(admission));
     if (!request.forwarded)
       response.horizon_ms = deps_.horizon_ms;
     co_return response;
   }
 
-  caf::result<join_answer> on_join(const join_request& request) {
+  caf::result<join_response> on_join(const join_request& request) {
     if (request.cluster_name != deps_.cluster_name)
       return admission_.reject(
         request, errc::forbidden,
@@ -513,15 +513,15 @@ private:
     return respond_with(self_, admit_or_forward(request));
   }
 
-  caf::result<admin_answer> on_admin(const admin_call& call) {
+  caf::result<admin_response> on_admin(const admin_call& call) {
     if (!ready() && deps_.link_manager)
-      return respond_with(self_, pass_on<admin_answer>(call));
+      return respond_with(self_, pass_on<admin_response>(call));
     return respond_with(self_, run_when_ready(call));
   }
 
   /// A standalone node passes /readyz just before its controller is ready, so
   /// an early request waits instead of failing.
-  task<admin_answer> run_when_ready(admin_call call) {
+  task<admin_response> run_when_ready(admin_call call) {
     const auto until = mono_now(self_) + in_ms(limits::command_retry_time);
     while (!ready() && mono_now(self_) < until) {
       ask_who_leads();

@@ -51,10 +51,11 @@ task<> unless_gone(task<T> removal) {
 
 /// Removes the API key. Returns its creation time, or 0 if it was already gone.
 task<unix_ms> remove_traced_key(key_tracer job) {
-  const auto answer
+  const auto response
     = AWAIT(ask_across_failover(job, job.controller, admin_call{}));
-  const auto key = std::ranges::find(answer.keys, job.key, &service_key::name);
-  if (key == answer.keys.end())
+  const auto key
+    = std::ranges::find(response.keys, job.key, &service_key::name);
+  if (key == response.keys.end())
     co_return 0;
   AWAIT(unless_gone(ask_across_failover(
     job, job.controller, admin_call{admin_op::remove_key, {}, false, *key})));
@@ -88,10 +89,10 @@ task<> remove_and_fence_key(key_tracer job) {
 }
 
 task<std::vector<webhook>> trace_webhooks(key_tracer job) {
-  const auto answer
+  const auto response
     = AWAIT(ask_across_failover(job, job.router, webhook_call{}));
   std::vector<webhook> found;
-  for (const auto& status : answer.webhooks) {
+  for (const auto& status : response.webhooks) {
     if (!has_key(status.definition.provenance, job.key))
       continue;
     found.push_back(status.definition);

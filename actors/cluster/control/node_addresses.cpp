@@ -68,11 +68,11 @@ task<> node_addresses::introduce_at(std::string address) {
                              deps.address().zone,
                              deps.cluster,
                              true};
-  const auto answer
+  const auto response
     = AWAIT_RESULT(ask(core_.self(), gate, request, limits::join_timeout));
-  if (answer)
-    core_.take_map(answer->map);
-  else if (code_of(answer) == errc::node_removed)
+  if (response)
+    core_.take_map(response->map);
+  else if (code_of(response) == errc::node_removed)
     core_.leave_cluster();
 }
 

@@ -26,7 +26,7 @@ caf::error node_admission::reject(const join_request& request, errc code,
   return error_with(code, text);
 }
 
-task<join_answer> node_admission::admit(join_request request) {
+task<join_response> node_admission::admit(join_request request) {
   // Until the first node is in the cluster map, its node id looks unused and
   // could be assigned twice.
   if (cluster::find_node(core_.map(), core_.services().actors.node) == nullptr)
@@ -75,8 +75,8 @@ task<join_answer> node_admission::admit(join_request request) {
       make_join_event("op=node.join node=" + std::to_string(node.value()),
                       request),
       errc::none);
-  co_return join_answer{node, core_.deps().cluster,
-                        core_.services().token_keys->encode(), core_.map()};
+  co_return join_response{node, core_.deps().cluster,
+                          core_.services().token_keys->encode(), core_.map()};
 }
 
 task<errc> node_admission::update_address(node_id node, join_request request) {

@@ -14,7 +14,7 @@ public:
   /// Assigns a node id to a new node, or stores a member's new address.
   /// Members repeat this request while a peer is unreachable, so only actual
   /// changes are written to the control group's Raft log.
-  task<join_answer> admit(join_request request);
+  task<join_response> admit(join_request request);
 
   /// Writes the rejection to the audit log, and returns it as an error.
   caf::error reject(const join_request& request, errc code,

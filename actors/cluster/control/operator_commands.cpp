@@ -22,13 +22,13 @@ node_state state_after(admin_op op) {
 
 } // namespace
 
-task<admin_answer> operator_commands::run(admin_call call) {
+task<admin_response> operator_commands::run(admin_call call) {
   const auto change = [&](std::string_view setting) {
     return commit(set_setting{std::string{setting}, call.setting_after,
                               call.setting_before});
   };
   switch (call.op) {
-    case admin_op::list: return answer(errc::none);
+    case admin_op::list: return make_response(errc::none);
     case admin_op::rotate_token_key: return rotate_token_key(false);
     case admin_op::revoke_token_keys: return rotate_token_key(true);
     case admin_op::rotate_key:
@@ -43,7 +43,7 @@ task<admin_answer> operator_commands::run(admin_call call) {
   }
 }
 
-task<admin_answer> operator_commands::change_node(admin_call call) {
+task<admin_response> operator_commands::change_node(admin_call call) {
   // Node operations run one at a time, because each is validated against the
   // result of the previous one.
   if (changes_node_)
@@ -62,13 +62,13 @@ task<admin_answer> operator_commands::change_node(admin_call call) {
     = AWAIT(core_.write(set_node_state{call.node, state_after(call.op)}));
   changes_node_ = false;
   core_.plan_soon();
-  co_return AWAIT(answer(result.error));
+  co_return AWAIT(make_response(result.error));
 }
 
 /// Runs independently of node operations, so that it cannot block them. Adding
 /// an API key may have to wait for a shard that has no leader until an operator
 /// removes a node.
-task<admin_answer> operator_commands::change_key(admin_call call) {
+task<admin_response> operator_commands::change_key(admin_call call) {
   if (const auto no
       = cluster::validate_key_change(call.op, call.key, core_.map());
       no.code != errc::none)
@@ -82,7 +82,7 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
     // retryable error.
     const auto code
       = result.error == errc::conflict ? errc::unavailable : result.error;
-    co_return AWAIT(answer(code));
+    co_return AWAIT(make_response(code));
   }
   const auto outcome = AWAIT(make_key_user(call.key));
   if (outcome == errc::user_exists)
@@ -100,9 +100,9 @@ task<admin_answer> operator_commands::change_key(admin_call call) {
 
 /// Rotates the token signing key. In the response, a node is `up` only if it
 /// has stored the new signing key.
-task<admin_answer> operator_commands::rotate_token_key(bool ends_older) {
+task<admin_response> operator_commands::rotate_token_key(bool ends_older) {
   const auto holders = AWAIT(token_keys_.rotate(ends_older));
-  auto state = AWAIT(answer(errc::none));
+  auto state = AWAIT(make_response(errc::none));
   for (auto& node : state.nodes)
     node.up = std::ranges::count(holders, node.row.node) > 0;
   co_return state;
@@ -149,7 +149,7 @@ task<std::optional<node_id>> operator_commands::find_silent_node() {
   co_return silent;
 }
 
-task<admin_answer> operator_commands::finish_upgrade() {
+task<admin_response> operator_commands::finish_upgrade() {
   const auto silent = AWAIT(find_silent_node());
   if (silent)
     co_return error_with(errc::conflict,
@@ -169,27 +169,27 @@ task<admin_answer> operator_commands::finish_upgrade() {
   raises_version_ = true;
   const auto result = AWAIT(core_.write(raise));
   raises_version_ = false;
-  co_return AWAIT(answer(result.error));
+  co_return AWAIT(make_response(result.error));
 }
 
-task<admin_answer> operator_commands::commit(command change) {
+task<admin_response> operator_commands::commit(command change) {
   const auto result = AWAIT(core_.write(change));
-  co_return AWAIT(answer(result.error));
+  co_return AWAIT(make_response(result.error));
 }
 
-task<admin_answer> operator_commands::answer(errc outcome) const {
+task<admin_response> operator_commands::make_response(errc outcome) const {
   if (outcome != errc::none)
     co_return error_with(outcome, describe(outcome));
-  admin_answer found{core_.map().cluster,
-                     core_.map().version,
-                     core_.services().actors.node,
-                     {},
-                     unsettled(core_.map(), core_.reports()),
-                     core_.map().keys,
-                     jobs_of_leaders(core_.reports()),
-                     core_.map().format,
-                     core_.map().files,
-                     core_.map().settings};
+  admin_response found{core_.map().cluster,
+                       core_.map().version,
+                       core_.services().actors.node,
+                       {},
+                       unsettled(core_.map(), core_.reports()),
+                       core_.map().keys,
+                       jobs_of_leaders(core_.reports()),
+                       core_.map().format,
+                       core_.map().files,
+                       core_.map().settings};
   for (const auto& row : core_.map().nodes) {
     admin_node one{row, core_.is_up(row.node)};
     one.placed

@@ -13,19 +13,19 @@ public:
     : core_(core), token_keys_(token_keys) {}
 
   /// Runs the command, and returns the resulting cluster state.
-  task<admin_answer> run(admin_call call);
+  task<admin_response> run(admin_call call);
 
   [[nodiscard]] bool raises_version() const { return raises_version_; }
 
 private:
-  task<admin_answer> change_node(admin_call call);
-  task<admin_answer> change_key(admin_call call);
-  task<admin_answer> rotate_token_key(bool ends_older);
+  task<admin_response> change_node(admin_call call);
+  task<admin_response> change_key(admin_call call);
+  task<admin_response> rotate_token_key(bool ends_older);
   task<errc> make_key_user(service_key key);
   task<std::optional<node_id>> find_silent_node();
-  task<admin_answer> finish_upgrade();
-  task<admin_answer> commit(command change);
-  task<admin_answer> answer(errc outcome) const;
+  task<admin_response> finish_upgrade();
+  task<admin_response> commit(command change);
+  task<admin_response> make_response(errc outcome) const;
 
   controller_core& core_;
   signing_key_manager& token_keys_;

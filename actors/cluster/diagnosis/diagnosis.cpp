@@ -13,12 +13,13 @@ namespace {
 
 /// Sends a request to the actor `local`, or to its counterpart on a remote
 /// `node`.
-template <class Actor, class Request, class Answer = answer_t<Actor, Request>>
-task<Answer> ask_at_node(caf::scheduled_actor* self,
-                         const actor_registry& actors, node_id node,
-                         const Actor& local, Request request) {
+template <class Actor, class Request,
+          class Response = response_t<Actor, Request>>
+task<Response> ask_at_node(caf::scheduled_actor* self,
+                           const actor_registry& actors, node_id node,
+                           const Actor& local, Request request) {
   const auto target
-    = find_receiver<Answer, Request>(actors, node, [&] { return local; });
+    = find_receiver<Response, Request>(actors, node, [&] { return local; });
   return ask(self, target, std::move(request), limits::diagnosis_step_time);
 }
 

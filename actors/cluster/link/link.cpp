@@ -74,7 +74,7 @@ public:
       },
       [this](const node_row& row) { peer_ = row; },
       [this](const shard_moved& move) { on_shard_moved(move.shard); },
-      [this](const link_answer& answer) { on_answer(answer); },
+      [this](const link_response& response) { on_response(response); },
       [this](caf::flush_atom) { flush(); },
       [this](caf::connect_atom) {
         dial_due_ = false;
@@ -126,7 +126,7 @@ private:
     if (!request)
       return carry_post(message);
     if (const auto why = carry_request(*request, message); why != errc::none)
-      refuse({*request}, why);
+      reject({*request}, why);
   }
 
   errc carry_request(const open_request& request, const caf::message& message) {
@@ -136,7 +136,7 @@ private:
     const auto bytes = add_item(link_item_kind::request, number, message);
     if (bytes == 0) {
       (void)requests_.take(number);
-      return writer_.refusal();
+      return writer_.rejection();
     }
     count_item(bytes);
     return errc::none;
@@ -154,7 +154,7 @@ private:
       deps_.services->events.add(
         log_level::error, "link_item_refused", {"node", peer_.node.value()},
         "a message cannot be sent over the cluster link ("
-          + to_string(writer_.refusal())
+          + to_string(writer_.rejection())
           + "), which is a bug: " + caf::to_string(message));
     return bytes;
   }
@@ -238,15 +238,15 @@ private:
     const auto waiting = requests_.take_if(
       [shard](const requester& one) { return one.shard == shard; });
     for (const auto& each : waiting)
-      refuse(each, errc::timeout);
+      reject(each, errc::timeout);
   }
 
-  void answer(const requester& to, caf::message message) {
-    to.request.answer(self_, std::move(message));
+  void respond(const requester& to, caf::message message) {
+    to.request.respond(self_, std::move(message));
   }
 
-  void refuse(const requester& to, errc why) {
-    answer(to, caf::make_message(caf::make_error(why)));
+  void reject(const requester& to, errc why) {
+    respond(to, caf::make_message(caf::make_error(why)));
   }
 
   // -- receiving from the peer ------------------------------------------------
@@ -313,29 +313,29 @@ private:
   /// Handles a message that this version cannot decode, and fails the request
   /// that waits for it. The link stays up, because the peer would send the
   /// message again after reconnecting.
-  void refuse_unknown(const link_item& item) {
+  void reject_unknown(const link_item& item) {
     deps_.services->events.add(log_level::error, "link_item_unknown",
                                {"node", peer_.node.value()},
                                "ignored a message from the peer that this "
                                "version of Caucus does not support");
     if (item.kind == link_item_kind::request)
-      answer_error(item.number, errc::upgrade_pending, {});
-    else if (item.kind == link_item_kind::answer
+      respond_with_error(item.number, errc::upgrade_pending, {});
+    else if (item.kind == link_item_kind::response
              || item.kind == link_item_kind::error)
       if (const auto to = requests_.take(item.number))
-        refuse(*to, errc::internal);
+        reject(*to, errc::internal);
   }
 
   void hand_on(link_item& item) {
     if (item.is_unknown)
-      return refuse_unknown(item);
+      return reject_unknown(item);
     switch (item.kind) {
       case link_item_kind::post: return hand_on_post(item.message);
       case link_item_kind::request: return hand_on_request(item);
-      case link_item_kind::answer:
+      case link_item_kind::response:
       case link_item_kind::error:
         if (const auto to = requests_.take(item.number))
-          answer(*to, std::move(item.message));
+          respond(*to, std::move(item.message));
         return;
     }
   }
@@ -356,37 +356,41 @@ private:
       return down("a request from the peer had no valid id");
     const auto to = target_of(deps_.services->actors, item.message);
     if (!to.one)
-      return answer_error(item.number, errc::unavailable,
-                          "the target actor is not available on the peer");
+      return respond_with_error(
+        item.number, errc::unavailable,
+        "the target actor is not available on the peer");
     request_numbered(self_, to.one, (tag_ << number_bits) | item.number,
                      std::move(item.message));
   }
 
-  void on_answer(const link_answer& answer) {
-    if (!session_ || (answer.number >> number_bits) != tag_)
+  void on_response(const link_response& response) {
+    if (!session_ || (response.number >> number_bits) != tag_)
       return; // the link broke, so the peer has already failed the request
-    const auto number = answer.number & number_mask;
-    const auto& message = answer.message;
+    const auto number = response.number & number_mask;
+    const auto& message = response.message;
     if (message.match_elements<caf::error>()) {
       const auto& why = message.get_as<caf::error>(0);
-      return answer_error(number, to_errc(why), text_of(why));
+      return respond_with_error(number, to_errc(why), text_of(why));
     }
     const auto had_credit = session_->has_credit();
-    const auto bytes = add_item(link_item_kind::answer, number, message);
+    const auto bytes = add_item(link_item_kind::response, number, message);
     if (bytes == 0)
-      return answer_error(number,
-                          writer_.refusal() == errc::too_large ? errc::too_large
-                                                               : errc::internal,
-                          "the response cannot be sent over the cluster link");
-    if (!had_credit && bytes > limits::link_small_answer_bytes) {
+      return respond_with_error(
+        number,
+        writer_.rejection() == errc::too_large ? errc::too_large
+                                               : errc::internal,
+        "the response cannot be sent over the cluster link");
+    if (!had_credit && bytes > limits::link_small_response_bytes) {
       writer_.remove_last(bytes);
-      return answer_error(number, errc::unavailable,
-                          "too much data is in flight on the cluster link");
+      return respond_with_error(
+        number, errc::unavailable,
+        "too much data is in flight on the cluster link");
     }
     count_item(bytes);
   }
 
-  void answer_error(std::uint64_t number, errc code, const std::string& text) {
+  void respond_with_error(std::uint64_t number, errc code,
+                          const std::string& text) {
     count_item(writer_.add_error(number, code, text));
   }
 
@@ -546,9 +550,9 @@ private:
     floor_told_.clear();
     const auto left = requests_.take_all();
     for (const auto& each : left.sent)
-      refuse(each, errc::timeout);
+      reject(each, errc::timeout);
     for (const auto& each : left.unsent)
-      refuse(each, errc::unavailable);
+      reject(each, errc::unavailable);
     announce_change(false, was_closed);
     report(why);
     if (is_dialer() && !ended_)
@@ -766,8 +770,8 @@ private:
 };
 
 using link_base
-  = with_numbered_answers<link_core_actor::stateful_impl<link_state>,
-                          link_answer, link_state::is_from_peer>;
+  = with_numbered_responses<link_core_actor::stateful_impl<link_state>,
+                            link_response, link_state::is_from_peer>;
 
 class link_impl : public link_base {
 public:

@@ -40,25 +40,25 @@ public:
   explicit link_items_writer(version_number version) : version_(version) {}
 
   /// Appends an item and returns its size in bytes. If the peer could not
-  /// accept the item, appends nothing and returns 0; see `refusal`.
+  /// accept the item, appends nothing and returns 0; see `rejection`.
   std::size_t add(link_item_kind kind, std::uint64_t number,
                   const caf::message& message,
                   std::size_t bytes_max = limits::link_item_bytes_max) {
     content_.clear();
     const auto needed = encode_link_message(message, content_);
     if (!needed)
-      refusal_ = errc::internal;
+      rejection_ = errc::internal;
     else if (*needed > version_)
-      refusal_ = errc::upgrade_pending;
+      rejection_ = errc::upgrade_pending;
     else if (frame_bytes + content_.size() > bytes_max)
-      refusal_ = errc::too_large;
+      rejection_ = errc::too_large;
     else
       return put(kind, number, *needed);
     return 0;
   }
 
   /// The reason why `add` rejected a message.
-  [[nodiscard]] errc refusal() const noexcept { return refusal_; }
+  [[nodiscard]] errc rejection() const noexcept { return rejection_; }
 
   std::size_t add_error(std::uint64_t number, errc code,
                         const std::string& text) {
@@ -90,7 +90,7 @@ private:
   }
 
   version_number version_ = newest_version;
-  errc refusal_ = errc::none;
+  errc rejection_ = errc::none;
   std::string content_; // scratch buffer for the current item
   std::string bytes_;
 };
@@ -129,7 +129,7 @@ private:
     switch (kind) {
       case link_item_kind::post:
       case link_item_kind::request:
-      case link_item_kind::answer: return decode_link_message(content);
+      case link_item_kind::response: return decode_link_message(content);
       case link_item_kind::error: return read_error(content);
     }
     return std::nullopt;

@@ -175,28 +175,28 @@ public:
         -> caf::result<link_welcome, link_peer_actor> {
         if (const auto link_manager = find_parts_().link_manager)
           return self_->delegate(link_manager, hello, peer);
-        return refuse(errc::unavailable, "the peer is still starting");
+        return reject(errc::unavailable, "the peer is still starting");
       },
       [this](
         const cluster::greeting& visitor) -> caf::result<cluster::greeting> {
         if (auto own = find_parts_().greet(visitor))
           return std::move(*own);
-        return refuse(errc::forbidden,
+        return reject(errc::forbidden,
                       "the peer has a different --cluster-name");
       },
-      [this](const join_request& request) -> caf::result<join_answer> {
+      [this](const join_request& request) -> caf::result<join_response> {
         const auto parts = find_parts_();
         if (!parts.join)
-          return refuse(errc::unavailable, "the peer is still starting");
+          return reject(errc::unavailable, "the peer is still starting");
         if (request.cluster != parts.member_of)
-          return refuse(errc::forbidden, "the peer belongs to another cluster");
+          return reject(errc::forbidden, "the peer belongs to another cluster");
         return self_->delegate(parts.join, request);
       },
     };
   }
 
 private:
-  static caf::error refuse(errc code, std::string text) {
+  static caf::error reject(errc code, std::string text) {
     return caf::make_error(code, std::move(text));
   }
 

@@ -45,17 +45,17 @@ expected<gate_actor, dial_error> to_gate(const std::string& address,
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
-template <class Answer, class Request>
-expected<Answer, dial_error>
+template <class Response, class Request>
+expected<Response, dial_error>
 ask_gate(caf::actor_system& system, const std::string& address,
          const Request& request, std::chrono::milliseconds limit) {
   auto found = dial(system, address);
   if (!found)
     return unexpected{found.error()};
-  expected<Answer, dial_error> result;
+  expected<Response, dial_error> result;
   caf::scoped_actor self{system, true};
   self->request(*found, limit, request)
-    .receive([&](const Answer& answer) { result = answer; },
+    .receive([&](const Response& response) { result = response; },
              [&](const caf::error& why) {
                auto text = text_of(why);
                result = unexpected{dial_error{
@@ -194,11 +194,10 @@ expected<gate_actor, dial_error> dial(caf::actor_system& system,
   return result;
 }
 
-expected<join_answer, dial_error> ask_to_join(caf::actor_system& system,
-                                              const std::string& address,
-                                              const join_request& request,
-                                              std::chrono::milliseconds limit) {
-  return ask_gate<join_answer>(system, address, request, limit);
+expected<join_response, dial_error>
+ask_to_join(caf::actor_system& system, const std::string& address,
+            const join_request& request, std::chrono::milliseconds limit) {
+  return ask_gate<join_response>(system, address, request, limit);
 }
 
 expected<cluster::greeting, dial_error>

@@ -53,7 +53,7 @@ struct dial_error {
   std::string text;
   /// True if the connection succeeded, and the request then failed or timed
   /// out.
-  bool answered = false;
+  bool responded = false;
 };
 
 /// Connects to the cluster port at HOST:PORT. Blocks for the DNS lookup, and
@@ -67,7 +67,7 @@ struct dial_error {
 /// errc::node_removed and errc::incompatible are permanent. After
 /// errc::timeout, a node id may have been assigned. Retry other errors on any
 /// node.
-[[nodiscard]] expected<join_answer, dial_error>
+[[nodiscard]] expected<join_response, dial_error>
 ask_to_join(caf::actor_system& system, const std::string& address,
             const join_request& request, std::chrono::milliseconds limit);
 

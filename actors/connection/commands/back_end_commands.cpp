@@ -71,7 +71,7 @@ frame::conv_create group_creation(const frame::conv_put& request) {
 reply_task run_in_connection(command_context context, frame::user_put request) {
   const auto& hash = request.password_hash;
   if (hash && !hash->empty() && !auth::is_password_hash(*hash))
-    return refuse_command(
+    return reject_command(
       errc::bad_request,
       "`password_hash` must be an argon2id hash with moderate cost parameters");
   const auto user = request.user;
@@ -86,7 +86,7 @@ reply_task run_in_connection(command_context context, frame::user_put request) {
                               || request.role == user_role::member
                               || request.disabled == true;
   if (request.by_operator && user == context.client.user && changes_access)
-    return refuse_command(errc::forbidden,
+    return reject_command(errc::forbidden,
                           "only another operator may change your own access");
   return context.call_user(user, std::move(request));
 }
@@ -127,7 +127,7 @@ reply_task run_in_connection(command_context context,
   const auto login_age = context.client.node().now() - context.client.login_ms;
   if (context.by.user == context.client.user
       && login_age > in_ms(limits::removal_login_age_max))
-    return refuse_command(errc::login_too_old,
+    return reject_command(errc::login_too_old,
                           "deleting your account requires a recent login: log "
                           "in again, or ask an admin");
   return context.call_user(context.by.user, request);

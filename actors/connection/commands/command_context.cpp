@@ -16,7 +16,7 @@ struct reply_source : task_source<frame::reply> {
 
 void command_context::respond(reply_task work) const {
   std::move(work).then([out = &commands, to = ref](const auto& reply) {
-    reply ? out->answer(to, *reply) : out->pass_error(to, reply.error());
+    reply ? out->respond(to, *reply) : out->pass_error(to, reply.error());
   });
 }
 
@@ -54,7 +54,7 @@ reply_task command_context::call_router(caf::message message,
   return source.get_task();
 }
 
-reply_task refuse_command(errc code, std::string_view text) {
+reply_task reject_command(errc code, std::string_view text) {
   return failed_task<frame::reply>(error_with(code, text));
 }
 

@@ -46,7 +46,7 @@ struct command_context {
 };
 
 /// Returns a failed task, for handlers that are not coroutines.
-reply_task refuse_command(errc code, std::string_view text);
+reply_task reject_command(errc code, std::string_view text);
 
 task<user_row> read_account(command_context context, user_id user);
 

@@ -24,7 +24,7 @@ void run_in_connection(const command_context& context,
                                .node = client.node().actors.node,
                                .is_active = request.is_active},
                     connection_actor{client.self});
-  context.commands.answer(context.ref, frame::done{});
+  context.commands.respond(context.ref, frame::done{});
 }
 
 /// Becoming invisible already applies to the next command.

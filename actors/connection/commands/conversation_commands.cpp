@@ -51,7 +51,7 @@ void run_in_connection(const command_context& context,
     [&commands = context.commands, ref = context.ref,
      conv](const frame::reply* reply, const caf::error& why) {
       if (reply != nullptr)
-        commands.answer(ref, frame::conv_created{conv, true});
+        commands.respond(ref, frame::conv_created{conv, true});
       else
         commands.pass_error(ref, why);
     });

@@ -63,7 +63,7 @@ reply_task run_in_connection(command_context context,
        .limit = request.limit});
   if (has_conv || mode == directory_mode::shared)
     return context.call_user(context.by.user, std::move(request));
-  return refuse_command(errc::forbidden,
+  return reject_command(errc::forbidden,
                         "the directory is disabled on this server");
 }
 
@@ -73,7 +73,7 @@ reply_task run_in_connection(command_context context,
     = !request.all
       && context.client.node().settings.get().directory == directory_mode::all;
   if (!is_public && !use_directory_privilege(context, request))
-    return refuse_command(errc::forbidden,
+    return reject_command(errc::forbidden,
                           "only services and admins may list these groups");
   return context.call_list(
     {groups_query{request.text, request.all, request.with_direct},
@@ -85,7 +85,7 @@ reply_task run_in_connection(command_context context,
   if (request.limit == 0)
     request.limit = limits::match_page_default;
   if (!context.client.node().settings.has_search())
-    return refuse_command(errc::forbidden, "search is disabled on this server");
+    return reject_command(errc::forbidden, "search is disabled on this server");
   if (request.conv.value().empty())
     return context.call_user(context.by.user, std::move(request));
   return context.call_list(

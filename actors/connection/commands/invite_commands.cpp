@@ -93,7 +93,7 @@ reply_task run_in_connection(command_context context,
   const auto& policy = invite_policy_of(context);
   const bool has_group = !request.conv.value().empty();
   if (!has_group && !policy.may_invite(context.by.role))
-    return refuse_command(errc::forbidden,
+    return reject_command(errc::forbidden,
                           policy.mode == registration::closed
                             ? "registration is closed on this server"
                             : "only admins may invite users to this server");
@@ -101,7 +101,7 @@ reply_task run_in_connection(command_context context,
       && is_invite_for_admins(policy, has_group)
       && policy.mode != registration::open
       && context.client.is_admin_with_old_login())
-    return refuse_command(errc::login_too_old, {});
+    return reject_command(errc::login_too_old, {});
   return store_invite(context, std::move(request));
 }
 

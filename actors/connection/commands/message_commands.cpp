@@ -35,7 +35,7 @@ void run_in_connection(const command_context& context,
   const auto& client = context.client;
   // An overloaded node sheds typing indicators first.
   if (request.on && client.is_node_overloaded())
-    return context.commands.answer(context.ref, frame::done{});
+    return context.commands.respond(context.ref, frame::done{});
   auto call = context.calls.make_conv_call(context.by, request.conv, request);
   // Remember the typing indicator, to clear it on disconnect. REST API requests
   // are exempt, because they always disconnect at once.

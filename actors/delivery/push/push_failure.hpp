@@ -34,7 +34,7 @@ namespace caucus {
 struct push_failure {
   const user_id& user;
   const push_device& device;
-  const outbound::answer& response;
+  const outbound::response& response;
   bool is_admin = false;
 
   /// The error message for the `push.test` response.

@@ -15,27 +15,27 @@ namespace caucus {
 
 enum class push_outcome : std::uint8_t {
   sent,
-  gone,    // the device is no longer registered
-  later,   // transient failure
-  refused, // permanent failure
+  gone,     // the device is no longer registered
+  later,    // transient failure
+  rejected, // permanent failure
 };
 
 [[nodiscard]] inline push_outcome
-classify_response(const outbound::answer& answer) noexcept {
-  const auto status = answer.status;
-  if (answer.forbidden)
-    return push_outcome::refused;
+classify_response(const outbound::response& response) noexcept {
+  const auto status = response.status;
+  if (response.forbidden)
+    return push_outcome::rejected;
   if (status >= 200 && status < 300)
     return push_outcome::sent;
   // APNs reports an unknown device as 400 BadDeviceToken.
   if (status == 404 || status == 410
       || (status == 400
-          && answer.text.find("BadDeviceToken") != std::string::npos))
+          && response.text.find("BadDeviceToken") != std::string::npos))
     return push_outcome::gone;
   if (status == 0 || status == 408 || status == 425 || status == 429
       || status >= 500)
     return push_outcome::later;
-  return push_outcome::refused;
+  return push_outcome::rejected;
 }
 
 /// Notifies one user's devices of new messages in one conversation. Each device
@@ -99,11 +99,12 @@ public:
   /// Records the result of an HTTP request to a push service, including a
   /// request that could not be sent.
   template <class Rng>
-  void answered(const std::string& device, const outbound::answer& answer,
-                std::string why, mono_ms now, Rng& rng) {
+  void handle_response(const std::string& device,
+                       const outbound::response& response, std::string why,
+                       mono_ms now, Rng& rng) {
     --open_;
     auto& device_state = device_states_[device];
-    if (classify_response(answer) != push_outcome::later) {
+    if (classify_response(response) != push_outcome::later) {
       device_state = {.told = true};
       return;
     }
@@ -112,7 +113,7 @@ public:
     device_state.due
       = now
         + std::max<mono_ms>(device_state.delay.next(rng).count(),
-                            mono_ms{answer.retry_after_s} * 1000);
+                            mono_ms{response.retry_after_s} * 1000);
   }
 
   /// Decides the next step; call it after each response. If `crowded()` reports

@@ -60,7 +60,7 @@ public:
         return respond_with(
           self_, send_test(call.user, get<frame::push_test>(call.op)));
       },
-      [this](push_done& done) { answered(done); },
+      [this](push_done& done) { handle_response(done); },
       [this](caf::tick_atom) { check_due_shards(); },
     };
   }
@@ -707,29 +707,29 @@ private:
   void send_one(std::uint64_t number, const request_row& row) {
     auto request = make_request(row.device, row.notice);
     if (!request) {
-      outbound::answer none{.forbidden = true,
-                            .text
-                            = "cannot build a push request for this device"};
+      outbound::response none{.forbidden = true,
+                              .text
+                              = "cannot build a push request for this device"};
       self_->send(self_, push_done{number, std::move(none)});
       return;
     }
     deps_.sender->send(std::move(*request), [number, me = pusher_actor{self_}](
-                                              outbound::answer got) {
+                                              outbound::response got) {
       caf::anon_send(me, push_done{number, std::move(got)});
     });
   }
 
-  void answered(push_done& done) {
+  void handle_response(push_done& done) {
     auto row = requests_.extract(done.job);
     if (row.empty())
       return;
     const auto& [key, job, device, notice, test, is_to_vendor, queued_at]
       = row.mapped();
     queue_.finish(key.user, is_to_vendor);
-    const auto outcome = classify_response(done.answer);
-    report_outcome(row.mapped(), outcome, done.answer);
-    auto why = done.answer.status == 0 ? done.answer.text
-                                       : std::to_string(done.answer.status);
+    const auto outcome = classify_response(done.response);
+    report_outcome(row.mapped(), outcome, done.response);
+    auto why = done.response.status == 0 ? done.response.text
+                                         : std::to_string(done.response.status);
     if (outcome == push_outcome::sent)
       ++deps_.stats->sent;
     else
@@ -745,19 +745,19 @@ private:
                       });
     } else if (!job && outcome != push_outcome::sent) {
       deps_.stats->give_up({deps_.now(), key.user, {}, device.device, why});
-    } else if (outcome == push_outcome::refused) {
+    } else if (outcome == push_outcome::rejected) {
       give_up(key, *job, device.device, why);
     }
     if (job)
-      job->answered(device.device, done.answer, std::move(why), mono_now(self_),
-                    rng_);
+      job->handle_response(device.device, done.response, std::move(why),
+                           mono_now(self_), rng_);
     if (is_current(key, job))
       settle(key, job);
     send_waiting();
   }
 
   void report_outcome(const request_row& row, push_outcome outcome,
-                      const outbound::answer& response) {
+                      const outbound::response& response) {
     if (outcome == push_outcome::sent) {
       deps_.failures->clear(push_service_of(row.device));
       if (row.test)

@@ -15,13 +15,13 @@ namespace caucus {
 
 namespace {
 
-expected<check_verdict> read_verdict(const outbound::answer& answer) {
-  if (answer.status == 0)
-    return unexpected{answer.text};
-  if (answer.status / 100 != 2)
+expected<check_verdict> read_verdict(const outbound::response& response) {
+  if (response.status == 0)
+    return unexpected{response.text};
+  if (response.status / 100 != 2)
     return unexpected{"the endpoint responded with HTTP "
-                      + std::to_string(answer.status)};
-  return net::decode_check_answer(answer.text);
+                      + std::to_string(response.status)};
+  return net::decode_check_response(response.text);
 }
 
 /// Before each webhook call, this actor refetches the moderation webhook
@@ -39,7 +39,7 @@ public:
   checker_actor::behavior_type make_behavior() {
     return {
       [this](const check_call& call) { return on_call(call); },
-      [this](const push_done& done) { on_answer(done); },
+      [this](const push_done& done) { on_response(done); },
       [this](caf::tick_atom) {
         timer_.ticked(mono_now(self_));
         recheck_warnings();
@@ -92,9 +92,9 @@ private:
     timer_.arm(self_, now + in_ms(limits::failure_recheck));
   }
 
-  void replace_checks(const webhook_answer& answer) {
+  void replace_checks(const webhook_response& response) {
     const auto previous = std::exchange(checks_, {});
-    for (const auto& status : answer.webhooks)
+    for (const auto& status : response.webhooks)
       if (status.definition.check)
         checks_.emplace(status.definition.name, status.definition);
     for (const auto& [check, old] : previous)
@@ -125,8 +125,8 @@ private:
       ->request(services_->actors.router, caf::infinite,
                 webhook_call{webhook_op::read_checks})
       .then(
-        [this, finish](const webhook_answer& answer) {
-          replace_checks(answer);
+        [this, finish](const webhook_response& response) {
+          replace_checks(response);
           finish(true);
         },
         // Not logged: if the Raft group that stores the webhooks has no leader,
@@ -161,21 +161,21 @@ private:
        .headers = std::move(headers),
        .body = std::move(started.call.request),
        .timeout = std::chrono::milliseconds{definition.check->timeout_ms},
-       .answer_bytes_max = limits::check_answer_bytes_max},
-      [number, me = checker_actor{self_}](outbound::answer answer) {
-        caf::anon_send(me, push_done{number, std::move(answer)});
+       .response_bytes_max = limits::check_response_bytes_max},
+      [number, me = checker_actor{self_}](outbound::response response) {
+        caf::anon_send(me, push_done{number, std::move(response)});
       });
   }
 
-  void on_answer(const push_done& done) {
+  void on_response(const push_done& done) {
     auto ended = take_job(done.job);
-    auto verdict = read_verdict(done.answer);
+    auto verdict = read_verdict(done.response);
     if (!verdict)
       return fail_job(std::move(ended), verdict.error());
     failures_.clear(ended.call.check);
     switch (verdict->action) {
       case check_action::allow: ++services_->metrics.checks.allowed; break;
-      case check_action::refuse: ++services_->metrics.checks.refused; break;
+      case check_action::refuse: ++services_->metrics.checks.rejected; break;
       case check_action::replace: ++services_->metrics.checks.replaced; break;
     }
     ended.caller.deliver(std::move(*verdict));

@@ -125,10 +125,10 @@ errc feed_pager::check_parts() {
 feed_pager::result feed_pager::finish() {
   result out{.error = check_parts()};
   std::vector<shard_feed<feed_item>> feeds(from_.size());
-  std::size_t answered = 0;
+  std::size_t responded = 0;
   for (auto& part : std::exchange(parts_, {})) {
     out.more |= part.more;
-    answered += part.shards.size();
+    responded += part.shards.size();
     for (const auto& shard : part.shards)
       feeds[shard.shard.value()].next = shard.next;
     for (auto& event : part.events)
@@ -149,9 +149,9 @@ feed_pager::result feed_pager::finish() {
   });
   for (std::size_t i = 0; i < feeds.size(); ++i)
     from_[i].position = std::max(from_[i].position, feeds[i].left());
-  if (events.empty() && !out.more && answered < from_.size())
+  if (events.empty() && !out.more && responded < from_.size())
     out.error = errc::unavailable;
-  out.page.more = out.more || !all || answered < from_.size();
+  out.page.more = out.more || !all || responded < from_.size();
   out.page.next = write_cursor(from_, cluster_);
   return out;
 }

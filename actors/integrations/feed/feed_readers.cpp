@@ -117,7 +117,7 @@ task<> feed_readers::verify_and_read(feed_job_ptr job) {
     job->found.error = barrier && barrier->error == errc::none
                          ? errc::cursor_expired
                          : errc::unavailable;
-    answer_reader(job);
+    respond_to_reader(job);
     co_return;
   }
   queue_read(job);
@@ -153,7 +153,7 @@ void feed_readers::add_waiting_reader(const feed_job_ptr& job) {
                      [this, weak = std::weak_ptr{job}] {
                        const auto late = weak.lock();
                        if (late && !late->is_reading)
-                         answer_reader(late);
+                         respond_to_reader(late);
                      });
 }
 
@@ -255,7 +255,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
   if (goes_on && job->found.more)
     queue_read(job);
   else if (!goes_on || !job->waits)
-    answer_reader(job);
+    respond_to_reader(job);
   else if (job->events_seen != events_)
     wake_readers();
   else if (job->found.error != errc::none // a node did not respond
@@ -266,7 +266,7 @@ void feed_readers::finish_feeds(const feed_job_ptr& job) {
     });
 }
 
-void feed_readers::answer_reader(feed_job_ptr job) {
+void feed_readers::respond_to_reader(feed_job_ptr job) {
   std::erase(waiting_, job);
   auto& [error, more, page] = job->found;
   if (error != errc::none && (job->live.empty() || page.next.empty()))
@@ -291,7 +291,7 @@ void feed_readers::on_event(const delivery& event) {
     if (job->live.size() < job->pager.limit())
       job->live.push_back(*event.outgoing.frame);
     if (!job->is_reading)
-      answer_reader(job);
+      respond_to_reader(job);
   }
   if (std::ranges::none_of(waiting_, &feed_job::wants_live))
     services_.status.feed_awaited &= ~node_status::live_event;

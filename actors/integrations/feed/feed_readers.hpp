@@ -44,7 +44,7 @@ private:
   void start_reads();
   task<> read_feeds(feed_job_ptr job);
   void finish_feeds(const feed_job_ptr& job);
-  void answer_reader(feed_job_ptr job);
+  void respond_to_reader(feed_job_ptr job);
   void wake_readers();
 
   router_actor::pointer self_;

@@ -25,8 +25,8 @@ struct hook_services {
   router_actor router = clients.node_services->actors.router;
   hook_converter converter{router->home_system(),
                            clients.node_services->status};
-  net::quota_table<std::string> refusals{
-    net::quota{.uses = rate::per_minute(limits::hook_refusals_per_minute)}};
+  net::quota_table<std::string> rejections{
+    net::quota{.uses = rate::per_minute(limits::hook_rejections_per_minute)}};
   net::quota_table<std::string> rates{
     net::quota{.uses = rate::per_minute(limits::hook_posts_per_minute)}};
 };
@@ -38,7 +38,7 @@ void count_hook_post(const hook_services& services, errc code) {
   else if (is_server_error(code) || code == errc::overloaded)
     ++counts.failed;
   else
-    ++counts.refused;
+    ++counts.rejected;
 }
 
 /// The actor that handles one incoming webhook request.
@@ -68,18 +68,18 @@ private:
 
   task<> run() {
     const auto result = AWAIT_RESULT(post());
-    const auto answer
+    const auto response
       = result ? *result
-               : account_refusal(code_of(result), text_of(result.error()));
-    count_hook_post(*services_, answer.error);
-    done_(answer);
-    if (answer.error == errc::none || hook_.token.empty())
+               : account_rejection(code_of(result), text_of(result.error()));
+    count_hook_post(*services_, response.error);
+    done_(response);
+    if (response.error == errc::none || hook_.token.empty())
       co_return;
     // Do not record a moderation webhook's reason: it may quote the message,
     // and a purge would not remove that copy.
-    AWAIT(report_refusal(answer.error == errc::refused
-                           ? std::string{describe(answer.error)}
-                           : answer.text));
+    AWAIT(report_rejection(response.error == errc::refused
+                             ? std::string{describe(response.error)}
+                             : response.text));
   }
 
   account_task post() {
@@ -116,14 +116,14 @@ private:
     charge_cost({2 + request_.body.size() / limits::hook_bytes_per_unit, 0});
     auto payload = AWAIT(convert());
     AWAIT(send_messages(std::move(payload)));
-    co_return net::account_answer{};
+    co_return net::account_response{};
   }
 
-  static net::account_answer too_often(std::string_view text,
-                                       std::uint32_t wait_ms) {
-    auto answer = account_refusal(errc::rate_limited, text);
-    answer.retry_after_ms = wait_ms;
-    return answer;
+  static net::account_response too_often(std::string_view text,
+                                         std::uint32_t wait_ms) {
+    auto response = account_rejection(errc::rate_limited, text);
+    response.retry_after_ms = wait_ms;
+    return response;
   }
 
   task<net::hook_payload> convert() {
@@ -169,16 +169,17 @@ private:
 
   /// Reports a rejected post to the operator and the group's admins. Otherwise
   /// an alerting integration could fail unnoticed.
-  task<> report_refusal(std::string reason) {
+  task<> report_rejection(std::string reason) {
     auto& node = *services_->clients.node_services;
     node.events.add(log_level::warning, "hook_refused", {},
                     "incoming webhook " + hook_.id() + ": " + reason);
-    if (services_->refusals.use(hook_.id(), now()) != 0)
+    if (services_->rejections.use(hook_.id(), now()) != 0)
       co_return;
-    AWAIT(ask(self_, services_->router,
-              make_proposal(shard_of(hook_.conv),
-                            note_hook_refusal{hook_.id(), reason, node.now()}),
-              limits::command_timeout));
+    AWAIT(
+      ask(self_, services_->router,
+          make_proposal(shard_of(hook_.conv),
+                        note_hook_rejection{hook_.id(), reason, node.now()}),
+          limits::command_timeout));
   }
 
   // -- quotas of the user who created the webhook -----------------------------
@@ -231,7 +232,7 @@ hook_poster make_hook_poster(connection_services clients) {
   return [services](net::hook_request request, on_posted done) {
     if (!valid_hook_token(request.token)) {
       count_hook_post(*services, errc::conv_not_found);
-      return done(account_refusal(errc::conv_not_found, unknown_hook_text));
+      return done(account_rejection(errc::conv_not_found, unknown_hook_text));
     }
     services->router->home_system().spawn<caf::stateful_actor<hook_post_state>>(
       services, std::move(request), std::move(done));

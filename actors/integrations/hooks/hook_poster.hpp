@@ -6,7 +6,7 @@
 namespace caucus {
 
 /// Receives the error, or errc::none once the message is stored.
-using on_posted = std::function<void(const net::account_answer&)>;
+using on_posted = std::function<void(const net::account_response&)>;
 
 /// Spawns a short-lived actor for each request. Thread safe.
 using hook_poster = std::function<void(net::hook_request, on_posted)>;

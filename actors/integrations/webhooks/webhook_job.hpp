@@ -38,7 +38,7 @@ public:
       after_(progress_.cursor), read_all_ms_(progress_.caught_up_ms) {}
 
   /// Returns the next step. Report its result with `found` or `not_found`
-  /// (read), `answered` (send), or `saved` (save).
+  /// (read), `handle_response` (send), or `saved` (save).
   [[nodiscard]] step next(mono_ms now) {
     if (busy_ || now < due_)
       return step::wait;
@@ -110,26 +110,27 @@ public:
     std::string error{};     // the reason for backing off, if any
   };
 
-  outcome answered(const outbound::answer& answer, mono_ms now,
-                   std::minstd_rand& rng) {
+  outcome handle_response(const outbound::response& response, mono_ms now,
+                          std::minstd_rand& rng) {
     busy_ = false;
     is_fresh_ = false;
-    if (answer.status >= 200 && answer.status < 300) {
+    if (response.status >= 200 && response.status < 300) {
       outcome result{batch_.events, batch_.truncated};
       advance();
       has_lost_ = false;
       unsaved_ = true;
       return result;
     }
-    if (answer.status == 413 && shrink(now))
+    if (response.status == 413 && shrink(now))
       return {};
     // Exclude newer events from the retry, so that it keeps its body and id.
     limit_ = static_cast<std::uint32_t>(batch_.seen);
-    send_error_ = (answer.status == 0 ? answer.text
-                                      : "HTTP " + std::to_string(answer.status))
-                  + " (first event: " + name_of(batch_.first) + ')';
+    send_error_
+      = (response.status == 0 ? response.text
+                              : "HTTP " + std::to_string(response.status))
+        + " (first event: " + name_of(batch_.first) + ')';
     const auto asked
-      = std::min(in_ms(std::chrono::seconds{answer.retry_after_s}),
+      = std::min(in_ms(std::chrono::seconds{response.retry_after_s}),
                  in_ms(limits::webhook_retry_max));
     due_ = now + std::max<mono_ms>(delay_.next(rng).count(), asked);
     return {.error = send_error_};

@@ -40,7 +40,7 @@ std::uint32_t count_old_secrets(const std::string& secrets) {
 constexpr const char* not_here
   = "webhook management is temporarily unavailable";
 
-caf::error refuse(errc code, std::string text) {
+caf::error reject(errc code, std::string text) {
   return caf::make_error(code, std::move(text));
 }
 
@@ -59,7 +59,7 @@ public:
     return {
       [this](const webhook_call& call) { return on_call(call); },
       [this](const leadership& leadership) { follow(leadership); },
-      [this](const push_done& done) { answered(done); },
+      [this](const push_done& done) { handle_response(done); },
       [this](caf::tick_atom) { run_all(); },
     };
   }
@@ -71,7 +71,7 @@ private:
   };
 
   using job_ptr = std::shared_ptr<running_job>;
-  using promise = caf::typed_response_promise<webhook_answer>;
+  using promise = caf::typed_response_promise<webhook_response>;
 
   /// A webhook configuration change requested by an operator or a backend.
   struct change_job {
@@ -98,7 +98,7 @@ private:
     failures_.clear_all();
     update_lag();
     for (auto& [call, caller] : std::exchange(waiting_, {}))
-      caller.deliver(refuse(errc::unavailable, not_here));
+      caller.deliver(reject(errc::unavailable, not_here));
     if (leads_)
       load_webhooks();
   }
@@ -120,7 +120,7 @@ private:
         if (!found.value || !from_bytes(*found.value, value))
           value = {};
         f(std::move(value));
-        answer_next();
+        respond_to_next();
       });
   }
 
@@ -138,9 +138,9 @@ private:
 
   // -- requests ---------------------------------------------------------------
 
-  caf::result<webhook_answer> on_call(const webhook_call& call) {
+  caf::result<webhook_response> on_call(const webhook_call& call) {
     if (!leads_ || waiting_.size() >= limits::webhook_calls_max)
-      return refuse(errc::unavailable, not_here);
+      return reject(errc::unavailable, not_here);
     if (call.op == webhook_op::read_checks && loading_ == 0)
       return list_checks();
     if (call.op == webhook_op::put)
@@ -148,21 +148,21 @@ private:
             call.definition.url,
             deps_.services->settings.get().allows_private_webhooks());
           !valid)
-        return refuse(errc::bad_request, "`url` " + valid.error());
-    const auto caller = self_->make_response_promise<webhook_answer>();
+        return reject(errc::bad_request, "`url` " + valid.error());
+    const auto caller = self_->make_response_promise<webhook_response>();
     waiting_.emplace_back(call, caller);
-    answer_next();
+    respond_to_next();
     return caller;
   }
 
   /// Handles webhook admin requests one at a time, because each change is a
   /// read-modify-write of the stored webhook list.
-  void answer_next() {
+  void respond_to_next() {
     while (loading_ == 0 && !writes_ && !waiting_.empty()) {
       auto [call, caller] = std::move(waiting_.front());
       waiting_.pop_front();
       if (call.op == webhook_op::list)
-        caller.deliver(answer());
+        caller.deliver(make_response());
       else if (call.op == webhook_op::read_checks)
         caller.deliver(list_checks());
       else if (auto why = change(call, caller))
@@ -182,12 +182,12 @@ private:
     const auto found = find_hook(change.all, change.name);
     const bool exists = found != change.all.end();
     if (!exists && call.op != webhook_op::put)
-      return refuse(errc::user_not_found, "there is no webhook " + change.name);
+      return reject(errc::user_not_found, "there is no webhook " + change.name);
     if (call.op == webhook_op::remove) {
       change.all.erase(found);
     } else if (call.op == webhook_op::rewind) {
       if (found->check)
-        return refuse(errc::bad_request,
+        return reject(errc::bad_request,
                       "a moderation webhook does not receive events");
       change.progress = {"@" + std::to_string(call.to_ms), call.to_ms};
     } else if (exists) {
@@ -210,7 +210,7 @@ private:
       encrypt_secrets(change.all);
     if (change.all.size() > limits::webhooks_max
         || to_bytes(change.all).size() > limits::setting_value_bytes_max)
-      return refuse(
+      return reject(
         errc::too_large,
         "too many webhooks, or their combined configuration is too large");
     begin(std::make_shared<change_job>(std::move(change)));
@@ -232,11 +232,11 @@ private:
     auto secrets = decrypt_secret(stored).secret;
     if (call.op == webhook_op::retire) {
       if (secrets.empty())
-        return refuse(errc::conflict, unreadable_secret_text);
+        return reject(errc::conflict, unreadable_secret_text);
       secrets = newest_secret(secrets);
     } else {
       if (count_old_secrets(secrets) >= limits::old_secrets_max)
-        return refuse(
+        return reject(
           errc::too_large,
           "too many old secrets: retire the webhook's old secrets first");
       secrets = outbound::new_webhook_secret() + (secrets.empty() ? "" : " ")
@@ -291,7 +291,7 @@ private:
 
   void finish(change_job& change, errc error) {
     if (change.term != term_) // leadership lost: the outcome is unknown
-      return change.caller.deliver(refuse(errc::timeout, {}));
+      return change.caller.deliver(reject(errc::timeout, {}));
     writes_ = false;
     const bool done = error == errc::none;
     if (done)
@@ -303,11 +303,11 @@ private:
                            : change.before->job.progress());
     if (done)
       change.caller.deliver(
-        answer(change.has_new_secret ? change.name : std::string{}));
+        make_response(change.has_new_secret ? change.name : std::string{}));
     else
-      change.caller.deliver(refuse(error, std::string{describe(error)}));
+      change.caller.deliver(reject(error, std::string{describe(error)}));
     update_lag();
-    answer_next();
+    respond_to_next();
   }
 
   void store(std::string setting, std::string value,
@@ -318,7 +318,8 @@ private:
   }
 
   /// Lists the webhooks. Secrets are omitted, except for the webhook `fresh`.
-  [[nodiscard]] webhook_answer answer(const std::string& fresh = {}) const {
+  [[nodiscard]] webhook_response make_response(const std::string& fresh
+                                               = {}) const {
     auto out = list_checks();
     for (const auto& [name, running] : jobs_)
       out.webhooks.push_back(running->job.status());
@@ -332,8 +333,8 @@ private:
     return out;
   }
 
-  [[nodiscard]] webhook_answer list_checks() const {
-    webhook_answer out;
+  [[nodiscard]] webhook_response list_checks() const {
+    webhook_response out;
     for (const auto& definition : webhooks_)
       if (definition.check)
         out.webhooks.push_back({decrypt_secret(definition)});
@@ -423,14 +424,14 @@ private:
   }
 
   void send(const job_ptr& job) {
-    deps_.sender->send(
-      job->job.request(deps_.services->now()),
-      [number = job->number, me = webhooks_actor{self_}](outbound::answer got) {
-        caf::anon_send(me, push_done{number, std::move(got)});
-      });
+    deps_.sender->send(job->job.request(deps_.services->now()),
+                       [number = job->number,
+                        me = webhooks_actor{self_}](outbound::response got) {
+                         caf::anon_send(me, push_done{number, std::move(got)});
+                       });
   }
 
-  void answered(const push_done& done) {
+  void handle_response(const push_done& done) {
     const auto found = std::ranges::find_if(jobs_, [&done](const auto& entry) {
       return entry.second->number == done.job;
     });
@@ -438,10 +439,11 @@ private:
       return;
     const auto job = found->second;
     auto& counts = deps_.services->metrics.webhooks;
-    const auto outcome = job->job.answered(done.answer, mono_now(self_), rng_);
+    const auto outcome
+      = job->job.handle_response(done.response, mono_now(self_), rng_);
     counts.events += outcome.taken;
     if (outcome.taken == 0)
-      ++(done.answer.status == 0 ? counts.unanswered : counts.refused);
+      ++(done.response.status == 0 ? counts.pending : counts.rejected);
     else
       failures_.clear(found->first);
     if (!outcome.error.empty())

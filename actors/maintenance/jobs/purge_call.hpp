@@ -47,27 +47,27 @@ public:
     return found;
   }
 
-  void heard(node_id node, const node_jobs& answer, mono_ms now) {
+  void heard(node_id node, const node_jobs& response, mono_ms now) {
     const bool is_text_gone
-      = std::ranges::none_of(answer.purges, [this](const auto& replica) {
+      = std::ranges::none_of(response.purges, [this](const auto& replica) {
           const auto entry = entries_.find(replica.shard);
           return entry != entries_.end()
                  && (replica.pending || replica.applied < entry->second);
         });
-    const bool has_files
-      = std::ranges::any_of(answer.released_files, [this](const auto& oldest) {
-          const auto entry = entries_.find(oldest.first);
-          return entry != entries_.end() && oldest.second <= entry->second;
-        });
-    if (has_files && !answer.file_problem.empty())
-      file_problem_ = answer.file_problem;
-    const auto& problem = is_text_gone ? file_problem_ : answer.problem;
-    if (is_text_gone || !answer.problem.empty())
+    const bool has_files = std::ranges::any_of(
+      response.released_files, [this](const auto& oldest) {
+        const auto entry = entries_.find(oldest.first);
+        return entry != entries_.end() && oldest.second <= entry->second;
+      });
+    if (has_files && !response.file_problem.empty())
+      file_problem_ = response.file_problem;
+    const auto& problem = is_text_gone ? file_problem_ : response.problem;
+    if (is_text_gone || !response.problem.empty())
       purging_.erase(node);
     if (purging_.empty() && !purged_at_)
       purged_at_ = now;
     if (is_text_gone && !has_files)
-      nodes_[node] = evaluate_parts(node, answer.parts_unchecked_ms, now);
+      nodes_[node] = evaluate_parts(node, response.parts_unchecked_ms, now);
     else if (problem.empty())
       nodes_[node] = {node, purge_outcome::working};
     else

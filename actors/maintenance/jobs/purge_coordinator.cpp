@@ -118,12 +118,12 @@ private:
     ++call.open_requests;
     self_->request(whom, caf::timespan{limits::command_timeout}, read_jobs{})
       .then(
-        [&call, node, asked_at = mono_now(self_)](const node_jobs& answer) {
+        [&call, node, asked_at = mono_now(self_)](const node_jobs& response) {
           --call.open_requests;
           if (call.progress)
-            call.progress->heard(node, answer, asked_at);
+            call.progress->heard(node, response, asked_at);
           else
-            call.removals.heard(node, answer);
+            call.removals.heard(node, response);
         },
         // Errors are ignored: the next timer tick polls the node again, or
         // finds that it is unreachable.

@@ -28,8 +28,8 @@ public:
     return true;
   }
 
-  void heard(node_id node, const node_jobs& answer) {
-    if (!answer.has_sweeps)
+  void heard(node_id node, const node_jobs& response) {
+    if (!response.has_sweeps)
       return;
     quiet_rounds_ = 0;
     sweeping_.insert(node);

@@ -33,35 +33,35 @@ using connection_actor = caf::typed_actor<
 /// many wrong passwords, or errc::unavailable if the hashing queue is full.
 using accounts_actor = caf::typed_actor<
   // Returns the new user.
-  caf::result<net::account_answer>(register_account),
+  caf::result<net::account_response>(register_account),
   // Logs a user in, and returns a token.
-  caf::result<net::account_answer>(login_account),
+  caf::result<net::account_response>(login_account),
   // Completes an SSO login for the OIDC relying party. Returns a token.
-  caf::result<net::account_answer>(sign_on_account),
+  caf::result<net::account_response>(sign_on_account),
   // Logs a user out. Responds once the token revocation has been sent to the
   // relay actors, which pass it to the user's connections.
-  caf::result<net::account_answer>(logout_account),
+  caf::result<net::account_response>(logout_account),
   // Returns a new token.
-  caf::result<net::account_answer>(refresh_token),
+  caf::result<net::account_response>(refresh_token),
   // Returns the user's login sessions.
-  caf::result<net::account_answer>(list_logins),
+  caf::result<net::account_response>(list_logins),
   // Revokes login sessions. Responds once the revocation has been broadcast.
-  caf::result<net::account_answer>(end_logins),
+  caf::result<net::account_response>(end_logins),
   // Inspects a password reset link and returns its user and creator, or redeems
   // the link and returns a token.
-  caf::result<net::account_answer>(open_reset_link),
+  caf::result<net::account_response>(open_reset_link),
   // Returns who created the invite, and what it grants access to.
-  caf::result<net::account_answer>(open_invite_link),
+  caf::result<net::account_response>(open_invite_link),
   // These return the 2FA state in `second_factor`. A change may also return a
   // token.
-  caf::result<net::account_answer>(read_second_factor),
-  caf::result<net::account_answer>(change_second_factor),
-  caf::result<net::account_answer>(remove_users_second_factor),
+  caf::result<net::account_response>(read_second_factor),
+  caf::result<net::account_response>(change_second_factor),
+  caf::result<net::account_response>(remove_users_second_factor),
   // Returns the operator whom the token belongs to.
-  caf::result<net::account_answer>(identify_operator),
+  caf::result<net::account_response>(identify_operator),
   // Returns a new token. Fails with errc::bad_credentials if the old password
   // is wrong, or errc::conflict if the user's tokens were revoked concurrently.
-  caf::result<net::account_answer>(change_password)>;
+  caf::result<net::account_response>(change_password)>;
 
 /// RELYING PARTY: one per node with `--oidc`. Authenticates SSO logins with the
 /// OIDC provider. Fails with errc::unavailable if the provider does not
@@ -69,7 +69,7 @@ using accounts_actor = caf::typed_actor<
 using relying_party_actor = caf::typed_actor<
   // Runs one step of an SSO login. Returns the provider URL to redirect to or,
   // at the end, a token.
-  caf::result<net::account_answer>(net::sign_on_request),
+  caf::result<net::account_response>(net::sign_on_request),
   // Runs OIDC discovery now. Fails with errc::unavailable and the reason.
   caf::result<void>(caf::get_atom),
   // INTERNAL: an HTTP response from the provider.

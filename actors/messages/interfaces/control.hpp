@@ -20,10 +20,10 @@ using controller_actor = caf::typed_actor<
   caf::result<void>(cluster::activity_sample),
   caf::result<void>(store_token_keys),
   // An admin request, from an operator or forwarded by another node.
-  caf::result<admin_answer>(admin_call),
+  caf::result<admin_response>(admin_call),
   // A request to join the cluster, sent directly or forwarded by a peer. See
   // join_actor for the errors.
-  caf::result<join_answer>(join_request),
+  caf::result<join_response>(join_request),
   // From the router: a peer became reachable or unreachable.
   caf::result<void>(link_changed),
   // Background job progress, to include in the next node_report.
@@ -36,7 +36,7 @@ using join_actor = caf::typed_actor<
   // Admits a node to the cluster. errc::unavailable can be retried. Permanent
   // errors are errc::forbidden (wrong cluster), errc::node_taken (node id in
   // use) and errc::node_removed.
-  caf::result<join_answer>(join_request)>;
+  caf::result<join_response>(join_request)>;
 
 /// REBALANCER: one per node. For each Raft group that this node leads, moves
 /// replicas step by step to the nodes assigned in the cluster map.

@@ -65,14 +65,14 @@ using link_actor = caf::typed_actor<
   // Forwarded to the peer node's router.
   caf::result<void>(leader_change), caf::result<void>(leader_report),
   // Forwarded to the peer node's webhooks actor.
-  caf::result<webhook_answer>(webhook_call),
+  caf::result<webhook_response>(webhook_call),
   // Forwarded to the peer node's rebalancer.
   caf::result<void>(node_fitness),
   // Forwarded to the peer node's cluster controller.
   caf::result<void>(cluster_map), caf::result<void>(node_report),
   caf::result<void>(cluster::activity_sample),
-  caf::result<void>(store_token_keys), caf::result<admin_answer>(admin_call),
-  caf::result<join_answer>(join_request)>;
+  caf::result<void>(store_token_keys), caf::result<admin_response>(admin_call),
+  caf::result<join_response>(join_request)>;
 
 /// The protocol between the two ends of a cluster link; see link_session.hpp.
 using link_peer_actor = caf::typed_actor<
@@ -103,7 +103,7 @@ using link_core_actor = caf::typed_actor<
   // commands for the shard fail with errc::timeout.
   caf::result<void>(shard_moved),
   // INTERNAL: a local actor's response to the peer's request.
-  caf::result<void>(link_answer),
+  caf::result<void>(link_response),
   // INTERNAL: sends the current batch after the mailbox has been drained.
   caf::result<void>(caf::flush_atom),
   // INTERNAL: the next connection attempt is due.
@@ -123,7 +123,7 @@ using gate_actor = caf::typed_actor<
   caf::result<cluster::greeting>(cluster::greeting),
   // Forwarded to the local join_actor. Fails with errc::forbidden if the
   // request is for another cluster.
-  caf::result<join_answer>(join_request)>;
+  caf::result<join_response>(join_request)>;
 
 /// DIALER: connects to other nodes. This blocks, so it has its own thread.
 using dialer_actor = caf::typed_actor<

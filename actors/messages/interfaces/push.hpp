@@ -41,7 +41,7 @@ using webhooks_actor = caf::typed_actor<
   // Manages webhooks. Fails with errc::unavailable if this node is not the
   // leader or another change is in flight, or with errc::user_not_found if the
   // webhook does not exist.
-  caf::result<webhook_answer>(webhook_call),
+  caf::result<webhook_response>(webhook_call),
   // From the outbox worker: this node gained or lost leadership of the metadata
   // Raft group, whose leader delivers the webhooks.
   caf::result<void>(leadership),

@@ -39,7 +39,7 @@ using router_actor = caf::typed_actor<
   caf::result<frame::reply>(list_events),
   // Routed to the node that delivers webhooks: the leader of the Raft group for
   // cluster metadata.
-  caf::result<webhook_answer>(webhook_call),
+  caf::result<webhook_response>(webhook_call),
   // Routed to a disk reader on the node that leads the user's shard.
   caf::result<storage::credentials_row>(read_credentials),
   caf::result<user_logins>(read_user_logins),

@@ -10,11 +10,11 @@ namespace caucus {
 /// The upload and download requests of `net::file_service`, as actor messages.
 struct upload_step {
   part_call call;
-  net::file_service::on_answer done;
+  net::file_service::on_response done;
 };
 struct download_step {
   net::piece_request request;
-  net::file_service::on_answer done;
+  net::file_service::on_response done;
 };
 
 /// TRANSFERS: one per node. Owns partial uploads, and shares the disk, the file

@@ -38,7 +38,7 @@ class router_state {
   }
 
   template <class Query>
-  caf::result<answer_t<router_actor, Query>> scatter(const Query& query) {
+  caf::result<response_t<router_actor, Query>> scatter(const Query& query) {
     return respond_with(self_, ask_leaders(self_, services_->actors, query));
   }
 
@@ -90,7 +90,7 @@ public:
       },
       [this](const list_events& query) { return feed_.read(query); },
       [this](const webhook_call& call) {
-        return forward_to_leader<webhook_answer>(
+        return forward_to_leader<webhook_response>(
           call, control_shard, [this]() -> const webhooks_actor& {
             return services_->actors.webhooks;
           });

@@ -61,14 +61,14 @@ int print_token(const admin_options& options) {
 }
 
 int rotate_token_key(const admin_options& options) {
-  const auto answer
+  const auto response
     = json::parse(ask(options, "POST", "/api/v1/admin/token-key/rotate",
                       {{"now", options.ends_older_keys}}));
   std::cout << "signing key rotated: the old keys "
             << (options.ends_older_keys
                   ? "are revoked\n"
                   : "stay valid until their tokens expire\n");
-  for (const auto& node : answer.at("missing"))
+  for (const auto& node : response.at("missing"))
     std::cout << "node " << node
               << " has not stored the new key, and will receive it when it "
                  "reconnects\n";
@@ -133,15 +133,15 @@ int print_setup_link(const admin_options& options) {
 }
 
 int print_reset_link(const admin_options& options) {
-  const auto answer
+  const auto response
     = json::parse(ask(options, "POST", user_path(options) + "/reset"));
   // Prefer `--url`: behind a reverse proxy, the node may not know its public
   // URL.
   const auto& page = options.url;
   std::cout << (page.empty()
-                  ? answer.at("link").get<std::string>()
+                  ? response.at("link").get<std::string>()
                   : page + (page.ends_with('/') ? "" : "/")
-                      + "#reset=" + answer.at("code").get<std::string>())
+                      + "#reset=" + response.at("code").get<std::string>())
             << std::endl;
   std::cerr << "  send this link to " << options.user
             << ": it can be used once, and expires in 24 hours\n";
@@ -165,10 +165,10 @@ int list_second_factors(const admin_options& options) {
 }
 
 int remove_second_factor(const admin_options& options) {
-  const auto answer = json::parse(
+  const auto response = json::parse(
     ask(options, "DELETE", user_path(options) + "/second-factor"));
   std::cout << options.user
-            << (answer.at("removed").get<bool>()
+            << (response.at("removed").get<bool>()
                   ? " is logged out, and 2FA is now disabled\n"
                   : " does not have 2FA enabled\n");
   return 0;
@@ -176,8 +176,9 @@ int remove_second_factor(const admin_options& options) {
 
 /// Prints the response as JSON, or as text formatted by `show`.
 template <class Show>
-void print(const admin_options& options, const std::string& answer, Show show) {
-  std::cout << (options.json ? answer + '\n' : show(json::parse(answer)))
+void print(const admin_options& options, const std::string& response,
+           Show show) {
+  std::cout << (options.json ? response + '\n' : show(json::parse(response)))
             << std::flush;
 }
 
@@ -200,11 +201,11 @@ std::string change_node(const admin_options& options, const std::string& verb) {
 }
 
 /// Blocks until the node is drained, and prints the progress.
-void wait_for_drain(const admin_options& options, std::string answer) {
+void wait_for_drain(const admin_options& options, std::string response) {
   const auto name = "node " + std::to_string(options.node);
   std::string said;
-  for (;; answer = ask(options, "GET", cluster_path)) {
-    const auto all = json::parse(answer).at("nodes");
+  for (;; response = ask(options, "GET", cluster_path)) {
+    const auto all = json::parse(response).at("nodes");
     const auto node
       = std::find_if(all.begin(), all.end(), [&options](const auto& each) {
           return each.at("node") == options.node;
@@ -226,9 +227,9 @@ void wait_for_drain(const admin_options& options, std::string answer) {
 }
 
 int drain(const admin_options& options) {
-  auto answer = change_node(options, "drain");
+  auto response = change_node(options, "drain");
   if (options.wait)
-    wait_for_drain(options, std::move(answer));
+    wait_for_drain(options, std::move(response));
   std::cout << "node " << options.node
             << (options.wait
                   ? " is drained; to remove it, run `caucus admin remove "
@@ -284,21 +285,21 @@ void check_name(const std::string& key) {
 
 int add_key(const admin_options& options) {
   check_name(options.name);
-  const auto answer = ask(options, "POST", keys_path,
-                          {{"name", options.name},
-                           {"role", options.role},
-                           {"expires_s", read_life(options.life).count()}});
-  std::cout << json::parse(answer).at("key").get<std::string>() << std::endl;
+  const auto response = ask(options, "POST", keys_path,
+                            {{"name", options.name},
+                             {"role", options.role},
+                             {"expires_s", read_life(options.life).count()}});
+  std::cout << json::parse(response).at("key").get<std::string>() << std::endl;
   std::cerr << "  save this API key: it cannot be shown again\n";
   return 0;
 }
 
 int rotate_key(const admin_options& options) {
   check_name(options.name);
-  const auto answer = ask(
+  const auto response = ask(
     options, "POST", std::string{keys_path} + '/' + options.name + "/rotate",
     {{"expires_s", read_life(options.life).count()}});
-  std::cout << json::parse(answer).at("key").get<std::string>() << std::endl;
+  std::cout << json::parse(response).at("key").get<std::string>() << std::endl;
   std::cerr << "  switch your API client to this key, then run `caucus admin "
                "key retire "
             << options.name << "`\n";
@@ -334,9 +335,9 @@ bool print_trace(const admin_options& options, std::string_view method,
   bool has_found = false;
   std::string after;
   do {
-    const auto answer = ask(options, method, path + "?after=" + after);
-    const auto page = json::parse(answer);
-    print(options, answer, lines_of_trace);
+    const auto response = ask(options, method, path + "?after=" + after);
+    const auto page = json::parse(response);
+    print(options, response, lines_of_trace);
     has_found = has_found || !lines_of_trace(page).empty();
     after = page.value("next", "");
   } while (!after.empty());
@@ -382,10 +383,10 @@ int add_webhook(const admin_options& options) {
     definition["check"]["on_failure"] = options.on_failure;
   if (options.timeout_ms != 0)
     definition["check"]["timeout_ms"] = options.timeout_ms;
-  const auto answer
+  const auto response
     = json::parse(ask(options, "PUT", path_of_webhook(options), definition));
   std::cerr << "  webhook " << options.name << " is set up\n";
-  for (const auto& webhook : answer.at("webhooks"))
+  for (const auto& webhook : response.at("webhooks"))
     if (const auto secret = webhook.value("secret", ""); !secret.empty()) {
       std::cout << secret << std::endl;
       std::cerr << "  save this signing secret: it cannot be shown again\n";
@@ -397,9 +398,9 @@ int add_webhook(const admin_options& options) {
 }
 
 int rotate_webhook(const admin_options& options) {
-  const auto answer
+  const auto response
     = json::parse(ask(options, "POST", path_of_webhook(options) + "/rotate"));
-  for (const auto& webhook : answer.at("webhooks"))
+  for (const auto& webhook : response.at("webhooks"))
     std::cout << webhook.value("secret", "");
   std::cout << std::endl;
   std::cerr << "  switch the endpoint to this secret, then run `caucus admin "
@@ -415,8 +416,8 @@ int retire_webhook(const admin_options& options) {
 }
 
 int list_webhooks(const admin_options& options) {
-  print(options, ask(options, "GET", webhooks_path), [](const json& answer) {
-    return lines_of_webhooks(answer, node::now_ms());
+  print(options, ask(options, "GET", webhooks_path), [](const json& response) {
+    return lines_of_webhooks(response, node::now_ms());
   });
   return 0;
 }
@@ -443,10 +444,10 @@ int backup(const admin_options& options) {
     request["dir"] = options.dir;
   else if (!options.dir.empty())
     throw wrong_options{"--dir must be an absolute path on the node's machine"};
-  const auto answer = ask(options, "POST", "/api/v1/admin/backup", request,
-                          backup_time, seconds{0});
-  print(options, answer, lines_of_backup);
-  return json::parse(answer).contains("problem") ? 3 : 0;
+  const auto response = ask(options, "POST", "/api/v1/admin/backup", request,
+                            backup_time, seconds{0});
+  print(options, response, lines_of_backup);
+  return json::parse(response).contains("problem") ? 3 : 0;
 }
 
 int restore(const admin_options& options) {
@@ -476,7 +477,8 @@ void wait_for_file_store(const admin_options& options) {
   const auto has_problem = [](const json& node) {
     return node.at("up").get<bool>() && node.contains("files_problem");
   };
-  for (auto polls = limits::store_answer_time / limits::admin_poll;; --polls) {
+  for (auto polls = limits::store_response_timeout / limits::admin_poll;;
+       --polls) {
     const auto cluster = json::parse(ask(options, "GET", cluster_path));
     const auto& nodes = cluster.at("nodes");
     if (std::none_of(nodes.begin(), nodes.end(), has_problem))
@@ -498,7 +500,7 @@ int move_files_to_store(const admin_options& options) {
     request.update({{"key_id", key.key_id}, {"secret", key.secret}});
   auto cluster
     = json::parse(ask(options, "POST", "/api/v1/admin/files/move", request,
-                      limits::store_answer_time + seconds{15}));
+                      limits::store_response_timeout + seconds{15}));
   for (std::string said;
        options.wait && cluster.at("files").at("stores").size() > 1;) {
     // On the first pass, omit the nodes' file store errors, because they date
@@ -525,13 +527,13 @@ int purge(const admin_options& options) {
   std::cerr << "  purging deleted text on all nodes; `caucus admin status` "
                "shows the progress"
             << std::endl;
-  const auto answer
+  const auto response
     = ask(options, "POST", "/api/v1/admin/purge", {}, purge_time);
-  print(options, answer, lines_of_purge);
+  print(options, response, lines_of_purge);
   std::cerr
     << "  not purged: backups, and the disks of nodes that were removed "
        "or replaced\n";
-  return exit_code_of_purge(json::parse(answer));
+  return exit_code_of_purge(json::parse(response));
 }
 
 // -- command-line options -----------------------------------------------------

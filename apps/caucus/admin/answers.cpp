@@ -179,32 +179,33 @@ std::string lines_of_health(const json& cluster) {
   return out;
 }
 
-std::string line_of_stop_check(const json& answer, const std::string& subject) {
-  if (answer.at("may_stop") == true)
+std::string line_of_stop_check(const json& response,
+                               const std::string& subject) {
+  if (response.at("may_stop") == true)
     return "yes: " + subject + " may be stopped now\n";
-  return "no: " + joined_phrases(answer.at("obstacles").get<row>()) + '\n';
+  return "no: " + joined_phrases(response.at("obstacles").get<row>()) + '\n';
 }
 
-std::string lines_of_delivery(const json& answer) {
-  auto out = field_text(answer, "conv") + " seq " + field_text(answer, "seq")
-             + ": "
-             + (answer.at("state") == "no_message"
+std::string lines_of_delivery(const json& response) {
+  auto out = field_text(response, "conv") + " seq "
+             + field_text(response, "seq") + ": "
+             + (response.at("state") == "no_message"
                   ? "a system message, or an update to a message"
-                  : field_words(answer, "state"));
-  if (answer.contains("from"))
-    out += ", from " + field_text(answer, "from") + " at "
-           + timestamp_text(answer);
+                  : field_words(response, "state"));
+  if (response.contains("from"))
+    out += ", from " + field_text(response, "from") + " at "
+           + timestamp_text(response);
   row replicas;
-  for (const auto& replica : answer.at("replicas"))
+  for (const auto& replica : response.at("replicas"))
     replicas.push_back("node " + field_text(replica, "node") + ' '
-                       + (replica.at("node") == answer.at("leader")
+                       + (replica.at("node") == response.at("leader")
                             ? "leads"
                             : "is " + field_words(replica, "state")));
-  out += "\nin shard " + field_text(answer, "shard") + ": "
+  out += "\nin shard " + field_text(response, "shard") + ": "
          + joined_phrases(replicas) + '\n';
   std::vector<row> rows{
     {"MEMBER", "DELIVERED", "READ", "ATTENTION", "PUSH", "NOTES"}};
-  for (const auto& member : answer.at("members"))
+  for (const auto& member : response.at("members"))
     rows.push_back({field_text(member, "user"),
                     member.at("delivered") == true ? "yes" : "no",
                     member.at("read") == true ? "yes" : "no",
@@ -267,7 +268,7 @@ std::string table_of_nodes(const json& cluster) {
          + line_of_last_backup(cluster) + lines_of_jobs(cluster);
 }
 
-std::string table_of_settings(const json& answer) {
+std::string table_of_settings(const json& response) {
   std::vector<row> rows{{"NAME", "SOURCE", "VALUE"}};
   std::string notes;
   const auto value_of = [](const json& item) {
@@ -275,7 +276,7 @@ std::string table_of_settings(const json& answer) {
     std::ranges::replace(value, '\n', ' ');
     return value;
   };
-  for (const auto& item : answer.at("settings")) {
+  for (const auto& item : response.at("settings")) {
     const auto name = field_text(item, "name");
     rows.push_back({name, field_text(item, "source"), value_of(item)});
     for (const auto& option : item.at("options"))
@@ -289,14 +290,14 @@ std::string table_of_settings(const json& answer) {
   return aligned(rows) + (notes.empty() ? "" : '\n' + notes);
 }
 
-std::string table_of_keys(const json& answer) {
+std::string table_of_keys(const json& response) {
   std::vector<row> rows{{"NAME", "ROLE", "CREATED", "EXPIRES", "LAST USED"}};
-  for (const auto& key : answer.at("keys"))
+  for (const auto& key : response.at("keys"))
     rows.push_back({field_text(key, "name"), field_text(key, "role"),
                     field_time(key, "created"), field_time(key, "expires"),
                     field_time(key, "used")});
   auto out = aligned(rows);
-  for (const auto& key : answer.at("keys"))
+  for (const auto& key : response.at("keys"))
     if (key.contains("old_secrets"))
       out += field_text(key, "name") + " has old secrets to retire\n";
   return out;
@@ -321,9 +322,9 @@ std::string lines_of_trace(const json& page) {
   return out;
 }
 
-std::string lines_of_webhooks(const json& answer, unix_ms now) {
+std::string lines_of_webhooks(const json& response, unix_ms now) {
   std::string out;
-  for (const auto& webhook : answer.at("webhooks")) {
+  for (const auto& webhook : response.at("webhooks")) {
     // Clamp the delay at 0, because the node's clock may be ahead of ours.
     const auto late_s
       = std::max<unix_ms>(now - webhook.value("caught_up", unix_ms{0}), 0)
@@ -362,25 +363,26 @@ bool drained(const json& node) {
          && node.at("placed") == 0;
 }
 
-std::string lines_of_backup(const json& answer) {
-  auto out = "backup " + field_text(answer, "name") + " is in "
-             + field_text(answer, "to") + ", "
-             + field_text(answer, "sent_bytes") + " new bytes\n";
-  if (answer.at("complete").get<bool>())
+std::string lines_of_backup(const json& response) {
+  auto out = "backup " + field_text(response, "name") + " is in "
+             + field_text(response, "to") + ", "
+             + field_text(response, "sent_bytes") + " new bytes\n";
+  if (response.at("complete").get<bool>())
     out += "complete: contains everything that was acknowledged before the "
            "backup\n";
-  return answer.contains("problem") ? out + field_text(answer, "problem") + '\n'
-                                    : out;
+  return response.contains("problem")
+           ? out + field_text(response, "problem") + '\n'
+           : out;
 }
 
-std::string lines_of_purge(const json& answer) {
+std::string lines_of_purge(const json& response) {
   std::string out;
-  for (const auto& node : answer.at("nodes"))
+  for (const auto& node : response.at("nodes"))
     out += "node " + field_text(node, "node") + ": " + purge_text(node) + '\n';
-  if (const auto& missing = answer.at("missing"); !missing.empty())
+  if (const auto& missing = response.at("missing"); !missing.empty())
     return out + "INCOMPLETE: these shards have no writable leader: "
            + joined_shards(missing) + '\n';
-  switch (exit_code_of_purge(answer)) {
+  switch (exit_code_of_purge(response)) {
     case 0:
       return out
              + "complete: no node has text that was deleted before the purge\n";
@@ -389,14 +391,14 @@ std::string lines_of_purge(const json& answer) {
   }
 }
 
-int exit_code_of_purge(const json& answer) {
+int exit_code_of_purge(const json& response) {
   bool is_anyone_away = false;
-  for (const auto& node : answer.at("nodes"))
+  for (const auto& node : response.at("nodes"))
     if (node.at("state") == "away")
       is_anyone_away = true;
     else if (node.at("state") != "done")
       return 1;
-  if (!answer.at("missing").empty())
+  if (!response.at("missing").empty())
     return 1;
   return is_anyone_away ? 3 : 0;
 }

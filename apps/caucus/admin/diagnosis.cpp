@@ -24,17 +24,17 @@ using nlohmann::json;
 constexpr std::chrono::seconds status_retry_time{7};
 /// Extra time for the response to the last status retry. The total stays below
 /// the 10 s timeout of monitoring systems.
-constexpr std::chrono::seconds status_answer_time{2};
+constexpr std::chrono::seconds status_response_timeout{2};
 
 /// Prints the error to stdout, whose first line monitoring systems display.
 int print_missing_status(const admin_options& options, bool is_critical,
                          const std::string& problem) {
-  const json answer{{"health", is_critical ? "critical" : "unknown"},
-                    {"problems", json::array({problem})}};
-  std::cout << (options.json
-                  ? answer.dump(-1, ' ', false, json::error_handler_t::replace)
-                      + '\n'
-                  : lines_of_health(answer));
+  const json response{{"health", is_critical ? "critical" : "unknown"},
+                      {"problems", json::array({problem})}};
+  std::cout << (options.json ? response.dump(-1, ' ', false,
+                                             json::error_handler_t::replace)
+                                 + '\n'
+                             : lines_of_health(response));
   return is_critical ? monitor_critical : monitor_unknown;
 }
 
@@ -48,8 +48,8 @@ std::string ask_status(const admin_options& options) {
       = std::chrono::round<std::chrono::seconds>(until - steady_clock::now());
     try {
       text = ask(options, "GET", "/api/v1/admin/cluster", json{},
-                 admin_request_time, left, until + status_answer_time);
-    } catch (const unanswered_request&) {
+                 admin_request_time, left, until + status_response_timeout);
+    } catch (const no_response_error&) {
       if (text.empty())
         throw;
       return text; // use the previous status, which explains the outage
@@ -68,7 +68,7 @@ json ask_stop_check(const admin_options& options) {
     path += "?node=" + std::to_string(options.node_to_stop);
   try {
     return json::parse(ask(options, "GET", path));
-  } catch (const unanswered_request& why) {
+  } catch (const no_response_error& why) {
     return {{"may_stop", false}, {"obstacles", json::array({why.what()})}};
   }
 }
@@ -93,15 +93,15 @@ int print_status(const admin_options& options) {
       // rather than CRITICAL.
       (void)authority_of(options.data);
     const auto text = ask_status(options);
-    const auto answer = json::parse(text);
-    const auto health = answer.at("health").get<std::string>();
+    const auto response = json::parse(text);
+    const auto health = response.at("health").get<std::string>();
     std::cout << (options.json
                     ? text + '\n'
-                    : lines_of_health(answer) + table_of_nodes(answer));
+                    : lines_of_health(response) + table_of_nodes(response));
     if (health == "ok")
       return monitor_ok;
     return health == "warning" ? monitor_warning : monitor_critical;
-  } catch (const unanswered_request& why) {
+  } catch (const no_response_error& why) {
     return print_missing_status(options, true, why.what());
   } catch (const json::exception&) {
     return print_missing_status(options, false, "this is not a Caucus node");
@@ -117,11 +117,11 @@ int check_upgrade(const admin_options& options) {
                          ? std::string{"the next node"}
                          : "node " + std::to_string(options.node_to_stop);
   for (std::string said;; std::this_thread::sleep_for(limits::admin_poll)) {
-    const auto answer = ask_stop_check(options);
-    const bool may_stop = answer.at("may_stop") == true;
-    const auto line = line_of_stop_check(answer, subject);
+    const auto response = ask_stop_check(options);
+    const bool may_stop = response.at("may_stop") == true;
+    const auto line = line_of_stop_check(response, subject);
     if (may_stop || steady_clock::now() >= until) {
-      std::cout << (options.json ? answer.dump() + '\n' : line);
+      std::cout << (options.json ? response.dump() + '\n' : line);
       return may_stop ? 0 : 1;
     }
     if (std::exchange(said, line) != line)

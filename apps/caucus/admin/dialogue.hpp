@@ -18,9 +18,9 @@ inline void confirm_on_terminal() {
   if (::isatty(STDIN_FILENO) == 0)
     throw std::runtime_error{"nothing was changed; to continue, add --yes"};
   std::cerr << "Continue? [y/N] " << std::flush;
-  std::string answer;
-  std::getline(std::cin, answer);
-  if (answer != "y" && answer != "yes")
+  std::string response;
+  std::getline(std::cin, response);
+  if (response != "y" && response != "yes")
     throw std::runtime_error{"nothing was changed"};
 }
 

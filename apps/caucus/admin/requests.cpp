@@ -39,7 +39,7 @@ http_reply send_to_node(http_client& node, std::string_view method,
     return node.send(method, path,
                      body.is_null() ? std::string{} : body.dump());
   } catch (const std::runtime_error& why) {
-    throw unanswered_request{why.what()};
+    throw no_response_error{why.what()};
   }
 }
 
@@ -81,7 +81,7 @@ target node_to_ask(const admin_options& options) {
     const auto found = node::find_address(options.data);
     auto where = found ? parse_target(*found) : std::nullopt;
     if (!where)
-      throw unanswered_request{
+      throw no_response_error{
         found.error_or("the node's URL is malformed")
         + ": start it, or pass the URL of another node with --url"};
     where->own = true;
@@ -98,8 +98,9 @@ target node_to_ask(const admin_options& options) {
 }
 
 std::string ask(const admin_options& options, std::string_view method,
-                const std::string& path, const json& body, seconds answer_time,
-                seconds retry_time, steady_clock::time_point deadline) {
+                const std::string& path, const json& body,
+                seconds response_timeout, seconds retry_time,
+                steady_clock::time_point deadline) {
   const auto where = node_to_ask(options);
   const auto until = steady_clock::now() + retry_time;
   for (;;) {
@@ -109,7 +110,7 @@ std::string ask(const admin_options& options, std::string_view method,
         : has_no_key         ? "none"
                      : make_token(options.data, limits::admin_token_default);
     http_client node{where,
-                     std::min(steady_clock::now() + answer_time, deadline),
+                     std::min(steady_clock::now() + response_timeout, deadline),
                      token, options.ca_file};
     auto reply = send_to_node(node, method, path, body);
     if (reply.status == 200)
@@ -125,12 +126,12 @@ std::string ask(const admin_options& options, std::string_view method,
         "the node rejected the token: it belongs to another cluster, or it has "
         "expired. Check --url and --data"};
     if (reply.status < 500)
-      throw refused_request{reply};
+      throw rejected_request{reply};
     const bool may_retry
       = reply.status == 503
         || (reply.status == 504 && is_safe_to_repeat(method, path));
     if (!may_retry || steady_clock::now() + limits::admin_poll > until)
-      throw unanswered_request{reply.problem()};
+      throw no_response_error{reply.problem()};
     std::this_thread::sleep_for(limits::admin_poll);
   }
 }

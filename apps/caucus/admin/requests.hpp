@@ -24,13 +24,13 @@ inline constexpr std::chrono::seconds admin_request_time
 inline constexpr std::chrono::seconds admin_retry_time{20};
 
 /// The node is unreachable, or its cluster does not respond.
-struct unanswered_request : std::runtime_error {
+struct no_response_error : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 /// The node returned a 4xx status.
-struct refused_request : std::runtime_error {
-  explicit refused_request(const http_reply& reply)
+struct rejected_request : std::runtime_error {
+  explicit rejected_request(const http_reply& reply)
     : runtime_error(reply.problem()), body(reply.body) {}
 
   std::string body;
@@ -56,11 +56,11 @@ target node_to_ask(const admin_options& options);
 
 /// Sends a request and returns the response body. A 503 means that the request
 /// had no effect, so it is retried for up to `retry_time`. After a 504, only
-/// idempotent requests are retried. Each attempt times out after `answer_time`,
-/// or at `deadline` if that is earlier.
+/// idempotent requests are retried. Each attempt times out after
+/// `response_timeout`, or at `deadline` if that is earlier.
 std::string ask(const admin_options& options, std::string_view method,
                 const std::string& path, const nlohmann::json& body,
-                std::chrono::seconds answer_time = admin_request_time,
+                std::chrono::seconds response_timeout = admin_request_time,
                 std::chrono::seconds retry_time = admin_retry_time,
                 http_client::clock::time_point deadline
                 = http_client::clock::time_point::max());

@@ -28,8 +28,8 @@ std::string put_setting(const admin_options& options,
   const auto path = settings_path + '/' + declared.name;
   try {
     return ask(options, "PUT", path, body);
-  } catch (const refused_request& refusal) {
-    const auto problem = nlohmann::json::parse(refusal.body, nullptr, false);
+  } catch (const rejected_request& rejection) {
+    const auto problem = nlohmann::json::parse(rejection.body, nullptr, false);
     if (!problem.is_object() || problem.value("code", "") != "conflict")
       throw;
     std::cerr << problem.at("detail").get<std::string>() << '\n';
@@ -48,13 +48,13 @@ int manage_settings(const admin_options& options) {
     throw wrong_options{options.name + ": "
                         + node::describe_unknown_setting(options.name)};
   const bool changes = declared != nullptr && !options.values.empty();
-  const auto answer
+  const auto response
     = nlohmann::json::parse(changes ? put_setting(options, *declared)
                                     : ask(options, "GET", settings_path));
   if (declared == nullptr)
-    std::cout << (options.json ? answer.dump() + '\n'
-                               : table_of_settings(answer));
-  for (const auto& item : answer.at("settings")) {
+    std::cout << (options.json ? response.dump() + '\n'
+                               : table_of_settings(response));
+  for (const auto& item : response.at("settings")) {
     if (item.at("name") != options.name)
       continue;
     const std::string value = item.at("value");

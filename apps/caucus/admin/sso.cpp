@@ -56,7 +56,7 @@ nlohmann::json ask_about_link(const admin_options& options, const char* verb,
     try {
       return nlohmann::json::parse(
         ask(options, "POST", user_path(options) + "/sso/" + verb, request));
-    } catch (const refused_request& why) {
+    } catch (const rejected_request& why) {
       if (why.body.find("\"rate_limited\"") == std::string::npos)
         throw;
       std::this_thread::sleep_for(limits::admin_poll);
@@ -72,11 +72,11 @@ void link_one_account(const admin_options& options) {
     request["issuer"] = options.issuer;
   if (!options.from_user.empty())
     request["from"] = options.from_user;
-  const auto answer = ask_about_link(options, "link", request);
+  const auto response = ask_about_link(options, "link", request);
   std::cout << options.user
-            << (answer.at("changed").get<bool>() ? " is linked and logged out"
-                                                 : " is already linked");
-  if (const auto other = answer.value("disabled", ""); !other.empty())
+            << (response.at("changed").get<bool>() ? " is linked and logged out"
+                                                   : " is already linked");
+  if (const auto other = response.value("disabled", ""); !other.empty())
     std::cout << "; " << other << " is disabled";
   std::cout << std::endl;
 }
@@ -89,7 +89,7 @@ int link_listed_accounts(admin_options options) {
     options.subject = subject;
     try {
       link_one_account(options);
-    } catch (const refused_request& why) {
+    } catch (const rejected_request& why) {
       ++rejected;
       std::cerr << user << " is not linked: " << why.what() << '\n';
     }
@@ -112,11 +112,12 @@ int link_sso(const admin_options& options) {
 }
 
 int unlink_sso(const admin_options& options) {
-  const auto answer = ask_about_link(
+  const auto response = ask_about_link(
     options, "unlink", {{"remove_password", options.removes_password}});
   std::cout << options.user
-            << (answer.at("changed").get<bool>() ? " is unlinked and logged out"
-                                                 : " is not linked")
+            << (response.at("changed").get<bool>()
+                  ? " is unlinked and logged out"
+                  : " is not linked")
             << std::endl;
   std::cerr << "  to restore access, run `caucus admin sso link`, `caucus "
                "admin invite` or `caucus admin reset-link`\n";

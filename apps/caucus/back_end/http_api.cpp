@@ -28,7 +28,7 @@ constexpr seconds pause_between_tries{1};
 constexpr std::size_t file_chunk_bytes = 1 << 20;
 
 /// The API key is invalid. This must abort the run, so it does not derive from
-/// `node_refusal`, which callers only log.
+/// `node_rejection`, which callers only log.
 struct unknown_key : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -39,7 +39,7 @@ auto retry_through_outage(Attempt attempt) {
   for (;; std::this_thread::sleep_for(pause_between_tries)) {
     try {
       return attempt();
-    } catch (const node_refusal&) {
+    } catch (const node_rejection&) {
       throw;
     } catch (const unknown_key&) {
       throw;
@@ -66,7 +66,7 @@ http_reply require_success(http_reply reply) {
     throw std::runtime_error{reply.problem()};
   if (reply.status == 400 || reply.status == 413 || reply.status == 415)
     throw bad_record{reply.problem()};
-  throw node_refusal{reply.problem()};
+  throw node_rejection{reply.problem()};
 }
 
 class http_api {
@@ -78,9 +78,9 @@ public:
   std::string run(const std::string& commands) {
     http_.set_deadline(steady_clock::now() + api_response_timeout);
     auto reply = require_success(http_.post("/api/v1/commands", commands));
-    for (const auto answer : json_view::parse(reply.body))
-      if (answer["err"]["retry"].is_true())
-        throw std::runtime_error{answer["err"]["text"].text()};
+    for (const auto response : json_view::parse(reply.body))
+      if (response["err"]["retry"].is_true())
+        throw std::runtime_error{response["err"]["text"].text()};
     return std::move(reply.body);
   }
 

@@ -9,13 +9,13 @@
 namespace caucus::cli {
 
 /// The node rejected the request, and a retry would not help.
-struct node_refusal : std::runtime_error {
+struct node_rejection : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 /// The request itself is invalid, so other requests may still succeed.
-struct bad_record : node_refusal {
-  using node_refusal::node_refusal;
+struct bad_record : node_rejection {
+  using node_rejection::node_rejection;
 };
 
 struct upload_details {
@@ -25,8 +25,8 @@ struct upload_details {
   std::string user{};
 };
 
-/// All functions block. They throw `node_refusal`, or std::runtime_error if the
-/// node stays unavailable, with a user-facing message.
+/// All functions block. They throw `node_rejection`, or std::runtime_error if
+/// the node stays unavailable, with a user-facing message.
 struct node_api {
   /// Runs a JSON array of commands. Returns the array of responses.
   std::function<std::string(const std::string& commands)> run{};

@@ -21,17 +21,17 @@ json_object& json_object::copy(json_view from,
   return *this;
 }
 
-node_answer call_node(const node_api& node, const json_object& command,
-                      std::string_view allowed_error) {
+node_response call_node(const node_api& node, const json_object& command,
+                        std::string_view allowed_error) {
   const auto reply = node.run('[' + command.text() + ']');
-  const auto answers = json_view::parse(reply);
-  if (answers.count() != 1)
+  const auto responses = json_view::parse(reply);
+  if (responses.count() != 1)
     throw std::runtime_error{"the node did not respond to a command"};
-  const auto answer = *answers.begin();
-  if (const auto error = answer["err"];
+  const auto response = *responses.begin();
+  if (const auto error = response["err"];
       !error.is_null() && error["code"].text() != allowed_error)
-    throw node_refusal{error["text"].text()};
-  return {std::string{answer.raw()}};
+    throw node_rejection{error["text"].text()};
+  return {std::string{response.raw()}};
 }
 
 bool is_recreated(const node_api& node, const std::string& conv) {
@@ -43,8 +43,8 @@ bool is_recreated(const node_api& node, const std::string& conv) {
 void read_all_rows(const node_api& node, const json_object& command,
                    std::string_view list, const row_sink& take) {
   for (auto next = command;;) {
-    const auto answer = call_node(node, next);
-    const auto page = answer.ok();
+    const auto response = call_node(node, next);
+    const auto page = response.ok();
     for (const auto row : page[list])
       take(row);
     if (page["next"].is_null())
@@ -56,13 +56,13 @@ void read_all_rows(const node_api& node, const json_object& command,
 std::uint64_t read_all_entries(const node_api& node, const std::string& conv,
                                std::uint64_t after, const row_sink& take) {
   for (bool more = true; more;) {
-    const auto answer
+    const auto response
       = call_node(node, make_op("msg.history")
                           .set("conv", conv)
                           .set("after", after)
                           .set("limit", limits::history_page_max)
                           .set("linearizable", true));
-    const auto page = answer.ok();
+    const auto page = response.ok();
     for (const auto entry : page["messages"])
       take(entry);
     after = page["to_seq"].number().value_or(0);

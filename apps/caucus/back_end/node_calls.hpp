@@ -8,7 +8,7 @@
 namespace caucus::cli {
 
 /// The response to one command. It must outlive the views that it returns.
-struct node_answer {
+struct node_response {
   std::string json;
 
   [[nodiscard]] json_view ok() const { return json_view::parse(json)["ok"]; }
@@ -46,9 +46,9 @@ private:
 
 using row_sink = std::function<void(json_view)>;
 
-/// Throws `node_refusal` for every error code but `allowed_error`.
-node_answer call_node(const node_api& node, const json_object& command,
-                      std::string_view allowed_error = {});
+/// Throws `node_rejection` for every error code but `allowed_error`.
+node_response call_node(const node_api& node, const json_object& command,
+                        std::string_view allowed_error = {});
 
 /// Whether the conversation reuses the id of a deleted one.
 bool is_recreated(const node_api& node, const std::string& conv);

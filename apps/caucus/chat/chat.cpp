@@ -76,10 +76,10 @@ struct missing_otp : std::runtime_error {
 json post_json(http_client& client, const char* path, const json& body,
                unsigned wanted) {
   const auto reply = client.post(path, body.dump());
-  auto answer = json::parse(reply.body, nullptr, false);
-  if (reply.status == wanted && answer.is_object())
-    return answer;
-  const auto code = answer.is_object() ? answer["code"] : json{};
+  auto response = json::parse(reply.body, nullptr, false);
+  if (reply.status == wanted && response.is_object())
+    return response;
+  const auto code = response.is_object() ? response["code"] : json{};
   if (code == "otp_required")
     throw missing_otp{};
   if (code == "second_factor_required")
@@ -100,8 +100,8 @@ std::string log_in_at(const target& where, const options& flags,
     (void)post_json(client, "/api/v1/register", who, 201);
   if (!flags.otp.empty())
     who["otp"] = flags.otp;
-  const auto answer = post_json(client, "/api/v1/login", who, 200);
-  return answer.value("token", "");
+  const auto response = post_json(client, "/api/v1/login", who, 200);
+  return response.value("token", "");
 }
 
 std::string token_in(const std::string& file) {
@@ -160,8 +160,8 @@ std::string log_in(const options& flags, const std::string& password) {
       return log_in_at(parse_target(url).value(), flags, password);
     } catch (const missing_otp&) {
       throw;
-    } catch (const std::domain_error& refused) {
-      throw std::runtime_error{refused.what()};
+    } catch (const std::domain_error& rejected) {
+      throw std::runtime_error{rejected.what()};
     } catch (const std::runtime_error& unreachable) {
       why = unreachable.what();
     }
@@ -294,7 +294,7 @@ public:
       problems.push_back("! not sent: " + safe_text(one.text));
     if (screen_ == nullptr && lines_.next() && !presenter_.quits())
       problems.emplace_back("! some input was not processed");
-    if (const auto count = presenter_.refused_messages();
+    if (const auto count = presenter_.rejected_messages();
         screen_ == nullptr && count > 0)
       problems.push_back("! rejected messages and unknown commands: "
                          + std::to_string(count));

@@ -124,14 +124,14 @@ void client::on_open(clock::time_point now) {
                {"token", options_.token},
                {"device", "terminal"},
                {"agent", "caucus chat"}},
-              [this](const packet& answer) { on_hello(answer); });
+              [this](const packet& response) { on_hello(response); });
 }
 
-void client::on_hello(const packet& answer) {
+void client::on_hello(const packet& response) {
   if (state_ != client_state::connecting)
     return;
-  if (answer.refused) {
-    const auto& [code, text, retry, delay] = *answer.refused;
+  if (response.rejected) {
+    const auto& [code, text, retry, delay] = *response.rejected;
     if (code == "bad_token" || code == "token_expired") {
       give_up(code == "token_expired" ? "the session has expired"
                                       : "the node rejected the token");
@@ -141,8 +141,8 @@ void client::on_hello(const packet& answer) {
       return lose("server error: " + code);
     return give_up("server error: " + code + ' ' + text);
   }
-  options_.user = answer.user;
-  shows_names_ = !options_.shows_ids && !answer.directory.empty();
+  options_.user = response.user;
+  shows_names_ = !options_.shows_ids && !response.directory.empty();
   registry_.names.mark_outdated();
   set_state(client_state::catching_up);
   catch_up_at_.reset();
@@ -180,8 +180,8 @@ void client::check_idleness() {
 void client::report_activity() {
   if (is_active_)
     ask({{"op", "session.set"}, {"active", *is_active_}},
-        [this](const packet& answer) {
-          if (answer.refused && answer.refused->retry && connected())
+        [this](const packet& response) {
+          if (response.rejected && response.rejected->retry && connected())
             later(1s, [this] { report_activity(); });
         });
 }
@@ -195,7 +195,7 @@ void client::on_frame(std::string_view text, clock::time_point now) {
     if (!has_socket())
       return; // an earlier packet closed the connection
     if (packet.ev.empty())
-      take_answer(packet);
+      take_response(packet);
     else
       take_event(packet);
   }
@@ -219,10 +219,10 @@ void client::on_closed(std::uint16_t code, const std::string& why,
   // The callbacks below must not send new requests, so change the state first.
   state_ = client_state::waiting;
   reason_ = why;
-  const packet no_answer{
-    .refused = failure{disconnected, "the connection was lost", true}};
+  const packet no_response{
+    .rejected = failure{disconnected, "the connection was lost", true}};
   for (const auto& [rid, request] : std::exchange(requests_, {}))
-    request.then(no_answer);
+    request.then(no_response);
   send_queue_.put_all_back();
   for (auto& [conv, conversation] : registry_.all()) {
     conversation.filling = false;
@@ -255,13 +255,13 @@ void client::give_up(const std::string& why) {
 
 // -- commands and responses ---------------------------------------------------
 
-void client::ask(const json& command, answer then) {
+void client::ask(const json& command, response_handler then) {
   if (!connected())
     return then(
-      {.refused = failure{.code = disconnected, .text = "not connected"}});
+      {.rejected = failure{.code = disconnected, .text = "not connected"}});
   if (command.dump().size() > command_bytes_max)
-    return then({.refused = failure{.code = "too_large",
-                                    .text = "the input is too long"}});
+    return then({.rejected = failure{.code = "too_large",
+                                     .text = "the input is too long"}});
   const auto rid = add_request(command, std::move(then));
   later(reply_timeout, [this, rid] {
     // After a timeout, treat the socket as dead, even if it looks open.
@@ -271,7 +271,7 @@ void client::ask(const json& command, answer then) {
   });
 }
 
-std::uint64_t client::add_request(json command, answer then) {
+std::uint64_t client::add_request(json command, response_handler then) {
   const auto* declared
     = frame::find_declaration(command["op"].get<std::string>());
   command["rid"] = ++last_rid_;
@@ -295,12 +295,12 @@ void client::send_requests() {
   }
 }
 
-void client::take_answer(const packet& packet) {
-  const auto answered = requests_.extract(packet.re);
-  if (!answered)
+void client::take_response(const packet& packet) {
+  const auto responded = requests_.extract(packet.re);
+  if (!responded)
     return;
   send_requests();
-  answered.mapped().then(packet);
+  responded.mapped().then(packet);
 }
 
 std::string client::precondition(const std::string& conv, std::uint64_t seq) {
@@ -355,9 +355,9 @@ void client::take_event(const packet& packet) {
   } else if (ev == "goaway") {
     goaway_delay_ms_ = packet.delay_ms;
     next_url_ = packet.url;
-  } else if (ev == "error" && packet.refused && !packet.refused->retry) {
-    watcher_.problem("server error: " + packet.refused->code + ' '
-                     + packet.refused->text);
+  } else if (ev == "error" && packet.rejected && !packet.rejected->retry) {
+    watcher_.problem("server error: " + packet.rejected->code + ' '
+                     + packet.rejected->text);
   }
 }
 
@@ -521,9 +521,9 @@ void client::send_mark(const conversation& conversation, mark_kind kind) {
                                         : "mark.delivered"},
        {"conv", conversation.conv()},
        {"seq", is_read ? conversation.read : conversation.delivered}},
-      [this, conv = conversation.conv(), kind](const packet& answer) {
+      [this, conv = conversation.conv(), kind](const packet& response) {
         --marks_in_flight_;
-        if (!answer.refused || !answer.refused->retry)
+        if (!response.rejected || !response.rejected->retry)
           return;
         if (connected())
           marks_retry_at_ = now_ + retry_delay;
@@ -584,12 +584,12 @@ void client::verify_newest_entry(bool linearizable) {
     return load_changes(cursor_, {});
   const auto known = unverified_.front();
   const auto compare = [this, known, linearizable](const packet& page) {
-    if (page.refused && page.refused->retry) {
+    if (page.rejected && page.rejected->retry) {
       // Retry this check later, and sync now: other shards may be available.
       plan_catch_up(retry_delay);
       return load_changes(cursor_, {});
     }
-    if (page.refused || page.info.first_seq > known.seq) {
+    if (page.rejected || page.info.first_seq > known.seq) {
       // The user has left or the event has expired, so try the next
       // conversation.
       load_row(known.conv);
@@ -632,12 +632,12 @@ void client::reload_everything() {
 
 void client::end_catch_up(const packet& last_page) {
   is_catching_up_ = false;
-  if (!last_page.refused) {
+  if (!last_page.rejected) {
     has_list_ = true;
     touched_.clear();
     go_online();
   } else if (state_ == client_state::catching_up) {
-    lose("server error: " + last_page.refused->code); // try another node
+    lose("server error: " + last_page.rejected->code); // try another node
   } else if (connected()) {
     plan_catch_up(random_up_to(retry_delay.count()));
   }
@@ -667,13 +667,13 @@ void client::load_changes(const std::string& cursor, const std::string& after) {
   if (!after.empty())
     command["after"] = after;
   ask(command, [this, known, cursor](const packet& page) {
-    const auto error = page.refused ? page.refused->code : std::string{};
+    const auto error = page.rejected ? page.rejected->code : std::string{};
     const bool has_expired = error == "cursor_expired";
     if (has_expired)
       report_rollback();
     if (has_expired || (error == "bad_request" && !cursor.empty()))
       return reload_everything();
-    if (page.refused)
+    if (page.rejected)
       return end_catch_up(page);
     // Drop the removed conversations first, because a new conversation may
     // reuse a deleted one's ID.
@@ -702,12 +702,12 @@ void client::load_row(const std::string& conv) {
   if (!connected() || !rows_asked_.insert(conv).second)
     return;
   ask({{"op", "conv.info"}, {"conv", conv}},
-      [this, conv](const packet& answer) {
+      [this, conv](const packet& response) {
         rows_asked_.erase(conv);
-        if (!answer.refused)
-          take_row(answer.info);
-        else if (!answer.refused->retry)
-          drop(conv, *answer.refused);
+        if (!response.rejected)
+          take_row(response.info);
+        else if (!response.rejected->retry)
+          drop(conv, *response.rejected);
         else
           later(retry_delay, [this, conv] { load_row(conv); });
       });
@@ -723,7 +723,7 @@ void client::load_text(const std::string& conv, std::uint64_t seq) {
   if (!connected() || !texts_wanted_.emplace(conv, seq).second)
     return;
   const auto take_text = [this, conv, seq](const packet& page) {
-    if (page.refused && page.refused->retry)
+    if (page.rejected && page.rejected->retry)
       later(retry_delay, [this, conv, seq] { load_text(conv, seq); });
     if (auto* still = registry_.at(conv))
       for (const auto& message : page.messages)
@@ -748,7 +748,8 @@ void client::plan_fill(conversation& conversation,
   later(delay, [this, conv = conversation.conv()] { fill_hole(conv); });
 }
 
-void client::ask_history(const conversation& of, json command, answer then) {
+void client::ask_history(const conversation& of, json command,
+                         response_handler then) {
   command.update({{"op", "msg.history"},
                   {"conv", of.conv()},
                   {"limit", limits::history_page_max},
@@ -779,9 +780,9 @@ void client::fill_hole(const std::string& conv) {
                 if (still == nullptr || !connected())
                   return;
                 still->filling = false;
-                if (page.refused && !page.refused->retry)
+                if (page.rejected && !page.rejected->retry)
                   return load_row(conv); // the user may have been removed
-                if (!page.refused) {
+                if (!page.rejected) {
                   take_first_seq(*still, page.info.first_seq);
                   deliver(*still, page.messages);
                 }
@@ -797,8 +798,8 @@ void client::load_older(const std::string& conv,
     return then(nullptr);
   ask_history(*conversation, {{"before", conversation->log.base() + 1}},
               [this, conv, then = std::move(then)](const packet& page) {
-                if (page.refused)
-                  return then(&*page.refused);
+                if (page.rejected)
+                  return then(&*page.rejected);
                 if (auto* still = registry_.at(conv)) {
                   take_first_seq(*still, page.info.first_seq);
                   still->log.prepend(page.info);
@@ -827,7 +828,7 @@ void client::start_watch() {
     return;
   ask({{"op", "presence.watch"}, {"conv", watched_}},
       [this](const packet& reply) {
-        if (reply.refused && reply.refused->retry)
+        if (reply.rejected && reply.rejected->retry)
           later(presence_retry, [this] { start_watch(); });
       });
 }
@@ -847,7 +848,7 @@ void client::reload_presence() {
 void client::load_presence(const std::vector<std::string>& users) {
   ask({{"op", "presence.get"}, {"users", users}, {"unless", "offline"}},
       [this, users](const packet& reply) {
-        if (reply.refused && reply.refused->retry)
+        if (reply.rejected && reply.rejected->retry)
           later(presence_retry, [this, users] { load_presence(users); });
         // Keep existing statuses, which may come from a newer presence event.
         for (const auto& person : reply.people)
@@ -897,20 +898,21 @@ void client::send_drafts() {
       command["reply_to"] = draft.reply_to;
     if (const auto id = precondition(draft.conv, draft.reply_to); !id.empty())
       command["reply_to_id"] = id;
-    ask(command, [this, draft](const packet& answer) { sent(draft, answer); });
+    ask(command,
+        [this, draft](const packet& response) { sent(draft, response); });
   }
 }
 
-void client::sent(const draft& draft, const packet& answer) {
-  if (!answer.refused) {
+void client::sent(const draft& draft, const packet& response) {
+  if (!response.rejected) {
     send_queue_.settle(draft.conv, draft.cid);
-    if (answer.checked || answer.superseded) { // the stored text may differ
-      take_heads({.heads = {{draft.conv, answer.content.seq}}});
+    if (response.checked || response.superseded) { // the stored text may differ
+      take_heads({.heads = {{draft.conv, response.content.seq}}});
       return send_drafts();
     }
     // Add the sent message to the conversation now, using the `seq` in the
     // response, because its `message` event may be lost.
-    entry own = answer.content;
+    entry own = response.content;
     own.kind = entry_kind::message;
     own.from = options_.user;
     own.cid = draft.cid;
@@ -922,7 +924,7 @@ void client::sent(const draft& draft, const packet& answer) {
       deliver(*conversation, {own});
     return send_drafts();
   }
-  const auto& why = *answer.refused;
+  const auto& why = *response.rejected;
   if (why.code == disconnected)
     return; // the send queue sends it again after the reconnect
   if (!why.retry

@@ -93,7 +93,7 @@ struct client_options {
 /// argument. Not thread safe.
 class client {
 public:
-  using answer = std::function<void(const packet&)>;
+  using response_handler = std::function<void(const packet&)>;
 
   /// The error code for a command that got no response.
   static constexpr const char* disconnected = "disconnected";
@@ -135,7 +135,7 @@ public:
                           std::uint64_t reply_to = 0);
   /// Sends a command. If the client is offline, calls `then` immediately with
   /// the error `disconnected`.
-  void ask(const json& command, answer then);
+  void ask(const json& command, response_handler then);
   /// Returns the unique ID of message `seq`. Commands include it, so that they
   /// cannot affect another message if a restored server has reused `seq`. Empty
   /// if the message is not loaded, or the server does not support this.
@@ -185,7 +185,7 @@ private:
   /// A command that is waiting for its response.
   struct request {
     std::string unsent{}; // empty: sent
-    answer then{};
+    response_handler then{};
     bool is_page = false; // paginated: has its own in-flight limit
   };
 
@@ -204,7 +204,7 @@ private:
   /// Jitter, so that clients do not all act at the same moment.
   [[nodiscard]] clock::duration random_up_to(std::uint64_t ms) const;
   void open();
-  void on_hello(const packet& answer);
+  void on_hello(const packet& response);
   void go_online();
   void report_activity();
   void check_idleness();
@@ -213,9 +213,9 @@ private:
   void set_state(client_state to, const std::string& why = {});
   // -- commands and responses
   /// Queues a command, and returns the request ID (`rid`) assigned to it.
-  std::uint64_t add_request(json command, answer then);
+  std::uint64_t add_request(json command, response_handler then);
   void send_requests();
-  void take_answer(const packet& packet);
+  void take_response(const packet& packet);
   // -- events and conversation summaries
   void take_event(const packet& packet);
   void take_entry(const entry& entry);
@@ -249,7 +249,7 @@ private:
   void plan_fill(conversation& conversation, std::chrono::milliseconds delay);
   void fill_hole(const std::string& conv);
   void take_first_seq(conversation& conversation, std::uint64_t first_seq);
-  void ask_history(const conversation& of, json command, answer then);
+  void ask_history(const conversation& of, json command, response_handler then);
   void load_row(const std::string& conv);
   /// Refetches the text of messages that are still being streamed, in case
   /// chunks were lost.
@@ -263,7 +263,7 @@ private:
   void take_batch(const packet& packet);
   // -- outgoing messages
   void send_drafts();
-  void sent(const draft& draft, const packet& answer);
+  void sent(const draft& draft, const packet& response);
 
   client_options options_;
   client_port& port_;

@@ -102,18 +102,18 @@ void detail_loader::ask_for_names() {
   if (users.empty())
     return;
   ask({{"op", "profile.get"}, {"users", users}}, [&names](const packet& page) {
-    if (page.refused && page.refused->retry)
+    if (page.rejected && page.rejected->retry)
       names.mark_outdated(); // allow these names to be requested again
     for (const auto& profile : page.profiles)
       names.put(profile.user, profile.name);
   });
 }
 
-void detail_loader::ask(const json& command, client::answer then) {
+void detail_loader::ask(const json& command, client::response_handler then) {
   is_asking_ = true;
-  client_.ask(command, [this, then = std::move(then)](const packet& answer) {
+  client_.ask(command, [this, then = std::move(then)](const packet& response) {
     is_asking_ = false;
-    then(answer);
+    then(response);
     advance();
   });
 }

@@ -44,7 +44,7 @@ private:
   void show_oldest();
   void ask_for_originals();
   void ask_for_names();
-  void ask(const json& command, client::answer then);
+  void ask(const json& command, client::response_handler then);
 
   client& client_;
   std::deque<waiting_lines> waiting_;

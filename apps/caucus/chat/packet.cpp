@@ -148,14 +148,14 @@ packet read_packet(const json& in) {
   packet made;
   fields{in}("ev", made.ev);
   if (made.ev == "error")
-    made.refused = in.get<failure>();
+    made.rejected = in.get<failure>();
   if (!made.ev.empty()) {
     read_payload(in, made);
     return made;
   }
   in.at("re").get_to(made.re);
   if (in.contains("err"))
-    made.refused = in["err"].get<failure>();
+    made.rejected = in["err"].get<failure>();
   else
     read_payload(in.at("ok"), made);
   return made;

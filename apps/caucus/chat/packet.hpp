@@ -144,11 +144,11 @@ struct failure {
 /// One JSON object in a WebSocket frame: an event, or a response with `ok` or
 /// `err`. Absent fields are empty.
 struct packet {
-  std::string ev{};                 // empty for a response
-  std::uint64_t re = 0;             // a response's request ID
-  std::optional<failure> refused{}; // also set for the event `error`
-  entry content{};                  // `conv`, `seq` and so on
-  row info{};                       // `conv.info`, `msg.history`
+  std::string ev{};                  // empty for a response
+  std::uint64_t re = 0;              // a response's request ID
+  std::optional<failure> rejected{}; // also set for the event `error`
+  entry content{};                   // `conv`, `seq` and so on
+  row info{};                        // `conv.info`, `msg.history`
   std::string user{};
   std::string status{};
   std::uint64_t delivered = 0;

@@ -95,7 +95,7 @@ void presenter::take_script_line(std::string_view line) {
   if (may_open_conversation(text))
     current_.clear();
   if (is_unknown_command(text)) // probably a message that begins with a slash
-    ++refused_messages_;
+    ++rejected_messages_;
   if (const auto command = read_line(text); command.action == verb::open)
     open_named(command.text, /*may_be_prefix=*/false);
   else
@@ -129,7 +129,7 @@ void presenter::run(const line_command& line) {
   if (auto* conversation = current())
     return run_here(line, *conversation);
   if (line.action == verb::send || line.action == verb::reply)
-    ++refused_messages_;
+    ++rejected_messages_;
   view_.problem("no conversation is open: /list, /open NAME, /dm USER, "
                 "/new group TITLE USER...");
 }
@@ -139,7 +139,7 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
   auto command = command_of(line);
   const bool has_target = command.contains("seq");
   if (shows_stale_seqs_ && (has_target || line.action == verb::reply)) {
-    refused_messages_ += line.action == verb::reply ? 1 : 0;
+    rejected_messages_ += line.action == verb::reply ? 1 : 0;
     return problem(
       "message numbers may have changed: /open the conversation again");
   }
@@ -152,7 +152,7 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
     case verb::reply:
       if (client_.send(conversation.conv(), line.text, line.number))
         return;
-      ++refused_messages_;
+      ++rejected_messages_;
       return view_.problem("not sent: the send queue is full, try again later");
     case verb::history:
       return show_older(line.number == 0 ? opening_lines : line.number);
@@ -170,11 +170,11 @@ void presenter::run_here(const line_command& line, conversation& conversation) {
 void presenter::ask(const json& command,
                     std::function<void(const packet&)> next) {
   ++in_flight_;
-  client_.ask(command, [this, next = std::move(next)](const packet& answer) {
+  client_.ask(command, [this, next = std::move(next)](const packet& response) {
     --in_flight_;
-    if (!answer.refused)
-      return next(answer);
-    problem(answer.refused->text + " (" + answer.refused->code + ')');
+    if (!response.rejected)
+      return next(response);
+    problem(response.rejected->text + " (" + response.rejected->code + ')');
   });
 }
 
@@ -204,14 +204,15 @@ void presenter::open(conversation& conversation) {
 }
 
 void presenter::open_new(const std::string& conv) {
-  ask({{"op", "conv.info"}, {"conv", conv}}, [this](const packet& answer) {
-    client_.take_row(answer.info);
+  ask({{"op", "conv.info"}, {"conv", conv}}, [this](const packet& response) {
+    client_.take_row(response.info);
     ++in_flight_;
-    details_.load_names({answer.info.peer}, [this, conv = answer.info.conv] {
-      --in_flight_;
-      if (auto* conversation = client_.registry().at(conv))
-        open(*conversation);
-    });
+    details_.load_names({response.info.peer},
+                        [this, conv = response.info.conv] {
+                          --in_flight_;
+                          if (auto* conversation = client_.registry().at(conv))
+                            open(*conversation);
+                        });
   });
 }
 
@@ -353,7 +354,7 @@ void presenter::presence_changed(const std::string& user) {
 }
 
 void presenter::not_sent(const draft& draft, const failure& why) {
-  ++refused_messages_;
+  ++rejected_messages_;
   view_.problem("not sent: " + safe_text(draft.text) + " ("
                 + safe_text(why.code) + ')');
 }

@@ -35,8 +35,8 @@ public:
   [[nodiscard]] bool quits() const noexcept { return quits_; }
   /// How many messages this client or the node has rejected, including unknown
   /// commands in a script.
-  [[nodiscard]] std::size_t refused_messages() const noexcept {
-    return refused_messages_;
+  [[nodiscard]] std::size_t rejected_messages() const noexcept {
+    return rejected_messages_;
   }
 
   /// Loads a page of older lines of the open conversation, then calls `next`.
@@ -88,7 +88,7 @@ private:
   std::uint64_t shown_from_ = 0;            // seq of the oldest line shown
   std::map<std::string, std::string> told_; // last presence shown, by user
   std::size_t in_flight_ = 0;
-  std::size_t refused_messages_ = 0;
+  std::size_t rejected_messages_ = 0;
   /// The server has lost data, so the message numbers on screen may be wrong.
   /// Reset by the next `/open`.
   bool shows_stale_seqs_ = false;

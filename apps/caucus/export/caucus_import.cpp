@@ -44,7 +44,7 @@ struct caucus_import_context {
     try {
       if (!own_user)
         own_user = call_node(node, make_op("profile.set")).ok()["user"].text();
-    } catch (const node_refusal&) {
+    } catch (const node_rejection&) {
       own_user = ""; // the caller has no profile
     }
     return *own_user;
@@ -78,20 +78,20 @@ struct caucus_import_context {
   void try_call(const json_object& command, const std::string& subject) {
     try {
       call_node(node, command);
-    } catch (const node_refusal& reason) {
-      summary.refused.add(subject + ": " + reason.what());
+    } catch (const node_rejection& reason) {
+      summary.rejected.add(subject + ": " + reason.what());
     }
   }
 
   /// Runs `command` with the optional fields `details` from the exported record
-  /// `row`, dropping any that the node rejects. Throws `node_refusal` if the
+  /// `row`, dropping any that the node rejects. Throws `node_rejection` if the
   /// bare command fails too.
   void call_with_details(const json_object& command, json_view row,
                          std::initializer_list<std::string_view> details,
                          const std::string& subject) {
     try {
       call_node(node, json_object{command}.copy(row, details));
-    } catch (const node_refusal&) {
+    } catch (const node_rejection&) {
       call_node(node, command);
       for (const auto name : details)
         try_call(json_object{command}.copy(row, {name}), subject);
@@ -114,8 +114,8 @@ struct caucus_import_context {
   }
 
   /// Uploads an exported file. Returns its ID, or nullopt if the file is
-  /// invalid. Throws `node_refusal` if the node accepts no uploads, so a later
-  /// run can retry.
+  /// invalid. Throws `node_rejection` if the node accepts no uploads, so a
+  /// later run can retry.
   std::optional<std::string> upload(json_view file, upload_details details) {
     const auto path = file["path"].text();
     details.name = file["name"].is_null() ? "picture" : file["name"].text();
@@ -125,8 +125,8 @@ struct caucus_import_context {
         return node.upload(details, *content);
       summary.unreadable.add(path + " is damaged or missing");
     } catch (const bad_record& reason) {
-      summary.refused.add(path + " of " + details.conv + details.user + ": "
-                          + reason.what());
+      summary.rejected.add(path + " of " + details.conv + details.user + ": "
+                           + reason.what());
     }
     return std::nullopt;
   }
@@ -138,9 +138,9 @@ struct caucus_import_context {
     try {
       if (const auto id = upload(file, owner))
         call_node(node, command.set("avatar", *id));
-    } catch (const node_refusal& reason) {
-      summary.refused.add("the avatar of " + owner.conv + owner.user + ": "
-                          + reason.what());
+    } catch (const node_rejection& reason) {
+      summary.rejected.add("the avatar of " + owner.conv + owner.user + ": "
+                           + reason.what());
     }
   }
 };
@@ -166,7 +166,7 @@ public:
           context_.accounts.insert(user);
         else
           foreign.add(user);
-      } catch (const node_refusal& reason) {
+      } catch (const node_rejection& reason) {
         lose_user(user, reason);
       }
     });
@@ -211,7 +211,7 @@ private:
       put.copy(row, {"role"}); // never undo a demotion
     try {
       context_.call_with_details(put, row, {"name", "data"}, user);
-    } catch (const node_refusal& reason) {
+    } catch (const node_rejection& reason) {
       auto& counts = context_.summary.users;
       --(new_.contains(user) ? counts.added : counts.known);
       return lose_user(user, reason);
@@ -223,9 +223,9 @@ private:
                 make_op("user.put").set("user", user).set("disabled", true));
   }
 
-  void lose_user(const std::string& user, const node_refusal& reason) {
-    ++context_.summary.users.left_out[reasons::refused];
-    context_.summary.refused.add("the user " + user + ": " + reason.what());
+  void lose_user(const std::string& user, const node_rejection& reason) {
+    ++context_.summary.users.left_out[reasons::rejected];
+    context_.summary.rejected.add("the user " + user + ": " + reason.what());
     context_.accounts.erase(user);
     context_.has_lost_users = true;
     unused_.erase(user);
@@ -234,10 +234,10 @@ private:
   /// Returns false if the exported user's ID is already taken on this server by
   /// an account that may belong to someone else.
   bool check_account(json_view row) {
-    const auto answer
+    const auto response
       = call_node(context_.node, make_op("user.info").copy(row, {"user"}),
                   "user_not_found");
-    const auto account = answer.ok();
+    const auto account = response.ok();
     auto& counts = context_.summary.users;
     if (account.is_null())
       new_.insert(row["user"].text());
@@ -279,8 +279,8 @@ private:
       try {
         if (unused_.contains(user))
           take(row);
-      } catch (const node_refusal& reason) {
-        context_.summary.refused.add(user + ": " + reason.what());
+      } catch (const node_rejection& reason) {
+        context_.summary.rejected.add(user + ": " + reason.what());
       }
     });
   }
@@ -317,8 +317,9 @@ private:
         if (call_node(context_.node, command, "user_not_found").ok().is_null())
           ++context_.summary
               .extras_left_out["contacts and blocks of unknown users"];
-      } catch (const node_refusal& reason) {
-        context_.summary.refused.add(row["user"].text() + ": " + reason.what());
+      } catch (const node_rejection& reason) {
+        context_.summary.rejected.add(row["user"].text() + ": "
+                                      + reason.what());
       }
     }
   }
@@ -361,7 +362,7 @@ public:
       batch_(context.node, context.summary, conv_) {}
 
   /// Imports the conversation, and returns whether it is new. Throws
-  /// `node_refusal`.
+  /// `node_rejection`.
   bool run() {
     const auto info
       = call_node(context_.node, command("conv.info"), "conv_not_found");
@@ -373,10 +374,11 @@ public:
     }
     read_members();
     if (!is_new && is_group) {
-      refuse_foreign_group();
+      reject_foreign_group();
       if (info.ok()["open"].is_true() && !row_["open"].is_true())
-        throw node_refusal{"the group is private in the export, but public on "
-                           "this server; make it private, and import again"};
+        throw node_rejection{
+          "the group is private in the export, but public on "
+          "this server; make it private, and import again"};
       leave_out_departed();
     }
     if (is_new)
@@ -408,12 +410,12 @@ private:
   [[nodiscard]] std::set<std::string> read_banned_users() const {
     const auto bans = row_["bans"];
     if (!bans.is_null() && !bans.is(json_kind::array))
-      throw node_refusal{"`bans` is not a list"};
+      throw node_rejection{"`bans` is not a list"};
     std::set<std::string> users;
     for (const auto ban : bans) {
       if (!is_valid_ban(ban))
-        throw node_refusal{"a ban needs a `user`, and `removed: true` or a "
-                           "time in `muted_until`"};
+        throw node_rejection{"a ban needs a `user`, and `removed: true` or a "
+                             "time in `muted_until`"};
       users.insert(ban["user"].text());
     }
     return users;
@@ -422,7 +424,7 @@ private:
   void read_members() {
     for (const auto& person : people_in(conv_id{conv_}))
       if (!context_.may_be_member(person.value()))
-        throw node_refusal{person.value() + " was not imported"};
+        throw node_rejection{person.value() + " was not imported"};
     const auto banned = read_banned_users();
     for (const auto member : row_["members"]) {
       const auto user = member["user"].text();
@@ -446,7 +448,7 @@ private:
 
   /// Rejects an ID that belongs to an unrelated group. Merging the two groups
   /// would expose each one's messages to the other's members.
-  void refuse_foreign_group() {
+  void reject_foreign_group() {
     std::set<std::string> present;
     read_all_rows(context_.node, command("conv.members"), "members",
                   [&](json_view member) {
@@ -462,8 +464,9 @@ private:
         hidden_below_ = std::max(hidden_below_,
                                  member["first_number"].number().value_or(0));
     if (!present.empty() || has_own_messages_ || has_own_bans())
-      throw node_refusal{"a group with this id is in use: it has members, bans "
-                         "or messages that the export lacks"};
+      throw node_rejection{
+        "a group with this id is in use: it has members, bans "
+        "or messages that the export lacks"};
   }
 
   void leave_out_departed() {
@@ -525,7 +528,7 @@ private:
       context_.call_with_details(
         json_object{put}.set("members", first_members(absent_[0])), row_,
         {"title", "topic", "data"}, conv_);
-    } catch (const node_refusal&) {
+    } catch (const node_rejection&) {
       // Retry without members. `finish_group` reports the rejected member
       // later.
       context_.call_with_details(put, row_, {"title", "topic", "data"}, conv_);
@@ -572,9 +575,9 @@ private:
     for (const auto ban : row_["bans"])
       try {
         restore_ban(ban);
-      } catch (const node_refusal& reason) {
-        throw node_refusal{"the ban of " + ban["user"].text() + ": "
-                           + reason.what()};
+      } catch (const node_rejection& reason) {
+        throw node_rejection{"the ban of " + ban["user"].text() + ": "
+                             + reason.what()};
       }
   }
 
@@ -603,8 +606,9 @@ private:
     if (!ban["removed"].is_true() || removed_.contains(user))
       return;
     if (user == context_.find_own_user())
-      throw node_refusal{"an account cannot ban itself; import again with the "
-                         "API key of another account"};
+      throw node_rejection{
+        "an account cannot ban itself; import again with the "
+        "API key of another account"};
     if (changes_.is_banning(user)) {
       context_.summary.redone.add(conv_ + ": the ban of " + user);
     } else if (!changes_.allows_ban(user)) {
@@ -673,7 +677,7 @@ private:
       try {
         call_node(context_.node,
                   json_object{change}.set("members", first_members(users)));
-      } catch (const node_refusal&) {
+      } catch (const node_rejection&) {
         for (const auto& user : first_members(users))
           context_.try_call(
             json_object{change}.set("members", std::vector{user}),
@@ -710,8 +714,8 @@ private:
   /// Skips a message that must stay hidden from late joiners. An import can
   /// only append messages, so all current members could read it.
   void skip_hidden(json_view message) {
-    ++context_.summary.messages.left_out[reasons::refused];
-    context_.summary.refused.add(
+    ++context_.summary.messages.left_out[reasons::rejected];
+    context_.summary.rejected.add(
       "the message " + message["cid"].text() + " in " + conv_
       + ": members who joined later could read it; to add it, delete the group "
         "and import again");
@@ -864,14 +868,14 @@ import_summary import_caucus_export(const file_opener& open,
     try {
       const bool is_new = caucus_conversation_import{context, row}.run();
       ++(is_new ? summary.rooms.added : summary.rooms.known);
-    } catch (const node_refusal& reason) {
-      ++summary.rooms.left_out[reasons::refused];
-      summary.refused.add(row["conv"].text() + ": " + reason.what());
+    } catch (const node_rejection& reason) {
+      ++summary.rooms.left_out[reasons::rejected];
+      summary.rejected.add(row["conv"].text() + ": " + reason.what());
     }
     meter.show(++done, summary.rooms.found);
   });
   if (auto& messages = summary.messages; summary.rooms.count_left_out() > 0)
-    messages.left_out[reasons::refused]
+    messages.left_out[reasons::rejected]
       = messages.found - messages.added - messages.known;
   // Delete accounts only after a complete import: a rerun may still need them.
   if (summary.rooms.left_out.empty() && summary.messages.left_out.empty())

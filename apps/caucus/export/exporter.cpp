@@ -157,7 +157,7 @@ private:
       std::optional<json_object> row;
       try {
         row = export_conversation(conv, path);
-      } catch (const node_refusal& reason) {
+      } catch (const node_rejection& reason) {
         // Not an error if the conversation was deleted during the export.
         if (!call_node(node_, make_op("conv.info").set("conv", conv),
                        "conv_not_found")
@@ -320,7 +320,7 @@ private:
                           user + ' ' + account["created"].text_or_number()));
     try {
       add_profile(row, account);
-    } catch (const node_refusal& reason) {
+    } catch (const node_rejection& reason) {
       summary_.lost.add("details of " + user + ": " + reason.what());
     }
     return row;
@@ -378,7 +378,7 @@ private:
       const auto type = download(id, part);
       const auto file = files::measure_file(part.string());
       if (!file || (!known.is_null() && known["sha256"].text() != file->sha256))
-        throw node_refusal{"the file is damaged"};
+        throw node_rejection{"the file is damaged"};
       const auto path
         = "files/" + file->sha256
           + safe_extension(known.is_null() ? type : known["name"].text());
@@ -387,7 +387,7 @@ private:
       return json_object{}
         .set("path", path)
         .set("type", known.is_null() ? type : known["type"].text());
-    } catch (const node_refusal& reason) {
+    } catch (const node_rejection& reason) {
       std::filesystem::remove(part);
       summary_.lost.add(id + ' ' + known["name"].text() + ": " + reason.what());
       return std::nullopt;
@@ -396,11 +396,11 @@ private:
 
   std::string download(const std::string& id,
                        const std::filesystem::path& path) {
-    const auto answer
+    const auto response
       = call_node(node_, make_op("file.link").set("ids", std::vector{id}));
-    const auto links = answer.ok()["links"];
+    const auto links = response.ok()["links"];
     if (links.count() == 0)
-      throw node_refusal{"the file was deleted during the export"};
+      throw node_rejection{"the file was deleted during the export"};
     std::ofstream file{path, std::ios::binary};
     auto type = node_.download((*links.begin())["path"].text(), file);
     if (!file.flush())

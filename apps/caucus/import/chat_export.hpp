@@ -97,7 +97,7 @@ inline constexpr const char* too_large = "messages of more than 1 MiB";
 inline constexpr const char* files = "files (only their names are imported)";
 inline constexpr const char* bodies
   = "oversized or invalid message bodies (their text is imported)";
-inline constexpr const char* refused = "rejected by the node";
+inline constexpr const char* rejected = "rejected by the node";
 } // namespace reasons
 
 /// Lines for the import summary. Stores at most `limits::summary_lines_max`,
@@ -181,14 +181,14 @@ open_mattermost(std::istream& file, const id_options& ids);
 // -- Redis --------------------------------------------------------------------
 
 /// A Redis reply. Numbers become strings. Empty if the key does not exist.
-struct redis_answer {
+struct redis_response {
   std::string text{};
-  std::vector<redis_answer> list{};
+  std::vector<redis_response> list{};
 };
 
 /// Runs one command.
 using redis_runner
-  = std::function<redis_answer(const std::vector<std::string>& command)>;
+  = std::function<redis_response(const std::vector<std::string>& command)>;
 
 /// The keys and JSON fields in which the source stores its messages.
 struct redis_layout {

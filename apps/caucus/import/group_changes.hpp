@@ -25,7 +25,7 @@ public:
   group_changes() = default;
 
   /// Reads the whole history. The account `importer` serves only to recognise
-  /// the steps of an interrupted import. Throws `node_refusal`.
+  /// the steps of an interrupted import. Throws `node_rejection`.
   group_changes(const node_api& node, const std::string& conv,
                 const std::string& importer = {});
 
@@ -90,7 +90,7 @@ using roles_by_user = std::map<std::string, std::string>;
 /// Returns the `wanted` roles that are not yet assigned. A role that was
 /// changed in Caucus is kept, and reported in `summary`. A skipped demotion is
 /// an error. Calls `read_changes` only if a role differs. Throws
-/// `node_refusal`.
+/// `node_rejection`.
 [[nodiscard]] roles_by_user find_roles_to_set(
   const node_api& node, const std::string& conv, roles_by_user wanted,
   const std::function<group_changes()>& read_changes, import_summary& summary);

@@ -80,14 +80,14 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
 /// create the groups, but not import their messages.
 void require_service(const node_api& node) {
   const auto probe = node.run(R"([{"op":"event.list","limit":1}])");
-  for (const auto answer : json_view::parse(probe))
-    if (answer["err"]["code"].text() == "forbidden")
+  for (const auto response : json_view::parse(probe))
+    if (response["err"]["code"].text() == "forbidden")
       throw std::runtime_error{
         "importing requires an API key with the role service"};
 }
 
 /// Call this after `require_service`, so that a bad API key is reported first.
-void refuse_open_registration(const node_api& node,
+void reject_open_registration(const node_api& node,
                               const import_options& options) {
   if (!options.allows_open_registration && node.is_open_to_all())
     throw std::runtime_error{
@@ -101,7 +101,7 @@ import_summary import_source(const import_options& options) {
   const auto existing_users = read_existing_users(options);
   if (options.source == "caucus") {
     require_service(node);
-    refuse_open_registration(node, options);
+    reject_open_registration(node, options);
     return import_caucus_export(open_folder(options.file), existing_users,
                                 node);
   }
@@ -111,7 +111,7 @@ import_summary import_source(const import_options& options) {
   if (std::ranges::count(from->rooms, room_kind::public_channel,
                          &old_room::kind)
       > 0)
-    refuse_open_registration(node, options);
+    reject_open_registration(node, options);
   progress meter{from->unit};
   return import_history(*from, existing_users, node,
                         [&] { meter.show(from->done, from->total); });

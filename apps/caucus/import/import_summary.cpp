@@ -52,7 +52,7 @@ bool import_summary::is_complete() const {
   for (const auto* counts : {&users, &rooms, &messages})
     if (!counts->adds_up() || count_lost(*counts) > 0)
       return false;
-  return unreadable.count == 0 && refused.count == 0 && conflicts.count == 0;
+  return unreadable.count == 0 && rejected.count == 0 && conflicts.count == 0;
 }
 
 std::string import_summary::to_text() const {
@@ -101,7 +101,7 @@ std::string import_summary::to_text() const {
            "server; apply them manually, or remove them from the source:",
            conflicts)
          + write_lines("error: parts of the source are missing:", unreadable)
-         + write_lines("error: rejected by the node:", refused);
+         + write_lines("error: rejected by the node:", rejected);
 }
 
 std::string write_lines(const std::string& title, const line_list& items) {

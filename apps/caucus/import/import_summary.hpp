@@ -35,7 +35,7 @@ struct import_summary {
   line_list recreated{};       // conversations that had been deleted
   line_list reset_users{};     // accounts that were imported again
   line_list unreadable{};      // unreadable files and lines
-  line_list refused{};         // commands that the node rejected
+  line_list rejected{};        // commands that the node rejected
   /// Names from `--existing-user` that no user of the source has matched.
   std::set<std::string> unmatched_users{};
 

@@ -38,16 +38,16 @@ constexpr std::string_view imported_data = R"({"imported":true})";
 /// Sends commands, and records those that the node rejects.
 class node_commands {
 public:
-  node_commands(const node_api& api, line_list& refused)
-    : api_(api), refused_(refused) {}
+  node_commands(const node_api& api, line_list& rejected)
+    : api_(api), rejected_(rejected) {}
 
   [[nodiscard]] const node_api& api() const { return api_; }
 
   /// Returns one response per command.
-  std::vector<node_answer> ask_all(std::span<const std::string> commands) {
-    std::vector<node_answer> answers;
-    while (answers.size() < commands.size()) {
-      const auto rest = commands.subspan(answers.size());
+  std::vector<node_response> ask_all(std::span<const std::string> commands) {
+    std::vector<node_response> responses;
+    while (responses.size() < commands.size()) {
+      const auto rest = commands.subspan(responses.size());
       const auto some
         = rest.first(std::min(rest.size(), limits::frame_commands_max));
       std::string request;
@@ -56,30 +56,30 @@ public:
       const auto list = json_view::parse(reply);
       if (list.count() != some.size())
         throw std::runtime_error{"the node did not respond to a command"};
-      for (const auto answer : list)
-        answers.push_back({std::string{answer.raw()}});
+      for (const auto response : list)
+        responses.push_back({std::string{response.raw()}});
     }
-    return answers;
+    return responses;
   }
 
   template <class Write>
-  node_answer ask(Write write) {
+  node_response ask(Write write) {
     const auto command = json_of(write);
     return ask_all({&command, 1}).front();
   }
 
   /// Whether the command succeeded. A rejection is recorded, and makes the
   /// import exit with an error at the end.
-  bool is_done(const node_answer& answer, const std::string& subject) {
-    const bool is_refused = answer.ok().is_null();
-    if (is_refused)
-      refused_.add(subject + ": " + answer.error("text"));
-    return !is_refused;
+  bool is_done(const node_response& response, const std::string& subject) {
+    const bool is_rejected = response.ok().is_null();
+    if (is_rejected)
+      rejected_.add(subject + ": " + response.error("text"));
+    return !is_rejected;
   }
 
 private:
   const node_api& api_;
-  line_list& refused_;
+  line_list& rejected_;
 };
 
 // -- accounts -----------------------------------------------------------------
@@ -108,14 +108,14 @@ public:
         commands.push_back(write_put(people[i]));
       }
     stop_for_foreign_accounts();
-    const auto answers = node_.ask_all(commands);
+    const auto responses = node_.ask_all(commands);
     for (std::size_t i = 0; i < changed.size(); ++i) {
       const auto& user = changed[i]->user;
-      if (answers[i].error("code") == "conflict") // registered just now
+      if (responses[i].error("code") == "conflict") // registered just now
         foreign_.push_back(user);
       else
-        ++(require(answers[i], user)["is_new"].is_true() ? counts_.added
-                                                         : counts_.known);
+        ++(require(responses[i], user)["is_new"].is_true() ? counts_.added
+                                                           : counts_.known);
     }
     stop_for_foreign_accounts();
   }
@@ -123,20 +123,21 @@ public:
 private:
   /// Aborts the import if the node rejects an account, because anyone could
   /// then register that user ID.
-  static json_view require(const node_answer& answer, const std::string& user) {
-    if (answer.ok().is_null())
+  static json_view require(const node_response& response,
+                           const std::string& user) {
+    if (response.ok().is_null())
       throw std::runtime_error{"the node rejected the user " + user + ": "
-                               + answer.error("text")};
-    return answer.ok();
+                               + response.error("text")};
+    return response.ok();
   }
 
   /// Whether to create or update the account. An imported account with the
   /// `member` role and no login method yet gets the source's password hash.
   /// Other existing accounts stay unchanged.
-  bool needs_put(const old_person& person, const node_answer& answer) {
-    if (answer.error("code") == "user_not_found")
+  bool needs_put(const old_person& person, const node_response& response) {
+    if (response.error("code") == "user_not_found")
       return true;
-    const auto account = require(answer, person.user);
+    const auto account = require(response, person.user);
     const bool is_own = account["origin"].text() == person.origin;
     if (!person.password_hash.empty()) {
       if (is_own && !account["claimed"].is_true()
@@ -209,16 +210,16 @@ public:
   /// The paging loop duplicates `read_all_entries`: change both together.
   void read_history() {
     for (bool more = true; more;) {
-      const auto answer = node_.ask([&](json_fields& put) {
+      const auto response = node_.ask([&](json_fields& put) {
         put("op", "msg.history");
         put("conv", conv_);
         put("limit", limits::history_page_max);
         put("after", read_through_);
         put("linearizable", true);
       });
-      if (!node_.is_done(answer, "the history of " + conv_))
-        return give_up(reasons::refused);
-      const auto page = answer.ok();
+      if (!node_.is_done(response, "the history of " + conv_))
+        return give_up(reasons::rejected);
+      const auto page = response.ok();
       for (const auto entry : page["messages"]) {
         const auto key = key_of(entry["from"].text(), entry["cid"].text());
         known_.emplace(key, entry["seq"].number().value_or(0));
@@ -337,8 +338,8 @@ private:
         {make_label(file.name, limits::file_name_bytes_max),
          file.type.empty() ? guess_file_type(file.name) : file.type, conv_},
         *content);
-    } catch (const node_refusal& reason) {
-      summary_.refused.add(file.name + " in " + conv_ + ": " + reason.what());
+    } catch (const node_rejection& reason) {
+      summary_.rejected.add(file.name + " in " + conv_ + ": " + reason.what());
       return {};
     }
   }
@@ -485,7 +486,7 @@ class import_run {
 public:
   import_run(chat_export& from, const node_api& api,
              const std::function<void()>& show)
-    : from_(from), show_(show), node_(api, summary_.refused),
+    : from_(from), show_(show), node_(api, summary_.rejected),
       names_teams_(has_several_teams(from.rooms)) {}
 
   import_summary work(const std::set<std::string>& existing_users) {
@@ -521,14 +522,14 @@ private:
         }));
         groups.push_back(std::move(plan.conv));
       }
-    const auto answers = node_.ask_all(commands);
+    const auto responses = node_.ask_all(commands);
     std::string foreign;
     for (std::size_t i = 0; i < groups.size(); ++i) {
-      const auto& answer = answers[i];
-      if (answer.error("code") == "conv_not_found")
+      const auto& response = responses[i];
+      if (response.error("code") == "conv_not_found")
         continue;
       known_groups_.insert(groups[i]);
-      if (!answer.ok()["data"]["imported"].is_true())
+      if (!response.ok()["data"]["imported"].is_true())
         foreign += "  " + groups[i] + '\n';
     }
     if (!foreign.empty())
@@ -555,7 +556,7 @@ private:
     if (!exists) {
       const auto* reason = room.kind == room_kind::unlisted
                              ? "no member list in the source"
-                             : reasons::refused;
+                             : reasons::rejected;
       ++summary_.rooms.left_out[reason];
       messages.give_up(reason);
       if (room.kind == room_kind::unlisted)
@@ -617,11 +618,11 @@ private:
 
   /// Returns whether the conversation exists, even if it lacks some members.
   bool create_conversation(const room_plan& plan, message_import& messages) {
-    const auto answer = put_conversation(plan, 0);
-    if (!node_.is_done(answer, plan.conv))
+    const auto response = put_conversation(plan, 0);
+    if (!node_.is_done(response, plan.conv))
       return false;
     // A user may already have started this direct conversation in Caucus.
-    const bool is_new = answer.ok()["created"].is_true();
+    const bool is_new = response.ok()["created"].is_true();
     ++(is_new ? summary_.rooms.added : summary_.rooms.known);
     if (is_new && is_recreated(node_.api(), plan.conv))
       summary_.recreated.add(plan.conv);
@@ -633,7 +634,7 @@ private:
     return true;
   }
 
-  node_answer put_conversation(const room_plan& plan, std::size_t first) {
+  node_response put_conversation(const room_plan& plan, std::size_t first) {
     return node_.ask([&](json_fields& put) {
       put("op", "conv.put");
       put("conv", plan.conv);
@@ -665,13 +666,13 @@ private:
       summary_.inferred.add(plan.conv + ' ' + plan.title);
     if (plan.owners.empty())
       return;
-    const auto answer = node_.ask([&](json_fields& put) {
+    const auto response = node_.ask([&](json_fields& put) {
       put("op", "conv.update");
       put("conv", plan.conv);
       put("members", plan.owners);
       put("role", "owner");
     });
-    node_.is_done(answer, "the owners of " + plan.conv);
+    node_.is_done(response, "the owners of " + plan.conv);
   }
 
   void add_extras(const reason_counts& counts) {

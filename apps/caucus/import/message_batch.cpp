@@ -35,26 +35,26 @@ void message_batch::send(std::span<const part> parts) {
       make_op("msg.import").set("conv", conv_).set_list("messages", messages));
     for (const auto& each : parts)
       count(each.record, false);
-  } catch (const node_refusal& reason) {
+  } catch (const node_rejection& reason) {
     if (parts.size() > 1) {
       for (const auto& each : parts)
         send({&each, 1});
       return;
     }
     count(parts[0].record, true);
-    summary_.refused.add("the message "
-                         + json_view::parse(messages[0])["cid"].text() + " in "
-                         + conv_ + ": " + reason.what());
+    summary_.rejected.add("the message "
+                          + json_view::parse(messages[0])["cid"].text() + " in "
+                          + conv_ + ": " + reason.what());
   }
 }
 
-void message_batch::count(std::uint64_t record, bool is_refused) {
+void message_batch::count(std::uint64_t record, bool is_rejected) {
   auto& counts = summary_.messages;
   if (std::exchange(last_counted_, record) != record)
     ++counts.added;
-  if (is_refused && std::exchange(last_refused_, record) != record) {
+  if (is_rejected && std::exchange(last_rejected_, record) != record) {
     --counts.added;
-    ++counts.left_out[reasons::refused];
+    ++counts.left_out[reasons::rejected];
   }
 }
 

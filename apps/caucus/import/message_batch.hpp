@@ -29,7 +29,7 @@ private:
   };
 
   void send(std::span<const part> parts);
-  void count(std::uint64_t record, bool is_refused);
+  void count(std::uint64_t record, bool is_rejected);
 
   const node_api& node_;
   import_summary& summary_;
@@ -37,7 +37,7 @@ private:
   std::vector<part> waiting_;
   std::size_t waiting_bytes_ = 0;
   std::optional<std::uint64_t> last_counted_;
-  std::optional<std::uint64_t> last_refused_;
+  std::optional<std::uint64_t> last_rejected_;
 };
 
 } // namespace caucus::cli

@@ -16,23 +16,23 @@ namespace {
 constexpr timeval redis_timeout{30, 0};
 
 /// Converts a hiredis reply. A WRONGTYPE error is treated like a missing key.
-redis_answer read_reply(const redisReply& reply) {
+redis_response read_reply(const redisReply& reply) {
   const std::string text{reply.str == nullptr ? "" : reply.str, reply.len};
   if (reply.type == REDIS_REPLY_ERROR && !text.starts_with("WRONGTYPE"))
     throw std::runtime_error{"Redis error: " + text};
-  redis_answer answer;
+  redis_response response;
   if (reply.type == REDIS_REPLY_INTEGER)
-    answer.text = std::to_string(reply.integer);
+    response.text = std::to_string(reply.integer);
   else if (reply.type == REDIS_REPLY_STRING)
-    answer.text = text;
+    response.text = text;
   else if (reply.type == REDIS_REPLY_ARRAY)
     for (std::size_t i = 0; i < reply.elements; ++i)
-      answer.list.push_back(read_reply(*reply.element[i]));
-  return answer;
+      response.list.push_back(read_reply(*reply.element[i]));
+  return response;
 }
 
-redis_answer run_redis(redisContext& link,
-                       const std::vector<std::string>& command) {
+redis_response run_redis(redisContext& link,
+                         const std::vector<std::string>& command) {
   std::vector<const char*> words;
   std::vector<std::size_t> sizes;
   for (const auto& word : command) {

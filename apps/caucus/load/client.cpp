@@ -76,7 +76,8 @@ void client::cut() {
   others_ = {others_.in_flight_max};
 }
 
-void client::ask(std::string_view op, std::string_view fields, answer then) {
+void client::ask(std::string_view op, std::string_view fields,
+                 response_handler then) {
   const auto rid = next_rid_++;
   auto& queue = asks_for_page(op) ? pages_ : others_;
   asked_.emplace(rid, request{&queue, std::move(then)});

@@ -34,7 +34,7 @@ class client_pool;
 /// One user connection. Use it only on the event loop's thread. Not movable.
 class client final : public session_owner {
 public:
-  using answer = std::function<void(const frame_item&)>;
+  using response_handler = std::function<void(const frame_item&)>;
 
   /// `number` is the client's index in `all`. `who` must outlive the client.
   client(client_pool& all, std::size_t number, const account& who)
@@ -49,11 +49,11 @@ public:
   /// Sends `{"op":OP,"rid":...FIELDS}` and calls `then` with the response.
   /// FIELDS is empty or begins with a comma. Like a real client, queues the
   /// request while the connection is at its in-flight limit.
-  void ask(std::string_view op, std::string_view fields, answer then);
+  void ask(std::string_view op, std::string_view fields, response_handler then);
   /// Sends a command that expects no response.
   void tell(std::string_view op, std::string_view fields);
 
-  [[nodiscard]] std::size_t unanswered() const { return asked_.size(); }
+  [[nodiscard]] std::size_t pending() const { return asked_.size(); }
 
   const std::size_t number;
 
@@ -67,7 +67,7 @@ private:
   };
   struct request {
     request_queue* queue;
-    answer then;
+    response_handler then;
   };
 
   void send_held(request_queue& queue);

@@ -14,7 +14,7 @@ namespace caucus::cli {
 
 /// The timeout for each step before and after the measurement.
 inline constexpr auto setup_max = std::chrono::seconds{120};
-inline constexpr auto pause_after_refusal = std::chrono::milliseconds{100};
+inline constexpr auto pause_after_rejection = std::chrono::milliseconds{100};
 inline constexpr std::size_t opening_max = 64; // concurrent handshakes
 
 struct load_context {

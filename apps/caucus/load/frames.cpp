@@ -135,9 +135,9 @@ bool take_item(std::string_view& frame, frame_item& item) noexcept {
     return false;
   item.text = frame.substr(0, size);
   item.type = kind_of(item.text);
-  const auto answers = item.type == frame_item::kind::reply
-                       || item.type == frame_item::kind::failure;
-  item.rid = answers ? number_after(item.text, R"("re")") : 0;
+  const auto responses = item.type == frame_item::kind::reply
+                         || item.type == frame_item::kind::failure;
+  item.rid = responses ? number_after(item.text, R"("re")") : 0;
   frame.remove_prefix(size);
   return true;
 }

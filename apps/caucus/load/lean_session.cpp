@@ -20,7 +20,7 @@ namespace {
 
 constexpr std::size_t read_bytes = 256 * 1024;
 constexpr std::size_t events_max = 512;
-constexpr std::size_t upgrade_answer_max = 16 * 1024;
+constexpr std::size_t upgrade_response_max = 16 * 1024;
 /// How often `pace` checks for calls that are due.
 constexpr std::chrono::milliseconds pace_tick{1};
 
@@ -277,7 +277,7 @@ std::string_view lean_session::read_upgrade(std::string_view bytes) {
   constexpr std::string_view end_of_head = "\r\n\r\n";
   const auto at = bytes.find(end_of_head);
   if (at == std::string_view::npos) {
-    if (bytes.size() > upgrade_answer_max)
+    if (bytes.size() > upgrade_response_max)
       end("the WebSocket upgrade response is too large");
     return bytes;
   }

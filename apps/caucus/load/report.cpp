@@ -149,7 +149,7 @@ bool good(const load_report& report) {
   const auto may_skip
     = totals.heads > 0 && report.options.workload != scenario::day;
   return totals.sessions_lost == 0 && totals.errors.empty()
-         && totals.unanswered == 0 && found.lost == 0 && found.doubled == 0
+         && totals.pending == 0 && found.lost == 0 && found.doubled == 0
          && found.whole
          && (totals.delivered == totals.expected
              || (may_skip && totals.delivered < totals.expected));
@@ -177,7 +177,7 @@ nlohmann::json to_json(const load_report& report) {
                         {"expected", totals.expected},
                         {"heads", totals.heads},
                         {"errors", totals.errors},
-                        {"unanswered", totals.unanswered},
+                        {"unanswered", totals.pending},
                         {"sessions_lost", totals.sessions_lost},
                         {"generator", usage_json(report, report.own)}};
   if (!report.timeline.empty())

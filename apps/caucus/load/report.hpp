@@ -28,10 +28,10 @@ struct usage_span {
 /// Counts for the whole run.
 struct load_totals {
   std::uint64_t acked = 0;
-  std::uint64_t delivered = 0;  // to recipients
-  std::uint64_t expected = 0;   // deliveries expected for acknowledged messages
-  std::uint64_t heads = 0;      // `heads` events, sent to slow consumers
-  std::uint64_t unanswered = 0; // requests without a response
+  std::uint64_t delivered = 0; // to recipients
+  std::uint64_t expected = 0;  // deliveries expected for acknowledged messages
+  std::uint64_t heads = 0;     // `heads` events, sent to slow consumers
+  std::uint64_t pending = 0;   // requests without a response
   std::size_t sessions_lost = 0;
   std::map<std::string, std::uint64_t> errors{}; // by code
 };

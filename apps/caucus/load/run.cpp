@@ -79,7 +79,7 @@ public:
         context_.options.rate, [=, this](clock::time_point due) {
           if (!sending_)
             return pace_step::end;
-          if (unanswered() >= speakers * limits::in_flight_max)
+          if (pending() >= speakers * limits::in_flight_max)
             return pace_step::wait;
           send(sent_.size() % speakers, due);
           return pace_step::next;
@@ -93,12 +93,12 @@ public:
   /// Whether all responses and deliveries have arrived.
   [[nodiscard]] bool quiet() const {
     const auto& totals = context_.report.totals;
-    return unanswered() == 0 && totals.delivered >= totals.expected;
+    return pending() == 0 && totals.delivered >= totals.expected;
   }
 
   /// How many messages got neither an acknowledgement nor an error.
-  [[nodiscard]] std::uint64_t unanswered() const {
-    return sent_.size() - answered_;
+  [[nodiscard]] std::uint64_t pending() const {
+    return sent_.size() - response_count_;
   }
 
   /// The `conv` field of a request, with a leading comma.
@@ -168,15 +168,15 @@ private:
     sent_.push_back({due, static_cast<std::uint32_t>(speaker)});
     context_.client_pool[who.session].ask(
       "msg.send", fields,
-      [this, number](const frame_item& item) { on_answer(number, item); });
+      [this, number](const frame_item& item) { on_response(number, item); });
   }
 
-  void on_answer(std::size_t number, const frame_item& item) {
+  void on_response(std::size_t number, const frame_item& item) {
     const auto now = clock::now();
     const auto due = sent_[number].due;
     const auto speaker = sent_[number].speaker;
     const auto paced = context_.options.rate > 0;
-    ++answered_;
+    ++response_count_;
     if (item.type == frame_item::kind::failure) {
       context_.count_error(item);
       if (!paced)
@@ -238,7 +238,7 @@ private:
     const auto on_page = [this, conversation, before](const frame_item& item) {
       if (item.type == frame_item::kind::failure)
         return context_.loop.at(
-          clock::now() + pause_after_refusal,
+          clock::now() + pause_after_rejection,
           [this, conversation, before] { read_page(conversation, before); });
       // Continue with older history until seq 1, the start of the conversation.
       if (const auto next = found_->take(item.text); next > 1)
@@ -260,7 +260,7 @@ private:
   std::string run_;
   std::vector<message> sent_;        // by number
   std::vector<std::size_t> marking_; // receipts in flight per connection
-  std::uint64_t answered_ = 0;
+  std::uint64_t response_count_ = 0;
   std::string prepare_failure_;
   std::optional<tally> found_; // while reading back
   std::size_t unread_ = 0;     // conversations that are not read to the end
@@ -285,14 +285,14 @@ public:
   }
 
   void stop() { running_ = false; }
-  [[nodiscard]] std::size_t unanswered() const { return waiting_; }
+  [[nodiscard]] std::size_t pending() const { return waiting_; }
 
 private:
   void ask_page(std::size_t session, clock::time_point due) {
     const auto conversation = context_.plan.conversation_of_session[session];
     const auto before = 1 + below(talk_.head(conversation) + 1);
     ++waiting_;
-    const auto on_answer = [this, session, due](const frame_item& item) {
+    const auto on_response = [this, session, due](const frame_item& item) {
       --waiting_;
       if (item.type == frame_item::kind::failure)
         context_.count_error(item);
@@ -306,7 +306,7 @@ private:
                                       talk_.conv_field(conversation)
                                         + R"(,"limit":50,"before":)"
                                         + std::to_string(before),
-                                      on_answer);
+                                      on_response);
   }
 
   /// A random number from 0 to `bound - 1`.
@@ -431,8 +431,8 @@ void talk_and_listen(load_context& run) {
   measure(run, pass_time);
   talking.stop();
   running.stop();
-  drain(run, [&] { return talking.quiet() && running.unanswered() == 0; });
-  run.report.totals.unanswered = talking.unanswered() + running.unanswered();
+  drain(run, [&] { return talking.quiet() && running.pending() == 0; });
+  run.report.totals.pending = talking.pending() + running.pending();
   if (run.options.read_back)
     run.report.found = talking.read_back(clock::now() + setup_max);
 }

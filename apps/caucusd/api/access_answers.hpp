@@ -85,7 +85,7 @@ void describe(auto& d, const webhook_status& status) {
 
 namespace caucus::http_ops {
 
-struct shown_keys : admin_answer {
+struct shown_keys : admin_response {
   void describe(auto& d) const {
     d.object("ServiceKeys", "The current API keys, sorted by name.");
     d.required("keys", keys, api::list(0, limits::keys_max));
@@ -104,7 +104,7 @@ struct new_key {
   }
 };
 
-struct new_token_key : admin_answer {
+struct new_token_key : admin_response {
   void describe(auto& d) const {
     std::vector<node_id> missing;
     for (const auto& node : nodes)
@@ -145,7 +145,7 @@ struct new_reset_link {
   }
 };
 
-struct shown_webhooks : webhook_answer {
+struct shown_webhooks : webhook_response {
   void describe(auto& d) const {
     d.object("Webhooks", "The current list of webhooks.");
     d.required("webhooks", webhooks, api::list(0, limits::webhooks_max));

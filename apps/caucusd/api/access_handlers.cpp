@@ -21,7 +21,7 @@ new_key make_service_key(const std::string& name, std::uint32_t expires_s,
 
 } // namespace
 
-task<admin_answer> serve(const api_context& at, const key_list&) {
+task<admin_response> serve(const api_context& at, const key_list&) {
   return at.ask_controller({});
 }
 
@@ -42,17 +42,17 @@ task<new_key> serve(api_context at, key_rotate op) {
   co_return made;
 }
 
-task<admin_answer> serve(const api_context& at, const key_retire& op) {
+task<admin_response> serve(const api_context& at, const key_retire& op) {
   return at.ask_controller({admin_op::retire_key, {}, false, {op.name}});
 }
 
-task<admin_answer> serve(const api_context& at, const token_key_rotate& op) {
+task<admin_response> serve(const api_context& at, const token_key_rotate& op) {
   return at.ask_controller(
     {op.ends_older ? admin_op::revoke_token_keys : admin_op::rotate_token_key,
      {}});
 }
 
-task<admin_answer> serve(const api_context& at, const key_remove& op) {
+task<admin_response> serve(const api_context& at, const key_remove& op) {
   return at.ask_controller({admin_op::remove_key, {}, false, {op.name}});
 }
 
@@ -75,31 +75,31 @@ task<new_reset_link> serve(api_context at, reset_create op) {
                            link.expires_ms, at.parts->page_url};
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_list&) {
+task<webhook_response> serve(const api_context& at, const webhook_list&) {
   return at.ask_router(webhook_call{});
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_put& op) {
+task<webhook_response> serve(const api_context& at, const webhook_put& op) {
   webhook_call change{webhook_op::put, op};
   change.definition.provenance = at.sender.keys;
   return at.ask_router(std::move(change));
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_remove& op) {
+task<webhook_response> serve(const api_context& at, const webhook_remove& op) {
   return at.ask_router(webhook_call{webhook_op::remove, op});
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_rotate& op) {
+task<webhook_response> serve(const api_context& at, const webhook_rotate& op) {
   webhook_call change{webhook_op::rotate, op};
   change.definition.provenance = at.sender.keys;
   return at.ask_router(std::move(change));
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_retire& op) {
+task<webhook_response> serve(const api_context& at, const webhook_retire& op) {
   return at.ask_router(webhook_call{webhook_op::retire, op});
 }
 
-task<webhook_answer> serve(const api_context& at, const webhook_rewind& op) {
+task<webhook_response> serve(const api_context& at, const webhook_rewind& op) {
   return at.ask_router(webhook_call{webhook_op::rewind, op, op.to_ms});
 }
 

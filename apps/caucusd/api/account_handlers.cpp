@@ -23,68 +23,69 @@ entry_points serve(const api_context& at, const registration_info&) {
           at.services().settings.welcome.get().server_name};
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const account_register& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const account_register& op) {
   return ask(at.self, at.parts->accounts,
              register_account{with_sender(at, op)});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const account_login& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const account_login& op) {
   return ask(at.self, at.parts->accounts, login_account{with_sender(at, op)});
 }
 
-task<net::account_answer> serve(const api_context& at, const token_refresh&) {
+task<net::account_response> serve(const api_context& at, const token_refresh&) {
   return ask(at.self, at.parts->accounts,
              refresh_token{at.request->token, at.request->from});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const account_logout& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const account_logout& op) {
   return ask(at.self, at.parts->accounts,
              logout_account{at.request->token, op.everywhere});
 }
 
-task<net::account_answer> serve(const api_context& at, const login_list&) {
+task<net::account_response> serve(const api_context& at, const login_list&) {
   return ask(at.self, at.parts->accounts,
              list_logins{at.request->token, at.request->from});
 }
 
-task<net::account_answer> serve(const api_context& at, const login_end& op) {
+task<net::account_response> serve(const api_context& at, const login_end& op) {
   return ask(at.self, at.parts->accounts,
              end_logins{at.request->token, at.request->from, op.id});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const password_change& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const password_change& op) {
   if (op.password.size() > limits::password_typed_bytes_max)
-    return failed_task<net::account_answer>(error_with(errc::bad_credentials));
+    return failed_task<net::account_response>(
+      error_with(errc::bad_credentials));
   return ask(at.self, at.parts->accounts,
              change_password{at.request->token, op.password, op.new_password,
                              at.request->from});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const net::reset_request& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const net::reset_request& op) {
   return ask(at.self, at.parts->accounts, open_reset_link{with_sender(at, op)});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const invite_preview& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const invite_preview& op) {
   return ask(at.self, at.parts->accounts, open_invite_link{op.code});
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const net::sign_on_request& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const net::sign_on_request& op) {
   if (const auto relying_party = at.frontend->sign_on().relying_party)
     return ask(at.self, relying_party, with_sender(at, op));
-  return failed_task<net::account_answer>(
+  return failed_task<net::account_response>(
     at.services().status.stopping
       ? error_with(errc::shutting_down)
       : error_with(errc::forbidden, "SSO is not configured on this server."));
 }
 
-net::account_answer serve(const api_context& at, const node_route& op) {
+net::account_response serve(const api_context& at, const node_route& op) {
   const auto map = at.services().settings.map.get();
   const auto is_up = [&at](node_id node) { return at.actors().reaches(node); };
   const auto* best = map ? route_user(*map, op.user, is_up) : nullptr;

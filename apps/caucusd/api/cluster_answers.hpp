@@ -107,7 +107,7 @@ struct fault_tolerance : cluster::failure_margin {
   }
 };
 
-struct cluster_state : admin_answer {
+struct cluster_state : admin_response {
   std::string hex_id;
   bool has_controller = true;
   caucus::cluster::health_report health;

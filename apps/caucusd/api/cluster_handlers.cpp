@@ -17,14 +17,14 @@ namespace {
 task<cluster_state> show_cluster(api_context at, admin_call call) {
   const auto checked = AWAIT(
     node::check_health(at.self, at.parts->services, at.parts->settings, call));
-  const auto& answer = checked.answer;
-  cluster_state state{answer, fmt::format("{:x}", answer.cluster.value()),
+  const auto& response = checked.response;
+  cluster_state state{response, fmt::format("{:x}", response.cluster.value()),
                       checked.has_controller, checked.health};
-  for (const auto& node : answer.nodes)
-    if (node.files && !answer.files.empty()
-        && node.files->store == answer.files.back().id)
+  for (const auto& node : response.nodes)
+    if (node.files && !response.files.empty()
+        && node.files->store == response.files.back().id)
       state.files_moved += node.files->moved;
-  for (const auto& node : answer.nodes)
+  for (const auto& node : response.nodes)
     if (node.notices)
       state.last_backup_ms
         = std::max(state.last_backup_ms, node.notices->last_backup_ms);
@@ -102,8 +102,8 @@ task<cluster_state> serve(api_context at, files_move op) {
   move_files request = op;
   if (auto& secret = request.to.secret; !secret.empty())
     secret = at.parts->tokens->encrypt(secret);
-  AWAIT(
-    ask(at.self, at.parts->store_monitor, request, limits::store_answer_time));
+  AWAIT(ask(at.self, at.parts->store_monitor, request,
+            limits::store_response_timeout));
   co_return AWAIT(show_cluster(at, {}));
 }
 

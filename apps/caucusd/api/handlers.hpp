@@ -28,7 +28,7 @@ struct api_context {
   node_services& services() const { return *parts->services; }
   const actor_registry& actors() const { return services().actors; }
 
-  task<admin_answer> ask_controller(const admin_call& message) const {
+  task<admin_response> ask_controller(const admin_call& message) const {
     return ask(self, actors().controller, message, limits::admin_timeout);
   }
 
@@ -49,37 +49,38 @@ struct api_context {
 
 // Defined in account_handlers.cpp.
 entry_points serve(const api_context&, const registration_info&);
-task<net::account_answer> serve(const api_context&, const account_register&);
-task<net::account_answer> serve(const api_context&, const account_login&);
-task<net::account_answer> serve(const api_context&, const token_refresh&);
-task<net::account_answer> serve(const api_context&, const account_logout&);
-task<net::account_answer> serve(const api_context&, const login_list&);
-task<net::account_answer> serve(const api_context&, const login_end&);
-task<net::account_answer> serve(const api_context&, const password_change&);
-task<net::account_answer> serve(const api_context&, const net::reset_request&);
-task<net::account_answer> serve(const api_context&, const invite_preview&);
-task<net::account_answer> serve(const api_context&,
-                                const net::sign_on_request&);
-net::account_answer serve(const api_context&, const node_route&);
+task<net::account_response> serve(const api_context&, const account_register&);
+task<net::account_response> serve(const api_context&, const account_login&);
+task<net::account_response> serve(const api_context&, const token_refresh&);
+task<net::account_response> serve(const api_context&, const account_logout&);
+task<net::account_response> serve(const api_context&, const login_list&);
+task<net::account_response> serve(const api_context&, const login_end&);
+task<net::account_response> serve(const api_context&, const password_change&);
+task<net::account_response> serve(const api_context&,
+                                  const net::reset_request&);
+task<net::account_response> serve(const api_context&, const invite_preview&);
+task<net::account_response> serve(const api_context&,
+                                  const net::sign_on_request&);
+net::account_response serve(const api_context&, const node_route&);
 node_urls serve(const api_context&, const node_fallbacks&);
 public_push_key serve(const api_context&, const push_key&);
 
 // Defined in access_handlers.cpp.
-task<admin_answer> serve(const api_context&, const key_list&);
+task<admin_response> serve(const api_context&, const key_list&);
 task<new_key> serve(api_context, key_add);
-task<admin_answer> serve(const api_context&, const key_remove&);
+task<admin_response> serve(const api_context&, const key_remove&);
 task<new_key> serve(api_context, key_rotate);
-task<admin_answer> serve(const api_context&, const key_retire&);
-task<admin_answer> serve(const api_context&, const token_key_rotate&);
+task<admin_response> serve(const api_context&, const key_retire&);
+task<admin_response> serve(const api_context&, const token_key_rotate&);
 task<caucus::key_trace> serve(const api_context&, const key_trace&);
 task<caucus::key_trace> serve(const api_context&, const key_revoke&);
 task<new_reset_link> serve(api_context, reset_create);
-task<webhook_answer> serve(const api_context&, const webhook_list&);
-task<webhook_answer> serve(const api_context&, const webhook_put&);
-task<webhook_answer> serve(const api_context&, const webhook_remove&);
-task<webhook_answer> serve(const api_context&, const webhook_rotate&);
-task<webhook_answer> serve(const api_context&, const webhook_retire&);
-task<webhook_answer> serve(const api_context&, const webhook_rewind&);
+task<webhook_response> serve(const api_context&, const webhook_list&);
+task<webhook_response> serve(const api_context&, const webhook_put&);
+task<webhook_response> serve(const api_context&, const webhook_remove&);
+task<webhook_response> serve(const api_context&, const webhook_rotate&);
+task<webhook_response> serve(const api_context&, const webhook_retire&);
+task<webhook_response> serve(const api_context&, const webhook_rewind&);
 
 // Defined in cluster_handlers.cpp.
 task<cluster_state> serve(const api_context&, const cluster_status&);
@@ -101,13 +102,14 @@ task<changed_link> serve(api_context, sso_link);
 task<changed_link> serve(api_context, sso_unlink);
 
 // Defined in second_factor_handlers.cpp.
-task<net::account_answer> serve(const api_context&, const second_factor_info&);
+task<net::account_response> serve(const api_context&,
+                                  const second_factor_info&);
 task<second_factor_page> serve(api_context, second_factor_list);
 totp_secret serve(const api_context&, const second_factor_start&);
-task<net::account_answer> serve(const api_context&,
-                                const net::second_factor_change&);
-task<net::account_answer> serve(const api_context&,
-                                const second_factor_remove&);
+task<net::account_response> serve(const api_context&,
+                                  const net::second_factor_change&);
+task<net::account_response> serve(const api_context&,
+                                  const second_factor_remove&);
 
 // Defined in setting_handlers.cpp.
 task<shown_settings> serve(api_context, setting_list);
@@ -117,6 +119,6 @@ task<shown_settings> serve(api_context, setting_put);
 /// admin status`.
 [[nodiscard]] std::vector<std::string>
 find_settings_problems(const node::node_settings::state& here,
-                       const admin_answer& cluster);
+                       const admin_response& cluster);
 
 } // namespace caucus::http_ops

@@ -29,7 +29,7 @@ using on_response = net::http_service::on_response;
 
 /// Wraps `done` to guarantee a response. If all copies are destroyed uncalled
 /// because their actor has exited, the client receives errc::shutting_down.
-on_response answer_surely(on_response done) {
+on_response ensure_response(on_response done) {
   const std::shared_ptr<on_response> slot{
     new on_response{std::move(done)}, [](on_response* unused) {
       if (*unused)
@@ -68,9 +68,9 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
 /// Checks that the token's user is an operator. Queries the user's shard on
 /// every request, so that a demotion or logout takes effect immediately.
 task<auth::claims> check_operator(api_context at, std::string token) {
-  const auto answer
+  const auto response
     = AWAIT(ask(at.self, at.parts->accounts, identify_operator{token}));
-  auto code = answer.error;
+  auto code = response.error;
   if (code == errc::none)
     code = at.parts->tokens->verify(token, at.services().now(), at.sender);
   if (code != errc::none)
@@ -125,59 +125,61 @@ void audit_denial(api_context at, errc code) {
 }
 
 /// Logs a login, or a change that users make to their own account.
-void audit_account_request(api_context at, const net::account_answer& answer) {
+void audit_account_request(api_context at,
+                           const net::account_response& response) {
   const auto& services = at.services();
   const auto& call = *at.request;
   const auto& tokens = *at.parts->tokens;
   const auto token
-    = call.declared.sender == access::user ? call.token : answer.token;
+    = call.declared.sender == access::user ? call.token : response.token;
   const bool has_token
     = tokens.is_login(token, services.now())
       && tokens.verify(token, services.now(), at.sender) == errc::none;
-  const bool is_authenticated = !answer.user.value().empty();
+  const bool is_authenticated = !response.user.value().empty();
   auto line = call.line;
   line.add("user",
-           is_authenticated ? answer.user.value() : find_claimed_user(at));
-  line.add("otp", answer.second_factor.checked_code);
+           is_authenticated ? response.user.value() : find_claimed_user(at));
+  line.add("otp", response.second_factor.checked_code);
   const audit_event event{.action = line.text,
                           .credential
                           = has_token ? name_credential(at.sender.token) : "",
                           .address = net::address_text(call.from.address)};
   if (is_authenticated)
-    services.audit.add(event, answer.error);
+    services.audit.add(event, response.error);
   else
-    audit_failure(at, event, answer.error);
+    audit_failure(at, event, response.error);
 }
 
-void audit_outcome(const api_context& at, const net::account_answer& answer) {
+void audit_outcome(const api_context& at,
+                   const net::account_response& response) {
   if (at.request->declared.audit == http_ops::logged::afterwards)
-    audit_account_request(at, answer);
+    audit_account_request(at, response);
   else if (auto& request = *at.audited)
-    request->finish(answer.error);
+    request->finish(response.error);
 }
 
-template <class Answer, class Result>
+template <class Response, class Result>
 void send_result(Result result, const api_context& at,
                  const on_response& done) {
-  if constexpr (std::is_same_v<Result, net::account_answer>) {
+  if constexpr (std::is_same_v<Result, net::account_response>) {
     audit_outcome(at, result);
     if (result.error != errc::none)
-      return done(http_ops::make_refusal(result));
+      return done(http_ops::make_rejection(result));
   } else {
     audit_outcome(at, {});
   }
   done(http_ops::make_success(at.request->status,
-                              net::encode_object(Answer{std::move(result)})));
+                              net::encode_object(Response{std::move(result)})));
 }
 
 /// Responds when `work` completes. During shutdown, unprivileged requests get
 /// `shutting_down` for retryable errors, so the web client tries another node.
-template <class Answer, class Result>
+template <class Response, class Result>
 void send_result(task<Result> work, const api_context& at,
                  const on_response& done) {
   std::move(work).then([at, done](caf::expected<Result> result) {
     if (result)
-      return send_result<Answer>(std::move(*result), at, done);
+      return send_result<Response>(std::move(*result), at, done);
     audit_outcome(at, {code_of(result)});
     if (at.services().status.stopping && retryable(code_of(result))
         && !is_privileged(at.request->declared.sender))
@@ -210,7 +212,7 @@ void serve_call(const api_context& at, const on_response& done) {
     at.audit(call.line.text);
   visit(
     [&]<class Op>(const Op& op) {
-      send_result<typename Op::answer>(serve(at, op), at, done);
+      send_result<typename Op::response>(serve(at, op), at, done);
     },
     call.op);
 }
@@ -255,11 +257,11 @@ void http_frontend::authorize(std::string token, guarded_work work,
     if (const auto code = check_privilege(at, token, work.needed);
         code != errc::none) {
       audit_denial(at, code);
-      return done(refuse_token(code, work.needed));
+      return done(reject_token(code, work.needed));
     }
   if (!is_user && !work.needs_actor)
     return work.start(at, done);
-  done = answer_surely(std::move(done));
+  done = ensure_response(std::move(done));
   // Spawn under the lock: shutdown waits for all actors spawned before `close`,
   // and then clears the actor handles. The new actor exits when it has no
   // pending request.
@@ -275,7 +277,7 @@ void http_frontend::authorize(std::string token, guarded_work work,
         [=](const caf::expected<auth::claims>& person) mutable {
           if (!person) {
             audit_denial(at, code_of(person));
-            return done(refuse_token(code_of(person), work.needed));
+            return done(reject_token(code_of(person), work.needed));
           }
           at.sender = *person;
           work.start(at, done);
@@ -308,11 +310,11 @@ void http_frontend::read_metrics(std::string_view token, on_response done) {
 /// Handles a post to an incoming webhook. The success response must be exactly
 /// `ok`, or Prometheus Alertmanager retries the post.
 void http_frontend::post_to_hook(net::hook_request request, on_response done) {
-  done = answer_surely(std::move(done));
+  done = ensure_response(std::move(done));
   if (const auto now = parts())
-    now->post_to_hook(std::move(request), [done](const auto& answer) {
-      done(answer.error == errc::none ? net::http_text(200, "ok")
-                                      : http_ops::make_refusal(answer));
+    now->post_to_hook(std::move(request), [done](const auto& response) {
+      done(response.error == errc::none ? net::http_text(200, "ok")
+                                        : http_ops::make_rejection(response));
     });
 }
 

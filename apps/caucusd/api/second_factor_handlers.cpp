@@ -4,8 +4,8 @@
 
 namespace caucus::http_ops {
 
-task<net::account_answer> serve(const api_context& at,
-                                const second_factor_info&) {
+task<net::account_response> serve(const api_context& at,
+                                  const second_factor_info&) {
   return ask(at.self, at.parts->accounts,
              read_second_factor{at.request->token});
 }
@@ -29,17 +29,17 @@ totp_secret serve(const api_context& at, const second_factor_start& op) {
                               op.user, secret)};
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const net::second_factor_change& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const net::second_factor_change& op) {
   change_second_factor message{op};
   message.request.from = at.request->from;
   return ask(at.self, at.parts->accounts, std::move(message));
 }
 
-task<net::account_answer> serve(const api_context& at,
-                                const second_factor_remove& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const second_factor_remove& op) {
   if (op.user == at.sender.user)
-    return failed_task<net::account_answer>(
+    return failed_task<net::account_response>(
       error_with(errc::forbidden, "To turn off 2FA for your own account, enter "
                                   "your password and a one-time code."));
   return ask(at.self, at.parts->accounts, remove_users_second_factor{op.user});

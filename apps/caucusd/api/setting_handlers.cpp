@@ -21,7 +21,7 @@ constexpr const char* no_settings_text
 /// The cluster-wide settings from the cluster controller's response, which may
 /// be newer than this node's cached copy.
 cluster_settings newest_settings(const node_settings::state& here,
-                                 const admin_answer& cluster) {
+                                 const admin_response& cluster) {
   const auto stored = decode_settings(cluster.settings);
   return here.is_single
            ? with_choices(stored.value_or(stored_settings{}), here.options)
@@ -43,7 +43,7 @@ setting_source source_of(const std::string& name,
 /// setting, or all nodes if their options conflict.
 std::vector<node_option> find_options(const setting& declared,
                                       const cluster_settings& stored,
-                                      const admin_answer& cluster) {
+                                      const admin_response& cluster) {
   std::vector<node_option> list;
   for (const auto& node : cluster.nodes)
     if (node.options
@@ -228,7 +228,7 @@ task<shown_settings> serve(api_context at, setting_put op) {
 
 std::vector<std::string>
 find_settings_problems(const node_settings::state& here,
-                       const admin_answer& cluster) {
+                       const admin_response& cluster) {
   const auto stored = newest_settings(here, cluster);
   std::vector<std::string> problems;
   if (!stored && cluster.format.version != 0)

@@ -41,7 +41,7 @@ greeting_round greet_or_stop(neighbours& others,
 /// Aborts the startup of a single-node cluster `self` if another node's
 /// handshake message, `other`, shows that the data directory is outdated, or
 /// that another cluster has the same name.
-void refuse_rival(const identity& self, const cluster::greeting& other) {
+void reject_rival(const identity& self, const cluster::greeting& other) {
   if (other.cluster == self.cluster
       && cluster::find_node(self.map, other.row.node) == nullptr)
     stop_with("the data directory is an outdated copy: it has no record of "
@@ -61,7 +61,7 @@ void refuse_rival(const identity& self, const cluster::greeting& other) {
 
 std::string describe_round(const greeting_round& round) {
   std::string text;
-  for (const auto& other : round.answers)
+  for (const auto& other : round.responses)
     text += (text.empty() ? "found " : ", ") + other.row.cluster_address
             + (other.cluster != cluster_id{}
                  ? fmt::format(" (cluster {:x})", other.cluster.value())
@@ -79,7 +79,7 @@ class cluster_search {
 public:
   explicit cluster_search(search_deps deps) : deps_(std::move(deps)) {}
 
-  std::optional<join_answer> run() {
+  std::optional<join_response> run() {
     using enum cluster::bootstrap_step::kind;
     while (!deps_.stopped()) {
       const auto begun = steady_ms();
@@ -102,12 +102,12 @@ private:
   cluster::bootstrap_step decide(const greeting_round& round, mono_ms begun) {
     auto own = deps_.others.own_greeting();
     const auto before = own.vote;
-    const auto step = deps_.bootstrap.end_round(own, round.answers,
+    const auto step = deps_.bootstrap.end_round(own, round.responses,
                                                 round.has_silent_node, begun);
     if (own.vote != before)
       stop_on_error(save_vote(deps_.data, own.vote));
     own.addresses.clear();
-    for (const auto& other : round.answers)
+    for (const auto& other : round.responses)
       own.addresses.push_back(other.row.cluster_address);
     deps_.others.set_own_greeting(std::move(own));
     return step;
@@ -115,8 +115,8 @@ private:
 
   /// Sends a join request to one cluster member per discovery round, chosen
   /// round-robin. Records a rejection in `round.problems`.
-  std::optional<join_answer> ask_members(greeting_round& round) {
-    auto members = round.answers;
+  std::optional<join_response> ask_members(greeting_round& round) {
+    auto members = round.responses;
     std::erase_if(
       members, [](const auto& other) { return other.cluster == cluster_id{}; });
     const auto& member = members[turn_++ % members.size()];
@@ -130,11 +130,11 @@ private:
     request.attempt = own.vote.folder;
     request.program = own.program;
     request.cluster = member.cluster;
-    auto answer = ask_to_join(deps_.system, member.row.cluster_address, request,
-                              limits::join_timeout);
-    if (answer)
-      return std::move(*answer);
-    const auto& problem = answer.error();
+    auto response = ask_to_join(deps_.system, member.row.cluster_address,
+                                request, limits::join_timeout);
+    if (response)
+      return std::move(*response);
+    const auto& problem = response.error();
     if (problem.code == errc::node_taken && own.wanted) {
       // Retry with any node id. The preferred id may still be registered to
       // this machine from before it lost its disk.
@@ -171,7 +171,7 @@ private:
 
 } // namespace
 
-std::optional<join_answer> search_cluster(search_deps deps) {
+std::optional<join_response> search_cluster(search_deps deps) {
   return cluster_search{std::move(deps)}.run();
 }
 
@@ -189,8 +189,8 @@ void reject_name_conflict(neighbours& others, const identity& self,
   const auto until = steady_ms() + in_ms(limits::discovery_listen_time);
   for (; steady_ms() < until; pause_between_rounds())
     for (const auto& other :
-         greet_or_stop(others, others.find_addresses()).answers)
-      refuse_rival(self, other);
+         greet_or_stop(others, others.find_addresses()).responses)
+      reject_rival(self, other);
 }
 
 } // namespace caucus::node

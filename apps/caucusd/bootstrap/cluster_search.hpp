@@ -29,7 +29,7 @@ struct search_deps {
 /// Blocks until a cluster admits this node. Returns nothing if the node must
 /// instead bootstrap a new cluster, as agreed in the new nodes' vote. Throws on
 /// shutdown, or if the node is rejected permanently.
-[[nodiscard]] std::optional<join_answer> search_cluster(search_deps deps);
+[[nodiscard]] std::optional<join_response> search_cluster(search_deps deps);
 
 /// A split-brain check at startup, for a node that already has a cluster.
 /// Throws if another process runs a copy of this data directory, if the cluster

@@ -61,7 +61,7 @@ void neighbours::set_own_greeting(cluster::greeting own) {
 }
 
 std::optional<cluster::greeting>
-neighbours::answer(const cluster::greeting& visitor) {
+neighbours::respond(const cluster::greeting& visitor) {
   auto own = own_greeting();
   if (visitor.cluster_name != own.cluster_name)
     return std::nullopt;
@@ -125,7 +125,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       const auto& problem = result.error();
       round.problems.push_back(problem.text);
       round.has_silent_node
-        |= problem.answered && problem.code != errc::forbidden;
+        |= problem.responded && problem.code != errc::forbidden;
     } else if (auto& other = *result; has_same_identity(own, other)) {
       // The peer has this node's identity, so this node may have dialled
       // itself. Report a duplicate only if the addresses differ. Compare twice,
@@ -134,7 +134,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
         round.duplicate = other.row;
     } else if (folders.insert(other.vote.folder).second) {
       take_greeting(other);
-      round.answers.push_back(std::move(other));
+      round.responses.push_back(std::move(other));
     }
   }
   return round;

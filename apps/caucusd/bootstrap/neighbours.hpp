@@ -23,8 +23,8 @@ namespace caucus::node {
 /// The result of exchanging handshake messages (greetings) with several nodes
 /// in parallel.
 struct greeting_round {
-  std::vector<cluster::greeting> answers{}; // one response per other node
-  std::vector<std::string> problems{};      // error messages, with addresses
+  std::vector<cluster::greeting> responses{}; // one response per other node
+  std::vector<std::string> problems{};        // error messages, with addresses
   /// True if a node accepted the connection but did not identify itself.
   bool has_silent_node = false;
   /// Another process that runs with a copy of this node's data directory.
@@ -52,7 +52,7 @@ public:
 
   /// Responds to another node's handshake message. Returns nothing if the
   /// cluster names differ.
-  std::optional<cluster::greeting> answer(const cluster::greeting& visitor);
+  std::optional<cluster::greeting> respond(const cluster::greeting& visitor);
 
   /// Returns candidate node addresses, and periodically restarts discovery.
   [[nodiscard]] std::set<std::string> find_addresses();

@@ -132,12 +132,12 @@ CLI::Option* add_networks(CLI::App& app, const char* name,
                           std::vector<net::network>& into, const char* help) {
   const auto read = [&into, name](const texts& given) {
     if (given.size() > limits::option_values_max)
-      refuse_option(name, "has too many values");
+      reject_option(name, "has too many values");
     into.clear();
     for (const auto& text : given) {
       const auto one = net::parse_network(text);
       if (!one)
-        refuse_option(
+        reject_option(
           name,
           text + " is not an IP address or a CIDR range such as 10.0.0.0/8");
       into.push_back(*one);
@@ -189,14 +189,14 @@ void describe_setting(CLI::App& app, const setting& declared,
 void describe_backups(CLI::App& app, backup_config& c) {
   const auto add_parsed = [&app](const char* name, const char* placeholder,
                                  auto read, const char* help) {
-    const auto read_or_refuse = [=](const std::string& text) {
+    const auto read_or_fail = [=](const std::string& text) {
       try {
         read(text);
       } catch (const std::exception& why) {
-        refuse_option(name, why.what());
+        reject_option(name, why.what());
       }
     };
-    return add_read<std::string>(app, name, placeholder, read_or_refuse, help);
+    return add_read<std::string>(app, name, placeholder, read_or_fail, help);
   };
   add(app, "backup-to", "LOCATION", c.to,
       "Destination for scheduled backups of the whole cluster: s3://BUCKET or "
@@ -228,7 +228,7 @@ void describe_proxy(CLI::App& app, outbound_proxy& c) {
   const auto read = [&c](const std::string& url) {
     if (!url.empty() && !url.starts_with("http://")
         && !url.starts_with("https://"))
-      refuse_option("outbound-proxy", "must begin with http:// or https://");
+      reject_option("outbound-proxy", "must begin with http:// or https://");
     c.url = url;
   };
   add_read<std::string>(app, "outbound-proxy", "URL", read,
@@ -290,11 +290,11 @@ void describe_cluster(CLI::App& app, cluster_config& c) {
       "existing cluster")
     ->default_str("")
     ->check(CLI::Range(1, int{limits::bootstrap_expected_max}));
-  const auto refuse_bootstrap = [] {
-    refuse_option("bootstrap", "no longer exists: set --bootstrap-expect on "
+  const auto reject_bootstrap = [] {
+    reject_option("bootstrap", "no longer exists: set --bootstrap-expect on "
                                "every node to the number of nodes, such as 3");
   };
-  app.add_flag_callback("--bootstrap", refuse_bootstrap)
+  app.add_flag_callback("--bootstrap", reject_bootstrap)
     ->envname(env_of("bootstrap"))
     ->group("");
   add(app, "tls-ca", "FILE", c.tls_ca,
@@ -434,7 +434,7 @@ void describe_common(CLI::App& app, config& c) {
   const auto listen = [&c](const std::string& text) {
     const auto where = split_address(text);
     if (!where)
-      refuse_option("listen", text + " is not HOST:PORT");
+      reject_option("listen", text + " is not HOST:PORT");
     c.host = where->host;
     c.port = where->port;
   };

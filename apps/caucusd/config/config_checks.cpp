@@ -49,7 +49,7 @@ void check_alone(const cluster_config& cluster, const std::string& multicast) {
   };
   for (const auto& [option, is_given] : given)
     if (is_given)
-      refuse_option(option, "has no effect without --cluster-secret-file");
+      reject_option(option, "has no effect without --cluster-secret-file");
 }
 
 /// If a cluster secret or certificates are set, the cluster port defaults to
@@ -68,7 +68,7 @@ void choose_advertised(cluster_config& cluster) {
   if (cluster.advertise.empty() && !is_any_address(cluster.listen->host))
     cluster.advertise = join_address(*cluster.listen);
   if (cluster.advertise.size() > limits::address_bytes_max)
-    refuse_option("cluster-advertise", "is too long");
+    reject_option("cluster-advertise", "is too long");
 }
 
 void check_tls(const cluster_config& cluster) {
@@ -81,12 +81,12 @@ void check_tls(const cluster_config& cluster) {
   // Without TLS, anyone who can connect gets the full privileges of a node.
   if (given == 0 && cluster.secret_file.empty() && cluster.listen
       && !net::is_loopback(cluster.listen->host))
-    refuse_option("cluster-listen",
+    reject_option("cluster-listen",
                   "cluster links to other machines need TLS: set "
                   "--cluster-secret-file, or listen on 127.0.0.1");
   for (const auto& [option, is_given] : files)
     if (given > 0 && !is_given)
-      refuse_option(option,
+      reject_option(option,
                     "is missing: TLS needs --tls-ca, --tls-cert and --tls-key");
 }
 
@@ -101,7 +101,7 @@ void choose_multicast(cluster_config& cluster, const std::string& text) {
   cluster.multicast = split_address(text);
   if (!cluster.multicast || cluster.multicast->port == 0
       || !is_multicast_group(cluster.multicast->host))
-    refuse_option("discovery-multicast",
+    reject_option("discovery-multicast",
                   text + " is not off, auto, or an IPv4 multicast GROUP:PORT");
 }
 
@@ -116,7 +116,7 @@ std::string own_interface(const cluster_config& cluster) {
 
 } // namespace
 
-void refuse_option(const std::string& option, const std::string& why) {
+void reject_option(const std::string& option, const std::string& why) {
   throw CLI::ValidationError{"--" + option, why};
 }
 
@@ -136,7 +136,7 @@ std::optional<std::uint64_t> min_free_of(std::string_view text,
 
 void check_access(const access_config& access) {
   if (access.tls_cert.empty() != access.tls_key.empty())
-    refuse_option(access.tls_cert.empty() ? "client-tls-cert"
+    reject_option(access.tls_cert.empty() ? "client-tls-cert"
                                           : "client-tls-key",
                   "is missing: TLS for clients needs --client-tls-cert and "
                   "--client-tls-key");
@@ -150,7 +150,7 @@ void check_settings(const given_settings& given, const std::string& host) {
           !declared.type.takes_files())
         read_setting_value(declared, {text}, net::is_loopback(host), values);
     } catch (const bad_setting& why) {
-      refuse_option(name, why.what());
+      reject_option(name, why.what());
     }
 }
 
@@ -162,7 +162,7 @@ void check_cluster(cluster_config& cluster, const std::string& multicast) {
     return;
   }
   if (cluster.seeds.size() > limits::discovery_addresses_max)
-    refuse_option("discovery-seed", "has too many values");
+    reject_option("discovery-seed", "has too many values");
   choose_advertised(cluster);
   choose_multicast(cluster, multicast);
   cluster.interface = own_interface(cluster);

@@ -12,7 +12,7 @@
 namespace caucus::node {
 
 /// Throws a CLI11 validation error for `option`.
-[[noreturn]] void refuse_option(const std::string& option,
+[[noreturn]] void reject_option(const std::string& option,
                                 const std::string& why);
 
 /// Converts `--min-free`, a size or a percentage, to bytes for a disk of

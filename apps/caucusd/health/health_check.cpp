@@ -12,16 +12,16 @@ namespace caucus::node {
 
 namespace {
 
-admin_answer answer_without_controller(const node_services& services,
-                                       const cluster_map& map,
-                                       const replica_survey& survey) {
-  admin_answer answer;
-  answer.cluster = map.cluster;
-  answer.version = map.version;
-  answer.unsettled = limits::raft_group_count;
-  answer.format = map.format;
-  answer.files = map.files;
-  answer.settings = map.settings;
+admin_response respond_without_controller(const node_services& services,
+                                          const cluster_map& map,
+                                          const replica_survey& survey) {
+  admin_response response;
+  response.cluster = map.cluster;
+  response.version = map.version;
+  response.unsettled = limits::raft_group_count;
+  response.format = map.format;
+  response.files = map.files;
+  response.settings = map.settings;
   for (const auto& row : map.nodes) {
     admin_node seen{row, services.actors.reaches(row.node)};
     seen.placed = static_cast<std::uint16_t>(cluster::placed_on(map, row.node));
@@ -30,9 +30,9 @@ admin_answer answer_without_controller(const node_services& services,
         ++seen.replicas;
         seen.leaders += replica->leads() ? 1 : 0;
       }
-    answer.nodes.push_back(std::move(seen));
+    response.nodes.push_back(std::move(seen));
   }
-  return answer;
+  return response;
 }
 
 std::string host_of_node(const node_row& row) {
@@ -52,11 +52,11 @@ bool has_slow_disks(const node_services& services) {
 cluster::health_facts gather_health_facts(const node_services& services,
                                           const checked_cluster& checked,
                                           const replica_survey& survey) {
-  const auto& answer = checked.answer;
+  const auto& response = checked.response;
   const auto low_disks = services.status.low_disks.get();
   const auto settings = services.settings.get();
   cluster::health_facts facts;
-  for (const auto& seen : answer.nodes) {
+  for (const auto& seen : response.nodes) {
     if (seen.row.state == node_state::removed)
       continue;
     const auto notices = seen.notices.value_or(node_notices{});
@@ -75,12 +75,12 @@ cluster::health_facts gather_health_facts(const node_services& services,
   }
   facts.groups = survey.find_groups(services.status.obstacles.get());
   facts.has_controller = checked.has_controller;
-  facts.unsettled = answer.unsettled;
+  facts.unsettled = response.unsettled;
   facts.replace_after = settings.replace_after;
   facts.lacks_backups = !services.status.backups.get().is_on_other_disk;
   facts.lacks_shared_files
     = settings.max_file != 0
-      && (answer.files.empty() || answer.files.back().is_local());
+      && (response.files.empty() || response.files.back().is_local());
   return facts;
 }
 
@@ -147,20 +147,21 @@ check_health(caf::scheduled_actor* self, services_ptr services,
           is_optional ? limits::replica_lag_max : limits::admin_timeout);
   const bool probes = has_slow_disks(*services);
   const auto survey = AWAIT(survey_replicas(self, services->actors, probes));
-  const auto answer = AWAIT_RESULT(std::move(request));
+  const auto response = AWAIT_RESULT(std::move(request));
   const auto map = services->settings.map.get();
-  if (!answer && (call.op != admin_op::list || !map))
-    co_return answer.error();
+  if (!response && (call.op != admin_op::list || !map))
+    co_return response.error();
   checked_cluster checked;
-  checked.has_controller = static_cast<bool>(answer);
-  checked.answer
-    = answer ? *answer : answer_without_controller(*services, *map, survey);
-  for (auto& seen : checked.answer.nodes)
+  checked.has_controller = static_cast<bool>(response);
+  checked.response = response
+                       ? *response
+                       : respond_without_controller(*services, *map, survey);
+  for (auto& seen : checked.response.nodes)
     if (seen.row.node == services->actors.node) // use fresh local data
       seen.notices = services->status.notices();
   auto facts = gather_health_facts(*services, checked, survey);
   facts.settings_problems
-    = http_ops::find_settings_problems(settings->get(), checked.answer);
+    = http_ops::find_settings_problems(settings->get(), checked.response);
   checked.health = cluster::evaluate_health(facts);
   co_return checked;
 }

@@ -17,8 +17,8 @@ namespace caucus::node {
 read_readiness_facts(const node_services& services);
 
 struct checked_cluster {
-  admin_answer answer{};
-  /// If false, the cluster controller did not respond, and `answer` was built
+  admin_response response{};
+  /// If false, the cluster controller did not respond, and `response` was built
   /// from cached cluster metadata and the replicas' status.
   bool has_controller = true;
   cluster::health_report health{};

@@ -92,13 +92,13 @@ void append_caf_metrics(std::string& out, caf::actor_system& sys) {
 }
 
 void append_token_metrics(std::string& out,
-                          const auth::token_refusals& refusals) {
+                          const auth::token_rejections& rejections) {
   std::vector<metric> numbers;
   for (std::size_t i = 0; i < auth::token_fault_names.size(); ++i)
     numbers.push_back(
       {"caucus_tokens_refused_total",
        "Rejected tokens, labelled by the JWT claim that was invalid.",
-       refusals.count(static_cast<auth::token_fault>(i)),
+       rejections.count(static_cast<auth::token_fault>(i)),
        fmt::format("{{reason=\"{}\"}}", auth::token_fault_names[i])});
   append_numbers(out, numbers);
 }
@@ -111,7 +111,7 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
       counts.accepted},
      {"caucus_connections_refused_total",
       "TCP connections rejected because of the connection limit.",
-      counts.refused},
+      counts.rejected},
      {"caucus_connections_evicted_total",
       "Connections closed at the client buffer or connection limit.",
       counts.evicted},
@@ -180,7 +180,7 @@ void append_frame_metrics(std::string& out, const frame_counts& counts) {
       counts.silent_streams},
      {"caucus_sends_refused_total",
       "Commands rejected with rate_limited because of overload.",
-      counts.sends_refused},
+      counts.sends_rejected},
      {"caucus_read_pauses_total",
       "Times that the node paused reading from a client that ignored "
       "retry_after_ms.",
@@ -225,7 +225,7 @@ void append_hook_metrics(std::string& out, const hook_post_counts& counts) {
   constexpr std::string_view name = "caucus_hook_posts_total";
   constexpr std::string_view help = "Requests to incoming webhooks, by result.";
   append_numbers(out, {{name, help, counts.stored, "{result=\"stored\"}"},
-                       {name, help, counts.refused, "{result=\"refused\"}"},
+                       {name, help, counts.rejected, "{result=\"refused\"}"},
                        {name, help, counts.failed, "{result=\"failed\"}"}});
 }
 
@@ -252,8 +252,8 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
   append_numbers(out,
                  {{"caucus_webhook_events_total",
                    "Events that webhooks have accepted.", counts.events},
-                  {failures, help, counts.refused, "{reason=\"refused\"}"},
-                  {failures, help, counts.unanswered, "{reason=\"no_answer\"}"},
+                  {failures, help, counts.rejected, "{reason=\"refused\"}"},
+                  {failures, help, counts.pending, "{reason=\"no_answer\"}"},
                   {failures, help, counts.expired, "{reason=\"events_lost\"}"},
                   {"caucus_webhook_lag_seconds",
                    "Time since the slowest webhook was last up to date.",
@@ -265,7 +265,7 @@ void append_check_metrics(std::string& out, const check_counts& counts) {
   constexpr std::string_view help
     = "Messages submitted to moderation webhooks, by result.";
   append_numbers(out, {{name, help, counts.allowed, "{result=\"allowed\"}"},
-                       {name, help, counts.refused, "{result=\"refused\"}"},
+                       {name, help, counts.rejected, "{result=\"refused\"}"},
                        {name, help, counts.replaced, "{result=\"replaced\"}"},
                        {name, help, counts.failed, "{result=\"failed\"}"}});
 }

@@ -27,7 +27,7 @@ void append_server_metrics(std::string& out, const net::server_counts& counts);
 
 /// Rejected tokens, by reason.
 void append_token_metrics(std::string& out,
-                          const auth::token_refusals& refusals);
+                          const auth::token_rejections& rejections);
 
 void append_transfer_metrics(std::string& out, const transfer_counts& counts);
 void append_frame_metrics(std::string& out, const frame_counts& counts);

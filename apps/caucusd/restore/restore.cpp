@@ -52,7 +52,7 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
 
 /// Rejects symbolic links, which could expose any local file as a downloadable
 /// upload, and special files such as pipes, which could block forever.
-void refuse_special_files(const fs::path& dir) {
+void reject_special_files(const fs::path& dir) {
   for (const auto* folder : {"", "db", files::local_folder}) {
     if (!fs::exists(dir / folder))
       continue;
@@ -91,7 +91,7 @@ void find_copies(const fs::path& from, const restore_progress& progress,
 void check_survivor(const fs::path& dir) {
   if (!is_copy(dir))
     stop_with(dir.string() + " is not a Caucus data directory");
-  refuse_special_files(dir);
+  reject_special_files(dir);
 }
 
 restore_plan plan_restore(const recovery& request) {
@@ -319,7 +319,7 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
               + std::to_string(limits::restore_copies_max)
               + " backups or data directories");
   for (const auto& dir : copies)
-    refuse_special_files(dir);
+    reject_special_files(dir);
   return copies;
 }
 

@@ -91,7 +91,7 @@ restore_plan::restore_plan(std::vector<source_store> sources)
     if (source.owner.cluster != sources_.front().owner.cluster)
       stop_with(source.dir.string() + " and " + sources_.front().dir.string()
                 + " belong to different clusters");
-  refuse_diverged_survivors();
+  reject_diverged_survivors();
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     std::vector<cluster::log_tail> logs;
     for (const auto& source : sources_)
@@ -103,7 +103,7 @@ restore_plan::restore_plan(std::vector<source_store> sources)
 /// Rejects surviving nodes whose histories have diverged. Merging them would
 /// keep the longer log of each shard, and silently drop the other node's
 /// commits.
-void restore_plan::refuse_diverged_survivors() const {
+void restore_plan::reject_diverged_survivors() const {
   const auto is_contradicted = [](const source_store& source) {
     return source.disks.quarantine == cluster::quarantine_cause::contradicted;
   };

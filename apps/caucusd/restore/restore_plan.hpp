@@ -62,7 +62,7 @@ public:
 private:
   enum class loss { none, newest, unfinished, since_backup, all };
 
-  void refuse_diverged_survivors() const;
+  void reject_diverged_survivors() const;
   [[nodiscard]] loss loss_of(shard_id shard) const;
   [[nodiscard]] std::vector<std::uint16_t> shards_with(loss wanted) const;
 

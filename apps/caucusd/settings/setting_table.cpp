@@ -283,7 +283,7 @@ std::string read_default_groups(const setting_input& input,
 // -- identity providers and push services -------------------------------------
 
 template <class T>
-T value_or_refuse(expected<T> result) {
+T value_or_fail(expected<T> result) {
   if (!result)
     throw bad_setting{result.error()};
   return std::move(*result);
@@ -318,18 +318,18 @@ void read_issuers(const setting_input& input, parsed_settings& into) {
     if (into.issuers.size() == limits::jwt_issuers_max)
       throw bad_setting{"has too many values"};
     const auto options
-      = value_or_refuse(auth::parse_issuer(take_part(rest, '\n')));
+      = value_or_fail(auth::parse_issuer(take_part(rest, '\n')));
     if (std::ranges::count(into.issuers, options.issuer, &auth::issuer::name))
       throw bad_setting{options.issuer + " is listed twice"};
     const bool has_url = !options.jwks_url.empty();
-    into.issuers.push_back(value_or_refuse(
+    into.issuers.push_back(value_or_fail(
       auth::load_issuer(options, has_url ? "" : input.files.at(next_file++))));
   }
   into.has_issuers = true;
 }
 
 void read_oidc(const setting_input& input, parsed_settings& into) {
-  auto options = value_or_refuse(auth::oidc::parse_options(input.text));
+  auto options = value_or_fail(auth::oidc::parse_options(input.text));
   for (const auto& file : input.files) {
     options.secret = file.substr(0, file.find_last_not_of("\r\n") + 1);
     if (options.secret.empty())

@@ -309,7 +309,7 @@ export class CatchUp {
           after,
           ...(since.length > 0 && { since: Object.fromEntries(since) }),
         })
-        .catch(error => this.#takeRefusal(error));
+        .catch(error => this.#takeRejection(error));
       if (!page) return false;
       this.#takeChanges(page, heads);
       this.#cursor = page.cursor ?? this.#cursor;
@@ -321,7 +321,7 @@ export class CatchUp {
   }
 
   /** Handles a `sync` error: rethrows it if it is temporary, and otherwise discards the cursor. */
-  #takeRefusal(error) {
+  #takeRejection(error) {
     if (error.retry && error.code !== "internal") throw error;
     this.#cursor = null;
     if (error.code === "cursor_expired") this.#distrustAll();

@@ -18,7 +18,7 @@ const REPLY_TIMEOUT_MS = 17_000;
 /** A no-op command used as a liveness probe. The server responds to it immediately. */
 const PROBE = ["presence.unwatch", { conv: "g:0" }];
 const PROBE_TIMEOUT_MS = 3_000;
-const NO_ANSWER = { code: "no_answer", text: "The server did not respond.", retry: true };
+const NO_RESPONSE = { code: "no_answer", text: "The server did not respond.", retry: true };
 const OPEN_TIMEOUT_MS = 10_000;
 
 export class Connection {
@@ -63,7 +63,7 @@ export class Connection {
         if (event?.error && !this.#ended) this.error = CaucusError.fromNetwork(event.error);
       };
       socket.onclose = closing => this.#finish(closing?.code ?? 1006);
-      this.refuseOpen = () => reject(CaucusError.disconnected());
+      this.rejectOpen = () => reject(CaucusError.disconnected());
     });
   }
 
@@ -100,7 +100,7 @@ export class Connection {
   /** Handles a request timeout. A liveness probe distinguishes a dead connection from a single unanswered command. */
   async #miss({ rid }) {
     await this.probe();
-    this.#settle({ re: rid, err: NO_ANSWER });
+    this.#settle({ re: rid, err: NO_RESPONSE });
   }
 
   /** Checks that the connection is alive, and closes it if the server does not respond in time. Never rejects. */
@@ -154,7 +154,7 @@ export class Connection {
       reject(error);
     }
     this.#expected?.reject(CaucusError.disconnected());
-    this.refuseOpen?.();
+    this.rejectOpen?.();
     this.#handlers.onEnd(hasCulprit ? 1006 : code);
   }
 
@@ -214,7 +214,7 @@ export class Connection {
     if (out.some(([, { isProbe }]) => isProbe)) return;
     this.#oneByOne = out.length > 1;
     if (this.#oneByOne) this.probe();
-    for (const [re] of out) this.#settle({ re, err: this.#oneByOne ? NO_ANSWER : event });
+    for (const [re] of out) this.#settle({ re, err: this.#oneByOne ? NO_RESPONSE : event });
     this.#takeEvent(event);
   }
 

@@ -13,13 +13,13 @@ export class Holes {
 
   /**
    * `deliver(conversation, page)` receives each history page. `restart(conversation)` is called if more than `longest`
-   * conversation events are missing, and `onRefused(conversation)` if the server rejects the history request.
+   * conversation events are missing, and `onRejected(conversation)` if the server rejects the history request.
    */
-  constructor({ socket, timers, longest, deliver, restart, onRefused }) {
+  constructor({ socket, timers, longest, deliver, restart, onRejected }) {
     this.#socket = socket;
     this.#timers = timers;
     this.#longest = longest;
-    this.#handlers = { deliver, restart, onRefused };
+    this.#handlers = { deliver, restart, onRejected };
   }
 
   /** Schedules a fetch of the missing events if the conversation's log has a gap. */
@@ -44,7 +44,7 @@ export class Holes {
 
   #giveUp(one) {
     one.filling = false;
-    this.#handlers.onRefused(one);
+    this.#handlers.onRejected(one);
   }
 
   /** Fetches the missing conversation events. Returns whether the gap is closed. */

@@ -79,7 +79,7 @@ export class Inbox {
       restart: one => this.#restart(one, one.log.head),
       // If the server refuses to return history, the user may no longer be a member. Refetching the conversation's
       // summary then drops the conversation.
-      onRefused: ({ conv }) => this.loadRow(conv).catch(() => {}),
+      onRejected: ({ conv }) => this.loadRow(conv).catch(() => {}),
     });
   }
 
@@ -167,7 +167,7 @@ export class Inbox {
     do {
       asked.isStale = asked.wasAdded = false;
       [row, error] = await this.#socket.request("conv.info", { conv }).then(
-        answer => [answer],
+        response => [response],
         failure => [null, failure],
       );
       if (row && this.#needsSync(conv))

@@ -60,9 +60,9 @@ export class NodeList {
       const attempt = new AbortController();
       const stopWatching = this.#watch(fetch, base, attempt);
       try {
-        const answer = await withSignal(fetch, attempt.signal)(base + path, options);
+        const reply = await withSignal(fetch, attempt.signal)(base + path, options);
         response?.body?.cancel().catch(() => {}); // releases the previous response's connection
-        response = answer;
+        response = reply;
         if (!NODE_FAILURES.includes(response.status)) return response;
       } catch (error) {
         if (!failure || CaucusError.fromNetwork(error).retry) failure = error;

@@ -20,19 +20,19 @@ export async function startSignOn(base, fields, fetch = globalThis.fetch) {
 
 export async function finishSignOn(base, fields, fetch = globalThis.fetch) {
   const { attempt, url, ...invited } = checkedOptions(fields, "attempt", "url", "invite", "activation");
-  const answer = new URL(url).searchParams;
+  const response = new URL(url).searchParams;
   const { state, verifier, redirect_uri } = attempt ?? {};
-  if (!state || answer.get("state") !== state)
+  if (!state || response.get("state") !== state)
     throw new CaucusError("forbidden", "This login was not started in this browser tab. Please start again.");
-  if (!answer.get("code"))
+  if (!response.get("code"))
     throw new CaucusError(
       "forbidden",
-      `The identity provider returned an error: ${answer.get("error_description") ?? answer.get("error")}`,
+      `The identity provider returned an error: ${response.get("error_description") ?? response.get("error")}`,
     );
   return post(nodesOf(base).once(fetch), "/api/v1/oidc/finish", {
     redirect_uri,
     verifier,
-    code: answer.get("code"),
+    code: response.get("code"),
     ...invited,
   });
 }

@@ -18,7 +18,7 @@ const LONGEST_WAIT_S = 24 * 3600;
 /** After this time, a call of `renewToken` counts as failed. */
 const RENEW_TIMEOUT_MS = 30_000;
 /** The client stops renewing after the server has rejected this many tokens in a row. */
-const REFUSALS_MAX = 3;
+const REJECTIONS_MAX = 3;
 
 export class TokenManager {
   /** The token for the next `hello` handshake. */
@@ -28,7 +28,7 @@ export class TokenManager {
   #said; // the last token sent to the server
   #ended; // the last token that was rejected, expired or revoked
   #unrenewable; // the last token whose renewal was rejected, such as an SSO token
-  #refusals = 0;
+  #rejections = 0;
   #failures = 0;
   #options;
   #timer = null;
@@ -56,9 +56,9 @@ export class TokenManager {
   /** Records that the last token sent is no longer valid. Returns whether `prepare` will fetch a new one. */
   canRenew(error) {
     this.#ended = this.#said;
-    if (error && error.code !== "token_expired") ++this.#refusals;
-    if (this.#refusals < REFUSALS_MAX) return Boolean(this.#options.renewToken) && !this.isNew;
-    this.#refusals = 0;
+    if (error && error.code !== "token_expired") ++this.#rejections;
+    if (this.#rejections < REJECTIONS_MAX) return Boolean(this.#options.renewToken) && !this.isNew;
+    this.#rejections = 0;
     return false;
   }
 
@@ -75,7 +75,7 @@ export class TokenManager {
    * token was just issued: a short-lived token is then renewed after half its lifetime rather than immediately.
    */
   watch(leftS, renewed = false) {
-    this.#refusals = 0;
+    this.#rejections = 0;
     this.#failures = 0;
     const latestS = Math.max(leftS - RENEW_BELOW_S, renewed ? leftS / 2 : 0);
     this.#wait(Math.min(latestS, this.#secondsToLoginRenewal(leftS)));

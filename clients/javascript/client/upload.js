@@ -131,13 +131,13 @@ export class Upload {
         throw CaucusError.fromNetwork(error);
       });
       if (response.ok) return response;
-      throw await this.#readRefusal(response);
+      throw await this.#readRejection(response);
     } finally {
       stopTimer();
     }
   }
 
-  async #readRefusal(response) {
+  async #readRejection(response) {
     const error = await CaucusError.fromResponse(response);
     error.retry ||= Boolean(this.#id) && RESUMABLE.includes(response.status);
     if (response.status === 404) this.#id = null;

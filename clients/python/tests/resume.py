@@ -12,12 +12,12 @@ from typing import NoReturn
 from caucus_chat import CaucusClient, CaucusError, CaucusServer
 from caucus_chat.streams import ResumableSource, Resume, StreamResult
 
-ANSWER = "Grüß 🍵 dich"
-FINISHED = [(ANSWER, "done")]
+RESPONSE = "Grüß 🍵 dich"
+FINISHED = [(RESPONSE, "done")]
 
 
 async def finish(text: str) -> AsyncIterator[str]:
-    yield ANSWER[len(text) :]
+    yield RESPONSE[len(text) :]
 
 
 def not_called(_: str) -> NoReturn:
@@ -54,8 +54,8 @@ class Scene:
         ]
 
 
-async def restart_in_mid_answer(scene: Scene, resume: Resume) -> None:
-    for text in ("", "Grüß 🍵", ANSWER):
+async def restart_in_mid_response(scene: Scene, resume: Resume) -> None:
+    for text in ("", "Grüß 🍵", RESPONSE):
         await scene.begin(text)
         end = await scene.stream(finish, resume)
         assert (end["seq"] == scene.seq) == (resume == "continue" or not text)
@@ -114,7 +114,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
     async with CaucusServer(http_url, key) as shop, CaucusClient(ws_url, token) as ann:
         for scene in (Scene(shop, shop, "ann"), Scene(shop, ann, None)):
             for resume in ("continue", "replace"):
-                await restart_in_mid_answer(scene, resume)
+                await restart_in_mid_response(scene, resume)
                 await restart_after_the_close(scene, resume)
                 await restart_after_two_replacements(scene, resume)
             for piece, is_done in (("x", False), ("ü", False), ("", False), ("x", True)):

@@ -78,12 +78,12 @@ class Client(unittest.IsolatedAsyncioTestCase):
         await client.close()
 
     async def test_a_wrong_address_is_an_error(self) -> None:
-        async def refuse(reader: Any, writer: Any) -> None:
+        async def reject(reader: Any, writer: Any) -> None:
             await reader.read(4096)
             writer.write(b"HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n")
             writer.close()
 
-        server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
+        server = await self.enterAsyncContext(await asyncio.start_server(reject, "127.0.0.1", 0))
         host = f"127.0.0.1:{server.sockets[0].getsockname()[1]}"
         for url, cause in (
             (host, "must look like"),

@@ -37,7 +37,7 @@ def methods_of(sender: object) -> list[Any]:
     ]
 
 
-def refusal(status: int, code: str) -> httpx.Response:
+def rejection(status: int, code: str) -> httpx.Response:
     return httpx.Response(status, json={"code": code, "detail": "no"})
 
 
@@ -93,7 +93,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(json.loads(put.content), {"op": "user.put", "user": "a+b@c.d", "name": "A"})
 
     async def test_repeats_a_message_with_the_same_cid(self) -> None:
-        self.answers = [LOST, refusal(503, "unavailable"), {"ok": {"seq": 1}}]
+        self.answers = [LOST, rejection(503, "unavailable"), {"ok": {"seq": 1}}]
         self.assertEqual(await self.caucus.send("a:1", {}), {"seq": 1})
         self.assertEqual(len({json.loads(one.content)["cid"] for one in self.asked}), 1)
 
@@ -123,13 +123,13 @@ class Server(unittest.IsolatedAsyncioTestCase):
 
     async def test_reports_a_refusal_at_once(self) -> None:
         for status, code in ((403, "forbidden"), (429, "quota_exceeded")):
-            self.answers = [refusal(status, code)]
+            self.answers = [rejection(status, code)]
             with self.assertRaises(CaucusError) as raised:
                 await self.caucus.token("ann")
             self.assertEqual((raised.exception.code, raised.exception.text), (code, "no"))
 
     async def test_a_repeated_deletion_may_find_nothing(self) -> None:
-        self.answers = [LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found")]
+        self.answers = [LOST, rejection(404, "conv_not_found"), rejection(404, "conv_not_found")]
         await self.caucus.delete_conversation("a:1")
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
@@ -182,12 +182,12 @@ class Server(unittest.IsolatedAsyncioTestCase):
                 CaucusServer(url, key)
 
     async def test_tls_to_a_plain_port_is_an_error_at_once(self) -> None:
-        async def refuse(reader: Any, writer: Any) -> None:
+        async def reject(reader: Any, writer: Any) -> None:
             await reader.read(4096)
             writer.write(b"HTTP/1.1 400 Bad Request\r\n\r\n")
             writer.close()
 
-        server = await self.enterAsyncContext(await asyncio.start_server(refuse, "127.0.0.1", 0))
+        server = await self.enterAsyncContext(await asyncio.start_server(reject, "127.0.0.1", 0))
         port = server.sockets[0].getsockname()[1]
         async with CaucusServer(f"https://127.0.0.1:{port}", "ck_1") as caucus:
             with self.assertRaisesRegex(CaucusError, "does not use TLS") as raised:
@@ -202,7 +202,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.answers = [
             {"events": [], "next": "c0"},
             LOST,
-            refusal(503, "shutting_down"),
+            rejection(503, "shutting_down"),
             {"events": [{"seq": 1, "cursor": "c1"}, {"seq": 2, "cursor": "c2"}], "next": "c3"},
             {"events": [{"seq": 3, "cursor": "c4"}], "next": "c4"},
         ]
@@ -215,7 +215,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([one.url.params.get("after") for one in self.asked], [None, "c0", "c0", "c0", "c3"])
 
     async def test_the_feed_reports_an_old_cursor(self) -> None:
-        self.answers = [refusal(410, "cursor_expired")]
+        self.answers = [rejection(410, "cursor_expired")]
         with self.assertRaises(CaucusError) as raised:
             async for _ in self.caucus.events(after="old"):
                 pass

@@ -56,8 +56,8 @@ class Writing(unittest.IsolatedAsyncioTestCase):
             self.assertEqual(end, {"conv": "g", "seq": 1, "status": "done", "length": 10})
 
     async def test_names_the_message_by_id(self) -> None:
-        answers = [{"seq": 1, "id": "7"}, {}, {"status": "done", "length": 1}]
-        with mock.patch.object(self.writer, "_persist", side_effect=answers) as persist:
+        responses = [{"seq": 1, "id": "7"}, {}, {"status": "done", "length": 1}]
+        with mock.patch.object(self.writer, "_persist", side_effect=responses) as persist:
             await self.writer.stream("g", self.source("a"))
         self.assertEqual([call.kwargs.get("id") for call in persist.call_args_list], [None, "7", "7"])
 

@@ -16,7 +16,7 @@ struct key_list {
   static constexpr declaration declared{"key.list", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_keys;
+  using response = struct shown_keys;
 
   void describe(auto& d) {
     d.about("Lists API keys.");
@@ -32,7 +32,7 @@ struct key_add {
   static constexpr declaration declared{"key.add", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct new_key;
+  using response = struct new_key;
 
   void describe(auto& d) {
     d.about(
@@ -74,7 +74,7 @@ struct key_remove : named_key {
   static constexpr declaration declared{"key.remove", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_keys;
+  using response = struct shown_keys;
 
   void describe(auto& d) {
     d.about("Deletes an API key and closes its connections on all nodes.");
@@ -89,7 +89,7 @@ struct key_rotate : named_key {
   static constexpr declaration declared{"key.rotate", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct new_key;
+  using response = struct new_key;
 
   void describe(auto& d) {
     d.about("Generates a new secret for an API key. The secret is returned "
@@ -108,7 +108,7 @@ struct key_retire : named_key {
   static constexpr declaration declared{"key.retire", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_keys;
+  using response = struct shown_keys;
 
   void describe(auto& d) {
     d.about("Revokes an API key's previous secrets and closes the connections "
@@ -124,7 +124,7 @@ struct key_trace : named_key {
   static constexpr declaration declared{"key.trace", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct trace_page;
+  using response = struct trace_page;
 
   void describe(auto& d) {
     d.about("Lists the access granted through API keys with this name, "
@@ -141,7 +141,7 @@ struct key_revoke : named_key {
   static constexpr declaration declared{"key.revoke", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct trace_page;
+  using response = struct trace_page;
 
   void describe(auto& d) {
     d.about("Deletes an API key and revokes the access granted through it. "
@@ -159,7 +159,7 @@ struct token_key_rotate {
   static constexpr declaration declared{"token_key.rotate", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct new_token_key;
+  using response = struct new_token_key;
 
   void describe(auto& d) {
     d.about("Rotates the token signing key on all nodes.",
@@ -183,7 +183,7 @@ struct reset_create {
   static constexpr declaration declared{"reset.create", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct new_reset_link;
+  using response = struct new_reset_link;
 
   void describe(auto& d) {
     d.about("Creates a password reset link for a user.");
@@ -206,7 +206,7 @@ struct webhook_list {
   static constexpr declaration declared{"webhook.list", access::service_keys,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Lists webhooks, which receive the event feed as HTTP requests.");
@@ -252,7 +252,7 @@ struct webhook_put : named_webhook {
   static constexpr declaration declared{"webhook.put", access::service_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Creates or updates a webhook.",
@@ -286,7 +286,7 @@ struct webhook_remove : named_webhook {
   static constexpr declaration declared{"webhook.remove", access::service_keys,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Deletes a webhook.");
@@ -299,7 +299,7 @@ struct webhook_rotate : named_webhook {
   static constexpr declaration declared{"webhook.rotate", access::service_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Generates a new signing secret for a webhook. The secret is "
@@ -315,7 +315,7 @@ struct webhook_retire : named_webhook {
   static constexpr declaration declared{"webhook.retire", access::service_keys,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Stops signing a webhook's requests with its previous secrets.");
@@ -330,7 +330,7 @@ struct webhook_rewind : named_webhook {
   static constexpr declaration declared{"webhook.rewind", access::service_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_webhooks;
+  using response = struct shown_webhooks;
 
   void describe(auto& d) {
     d.about("Redelivers all events since the given time to a webhook.");

@@ -20,7 +20,7 @@ inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
 // -- responses ----------------------------------------------------------------
 
-struct account : net::account_answer {
+struct account : net::account_response {
   void describe(auto& d) const {
     d.object("Account", "The account that the request applied to.");
     d.required("user", user);
@@ -32,7 +32,7 @@ struct account : net::account_answer {
   }
 };
 
-struct login : net::account_answer {
+struct login : net::account_response {
   void describe(auto& d) const {
     d.object("Login", "An access token and its expiry time.");
     d.required("user", user);
@@ -43,7 +43,7 @@ struct login : net::account_answer {
   }
 };
 
-struct address : net::account_answer {
+struct address : net::account_response {
   void describe(auto& d) const {
     d.object("Address",
              "The URL that the client should open or connect to next.");
@@ -51,7 +51,7 @@ struct address : net::account_answer {
   }
 };
 
-struct previewed_invite : net::account_answer {
+struct previewed_invite : net::account_response {
   void describe(auto& d) const {
     d.object("InvitePreview",
              "Public details of an invite link. `title` and `members` are "
@@ -142,7 +142,7 @@ struct registration_info {
   static constexpr declaration declared{"registration.info", access::anybody,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = entry_points;
+  using response = entry_points;
 
   void describe(auto& d) {
     d.about("Retrieves the server's registration and login options.");
@@ -154,7 +154,7 @@ struct account_register : net::credentials {
   static constexpr declaration declared{"account.register", access::visitor,
                                         effect::stores, rate_class::login,
                                         logged::afterwards};
-  using answer = account;
+  using response = account;
 
   void describe(auto& d) {
     d.about("Registers a new user.");
@@ -198,7 +198,7 @@ struct account_login : net::credentials {
   static constexpr declaration declared{"account.login", access::visitor,
                                         effect::reads, rate_class::login,
                                         logged::afterwards};
-  using answer = login;
+  using response = login;
 
   void describe(auto& d) {
     d.about("Logs in with a password and returns an access token for `hello`.");
@@ -218,7 +218,7 @@ struct token_refresh {
   static constexpr declaration declared{"token.refresh", access::user,
                                         effect::reads, rate_class::login,
                                         logged::no};
-  using answer = login;
+  using response = login;
 
   void describe(auto& d) {
     d.about("Exchanges a valid access token for a new one.");
@@ -237,7 +237,7 @@ struct account_logout {
   static constexpr declaration declared{"account.logout", access::user,
                                         effect::takes_away, rate_class::request,
                                         logged::afterwards};
-  using answer = account;
+  using response = account;
 
   void describe(auto& d) {
     d.about("Logs out the current session, closes its connections and "
@@ -259,7 +259,7 @@ struct password_change {
   static constexpr declaration declared{"password.change", access::user,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
-  using answer = login;
+  using response = login;
 
   void describe(auto& d) {
     d.about("Changes the password and revokes all existing tokens.");
@@ -277,7 +277,7 @@ struct reset_check : net::reset_request {
   static constexpr declaration declared{"reset.check", access::visitor,
                                         effect::reads, rate_class::login,
                                         logged::no};
-  using answer = account;
+  using response = account;
 
   void describe(auto& d) {
     d.about("Validates a password reset link and returns the user that it "
@@ -292,7 +292,7 @@ struct password_reset : net::reset_request {
   static constexpr declaration declared{"password.reset", access::visitor,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
-  using answer = login;
+  using response = login;
 
   void describe(auto& d) {
     d.about("Sets a new password through a reset link, revokes all tokens, and "
@@ -318,7 +318,7 @@ struct invite_preview {
   static constexpr declaration declared{"invite.preview", access::anybody,
                                         effect::reads, rate_class::login,
                                         logged::no};
-  using answer = previewed_invite;
+  using response = previewed_invite;
 
   void describe(auto& d) {
     d.about("Retrieves an invite link's creator and destination.");
@@ -343,7 +343,7 @@ struct sign_on_start : sign_on_step {
   static constexpr declaration declared{"oidc.start", access::visitor,
                                         effect::reads, rate_class::sign_on,
                                         logged::no};
-  using answer = address;
+  using response = address;
 
   void describe(auto& d) {
     d.about("Starts a single sign-on (SSO) login.",
@@ -360,7 +360,7 @@ struct sign_on_finish : sign_on_step {
   static constexpr declaration declared{"oidc.finish", access::visitor,
                                         effect::stores, rate_class::sign_on,
                                         logged::afterwards};
-  using answer = login;
+  using response = login;
 
   void describe(auto& d) {
     d.about("Completes an SSO login by exchanging the authorisation code for "
@@ -390,7 +390,7 @@ struct node_route {
   static constexpr declaration declared{"node.route", access::anybody,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = address;
+  using response = address;
 
   void describe(auto& d) {
     d.about(
@@ -404,7 +404,7 @@ struct node_fallbacks {
   static constexpr declaration declared{"node.fallbacks", access::anybody,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = node_urls;
+  using response = node_urls;
 
   void describe(auto& d) {
     d.about("Lists other nodes that a web client served by this node can fail "
@@ -417,7 +417,7 @@ struct push_key {
   static constexpr declaration declared{"push.key", access::anybody,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = public_push_key;
+  using response = public_push_key;
 
   void describe(auto& d) {
     d.about(

@@ -16,7 +16,7 @@ struct cluster_status {
   static constexpr declaration declared{"cluster.status", access::admin_keys,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Retrieves the cluster status.");
@@ -41,7 +41,7 @@ struct node_drain : node_change {
   static constexpr declaration declared{"node.drain", access::admin_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Drains a node: moves its shard leadership, then its clients, then "
@@ -56,7 +56,7 @@ struct node_undrain : node_change {
   static constexpr declaration declared{"node.undrain", access::admin_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Returns a draining or drained node to service.");
@@ -69,7 +69,7 @@ struct node_remove : node_change {
   static constexpr declaration declared{"node.remove", access::admin_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Permanently removes a node that is drained or down. The node "
@@ -87,7 +87,7 @@ struct upgrade_check {
   static constexpr declaration declared{"upgrade.check", access::admin_keys,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = struct stop_check;
+  using response = struct stop_check;
 
   void describe(auto& d) {
     d.about("Checks whether a node can be stopped safely now.");
@@ -103,7 +103,7 @@ struct upgrade_finish {
   static constexpr declaration declared{"upgrade.finish", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Raises the cluster version to the highest version that all nodes "
@@ -119,7 +119,7 @@ struct setting_list {
   static constexpr declaration declared{"setting.list", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = struct shown_settings;
+  using response = struct shown_settings;
 
   void describe(auto& d) {
     d.about("Lists the cluster-wide settings. Secrets are not returned.");
@@ -145,7 +145,7 @@ struct setting_put {
   static constexpr declaration declared{"setting.put", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::by_handler};
-  using answer = struct shown_settings;
+  using response = struct shown_settings;
 
   void describe(auto& d) {
     d.about("Changes a setting on all nodes.");
@@ -180,7 +180,7 @@ struct backup {
   static constexpr declaration declared{"backup", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct backup_result;
+  using response = struct backup_result;
 
   void describe(auto& d) {
     d.about("Runs a backup of the whole cluster on this node.",
@@ -202,7 +202,7 @@ struct files_move : move_files {
   static constexpr declaration declared{"files.move", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using answer = struct cluster_state;
+  using response = struct cluster_state;
 
   void describe(auto& d) {
     d.about("Moves uploaded files from their directory to another file store.",
@@ -232,7 +232,7 @@ struct purge {
   static constexpr declaration declared{"purge", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = struct shown_purge;
+  using response = struct shown_purge;
 
   void describe(auto& d) {
     d.about("Purges deleted text from the disks of all nodes.",
@@ -247,7 +247,7 @@ struct erasure_list {
   static constexpr declaration declared{"erasure.list", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct erasure_page;
+  using response = struct erasure_page;
 
   void describe(auto& d) {
     d.about("Lists deleted accounts.");
@@ -270,7 +270,7 @@ struct cluster_activity {
   static constexpr declaration declared{"cluster.activity", access::admin_keys,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = struct activity_curves;
+  using response = struct activity_curves;
 
   void describe(auto& d) {
     d.about("Retrieves the cluster-wide activity statistics that this node has "
@@ -289,7 +289,7 @@ struct msg_explain {
   static constexpr declaration declared{"msg.explain", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct explained_delivery;
+  using response = struct explained_delivery;
 
   void describe(auto& d) {
     d.about("Reports where a message is stored, and its delivery status for "
@@ -315,7 +315,7 @@ struct push_list {
   static constexpr declaration declared{"push.list", access::operators,
                                         effect::reads, rate_class::request,
                                         logged::yes};
-  using answer = struct dead_pushes;
+  using response = struct dead_pushes;
 
   void describe(auto& d) {
     d.about("Lists the push notifications that this node failed to deliver and "

@@ -35,7 +35,7 @@ struct sso_link {
   static constexpr declaration declared{"sso.link", access::operators,
                                         effect::stores, rate_class::request,
                                         logged::yes};
-  using answer = changed_link;
+  using response = changed_link;
 
   void describe(auto& d) {
     constexpr auto claim = api::text(1, limits::identity_claim_bytes_max);
@@ -77,7 +77,7 @@ struct sso_unlink {
   static constexpr declaration declared{"sso.unlink", access::operators,
                                         effect::takes_away, rate_class::request,
                                         logged::yes};
-  using answer = changed_link;
+  using response = changed_link;
 
   void describe(auto& d) {
     d.about("Unlinks an account from its SSO identity or JWT issuer.",

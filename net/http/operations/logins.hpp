@@ -36,7 +36,7 @@ struct listed_login : login_info {
   }
 };
 
-struct listed_logins : net::account_answer {
+struct listed_logins : net::account_response {
   void describe(auto& d) const {
     std::vector<listed_login> rows;
     for (const auto& [login, has_pushes] : logins)
@@ -52,7 +52,7 @@ struct listed_logins : net::account_answer {
 struct login_list {
   static constexpr declaration declared{
     "login.list", access::user, effect::reads, rate_class::request, logged::no};
-  using answer = listed_logins;
+  using response = listed_logins;
 
   void describe(auto& d) {
     d.about("Lists the caller's sessions.");
@@ -68,7 +68,7 @@ struct login_end {
   static constexpr declaration declared{"login.end", access::user,
                                         effect::takes_away, rate_class::request,
                                         logged::afterwards};
-  using answer = account;
+  using response = account;
 
   void describe(auto& d) {
     d.about("Logs out one of the caller's sessions, closes its connections and "

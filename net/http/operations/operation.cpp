@@ -100,7 +100,7 @@ std::shared_ptr<const call> read_call(const net::http_request& request,
     in.fail(errc::bad_request, json.error());
   check_query(target, route, in);
   operation_kinds.at(route.index).decode(in, *result);
-  in.refuse_unknown();
+  in.reject_unknown();
   if (!in.ok())
     result->mistake = net::http_error(in.code(), in.why());
   return result;
@@ -117,14 +117,14 @@ net::http_response make_success(unsigned status, std::string_view json) {
   return result;
 }
 
-net::http_response make_refusal(const net::account_answer& answer) {
-  auto refusal = net::http_error(answer.error, answer.text);
-  if (answer.retry_after_ms != 0)
-    refusal.retry_after_s = net::seconds_of(answer.retry_after_ms);
-  return refusal;
+net::http_response make_rejection(const net::account_response& response) {
+  auto rejection = net::http_error(response.error, response.text);
+  if (response.retry_after_ms != 0)
+    rejection.retry_after_s = net::seconds_of(response.retry_after_ms);
+  return rejection;
 }
 
-net::http_response refuse_token(errc code, access needed) {
+net::http_response reject_token(errc code, access needed) {
   if (code != errc::forbidden)
     return net::http_error(code, {});
   if (needed == access::service_keys)

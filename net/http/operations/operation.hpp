@@ -54,10 +54,10 @@ read_call(const net::http_request& request, const net::command_route& route);
                                               std::string_view json);
 
 [[nodiscard]] net::http_response
-make_refusal(const net::account_answer& answer);
+make_rejection(const net::account_response& response);
 
 /// The error response for a token that does not grant the access level
 /// `needed`.
-[[nodiscard]] net::http_response refuse_token(errc code, access needed);
+[[nodiscard]] net::http_response reject_token(errc code, access needed);
 
 } // namespace caucus::http_ops

@@ -7,7 +7,7 @@ namespace caucus::http_ops {
 
 // -- responses ----------------------------------------------------------------
 
-struct second_factor_state : net::account_answer {
+struct second_factor_state : net::account_response {
   void describe(auto& d) const {
     d.object("SecondFactor",
              "The account's two-factor authentication (2FA) status.");
@@ -35,7 +35,7 @@ struct totp_secret {
   }
 };
 
-struct recovery_codes : net::account_answer {
+struct recovery_codes : net::account_response {
   void describe(auto& d) const {
     d.object("RecoveryCodes",
              "New recovery codes. They are returned only in this response.");
@@ -44,7 +44,7 @@ struct recovery_codes : net::account_answer {
   }
 };
 
-struct enrollment : net::account_answer {
+struct enrollment : net::account_response {
   void describe(auto& d) const {
     d.object(
       "Enrollment",
@@ -54,7 +54,7 @@ struct enrollment : net::account_answer {
   }
 };
 
-struct removed_second_factor : net::account_answer {
+struct removed_second_factor : net::account_response {
   void describe(auto& d) const {
     d.object("RemovedSecondFactor", "The result of removing a user's 2FA.");
     d.required("user", user);
@@ -95,7 +95,7 @@ struct second_factor_info {
   static constexpr declaration declared{"second_factor.info", access::user,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = second_factor_state;
+  using response = second_factor_state;
 
   void describe(auto& d) {
     d.about("Retrieves the caller's two-factor authentication (2FA) status.");
@@ -109,7 +109,7 @@ struct second_factor_start {
   static constexpr declaration declared{"second_factor.start", access::visitor,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using answer = totp_secret;
+  using response = totp_secret;
 
   void describe(auto& d) {
     d.about("Generates a random TOTP secret for `second_factor.enable`.",
@@ -138,7 +138,7 @@ struct second_factor_enable
   static constexpr declaration declared{"second_factor.enable", access::visitor,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
-  using answer = enrollment;
+  using response = enrollment;
 
   void describe(auto& d) {
     d.about("Enables 2FA, revokes all tokens, and logs the user in.",
@@ -160,7 +160,7 @@ struct second_factor_disable
   static constexpr declaration declared{"second_factor.disable",
                                         access::visitor, effect::takes_away,
                                         rate_class::login, logged::afterwards};
-  using answer = account;
+  using response = account;
 
   void describe(auto& d) {
     d.about("Disables 2FA.");
@@ -175,7 +175,7 @@ struct second_factor_renew
   static constexpr declaration declared{"second_factor.renew", access::visitor,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
-  using answer = recovery_codes;
+  using response = recovery_codes;
 
   void describe(auto& d) {
     d.about("Replaces all recovery codes.");
@@ -190,7 +190,7 @@ struct second_factor_list {
   static constexpr declaration declared{"second_factor.list",
                                         access::admin_keys, effect::reads,
                                         rate_class::request, logged::yes};
-  using answer = second_factor_page;
+  using response = second_factor_page;
 
   void describe(auto& d) {
     d.about("Lists users with their two-factor authentication (2FA) status.");
@@ -205,7 +205,7 @@ struct second_factor_remove {
   static constexpr declaration declared{"second_factor.remove",
                                         access::operators, effect::takes_away,
                                         rate_class::request, logged::yes};
-  using answer = removed_second_factor;
+  using response = removed_second_factor;
 
   void describe(auto& d) {
     d.about("Removes 2FA from a user's account and revokes the user's tokens.");

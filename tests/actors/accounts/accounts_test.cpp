@@ -27,9 +27,9 @@ struct fixture : connection_fixture {
       system(), {services, tokens, {keep(spawn_hasher(system()))}}));
   }
 
-  net::account_answer enroll(const accounts_actor& accounts, const char* user,
-                             std::string activation = {},
-                             const char* password = "correct horse") {
+  net::account_response enroll(const accounts_actor& accounts, const char* user,
+                               std::string activation = {},
+                               const char* password = "correct horse") {
     return ask_account(
       accounts, register_account{{user, password, {}, std::move(activation)}});
   }
@@ -113,11 +113,11 @@ TEST_CASE_FIXTURE(
           == errc::bad_credentials);
   // A token issued by this cluster does not work for Carol either.
   const auto ours = tokens->issue({user_id{"carol"}, now + 1000}, now);
-  for (const auto& answer :
+  for (const auto& response :
        {ask_account(accounts, refresh_token{ours}),
         ask_account(accounts, change_password{ours, "", "a new horse"}),
         ask_account(accounts, logout_account{ours, true})})
-    CHECK(answer.error == errc::bad_token);
+    CHECK(response.error == errc::bad_token);
   CHECK(made.empty());
 }
 
@@ -132,11 +132,11 @@ TEST_CASE_FIXTURE(fixture, "a disabled user gets the same errors as for a "
   const auto token = tokens->issue({user_id{"carol"}, now + 1000}, now);
   row.tokens.disabled = true;
   CHECK(ask_account(accounts, login).error == errc::bad_credentials);
-  for (const auto& answer :
+  for (const auto& response :
        {ask_account(accounts, refresh_token{token}),
         ask_account(accounts,
                     change_password{token, "correct horse", "a new horse"})})
-    CHECK(answer.error == errc::bad_token);
+    CHECK(response.error == errc::bad_token);
   CHECK(made.empty());
 }
 

@@ -30,7 +30,7 @@ struct fixture : connection_fixture {
       REQUIRE(found);
       commands.push_back(*found);
       row.tokens.epoch += raises;
-      return apply_result{refusal};
+      return apply_result{rejection};
     };
     enter("alice", out);
   }
@@ -42,14 +42,14 @@ struct fixture : connection_fixture {
   }
 
   template <class What>
-  net::account_answer answer(const What& request) {
+  net::account_response response_to(const What& request) {
     return ask_account(accounts, request);
   }
 
   storage::credentials_row row;
   std::vector<command> commands;
   std::uint64_t raises = 0;
-  errc refusal = errc::none;
+  errc rejection = errc::none;
   accounts_actor accounts = keep(spawn_accounts(
     system(), {services, tokens, {keep(spawn_hasher(system()))}}));
 };
@@ -60,7 +60,7 @@ TEST_CASE_FIXTURE(
   fixture, "a valid token is exchanged for a new one of the same epoch") {
   row.password_hash = "hash";
   row.tokens.epoch = 3;
-  const auto ok = answer(refresh_token{token(3)});
+  const auto ok = response_to(refresh_token{token(3)});
   REQUIRE(ok.error == errc::none);
   auth::claims who;
   REQUIRE(tokens->verify(ok.token, now, who) == errc::none);
@@ -72,23 +72,23 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(
   fixture,
   "a client cannot extend the lifetime of a token that a backend issued") {
-  CHECK(answer(refresh_token{token()}).error == errc::forbidden);
+  CHECK(response_to(refresh_token{token()}).error == errc::forbidden);
 }
 
 TEST_CASE_FIXTURE(fixture, "an invalid token is not exchanged") {
-  CHECK(answer(refresh_token{"nonsense"}).error == errc::bad_token);
-  CHECK(answer(refresh_token{token(1)}).error == errc::bad_token);
-  CHECK(answer(logout_account{token(1), true}).error == errc::bad_token);
-  CHECK(answer(change_password{token(1), password, "a new one"}).error
+  CHECK(response_to(refresh_token{"nonsense"}).error == errc::bad_token);
+  CHECK(response_to(refresh_token{token(1)}).error == errc::bad_token);
+  CHECK(response_to(logout_account{token(1), true}).error == errc::bad_token);
+  CHECK(response_to(change_password{token(1), password, "a new one"}).error
         == errc::bad_token);
   script.on_credentials = no_credentials;
-  CHECK(answer(refresh_token{token()}).error == errc::bad_token);
+  CHECK(response_to(refresh_token{token()}).error == errc::bad_token);
   CHECK(commands.empty());
 }
 
 TEST_CASE_FIXTURE(fixture, "a logout revokes one token") {
   const auto mine = token();
-  CHECK(answer(logout_account{mine, false}).error == errc::none);
+  CHECK(response_to(logout_account{mine, false}).error == errc::none);
   REQUIRE(commands.size() == 1);
   const auto& end = get<end_token>(commands[0]);
   auth::claims who;
@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(fixture, "a logout revokes one token") {
 TEST_CASE_FIXTURE(fixture,
                   "a logout everywhere closes all sessions of the user") {
   raises = 1;
-  const auto ok = answer(logout_account{token(), true});
+  const auto ok = response_to(logout_account{token(), true});
   CHECK(ok.error == errc::none);
   CHECK(ok.user == user_id{"alice"});
   CHECK(ok.token.empty());
@@ -118,9 +118,9 @@ TEST_CASE_FIXTURE(fixture, "a logout that is committed late closes the "
     row.tokens.epoch = 1; // the logout is committed by now
     return apply_result{};
   };
-  net::account_answer told;
+  net::account_response told;
   test::request_account(accounts, logout_account{token(), true},
-                        [&told](auto answer) { told = std::move(answer); });
+                        [&told](auto response) { told = std::move(response); });
   run();
   CHECK_FALSE(out->closed);
   advance(limits::command_retry_time + limits::command_retry_max);
@@ -130,13 +130,13 @@ TEST_CASE_FIXTURE(fixture, "a logout that is committed late closes the "
 
 TEST_CASE_FIXTURE(fixture, "changing the password requires the old password") {
   row.password_hash = auth::hash_password(password);
-  CHECK(answer(change_password{token(), "wrong horse", "a new one"}).error
+  CHECK(response_to(change_password{token(), "wrong horse", "a new one"}).error
         == errc::bad_credentials);
-  CHECK(answer(change_password{token(), password, "short"}).error
+  CHECK(response_to(change_password{token(), password, "short"}).error
         == errc::bad_request);
   CHECK(commands.empty());
   raises = 1;
-  const auto ok = answer(change_password{token(), password, "a new one"});
+  const auto ok = response_to(change_password{token(), password, "a new one"});
   REQUIRE(ok.error == errc::none);
   const auto& set = get<set_password>(commands.at(0));
   CHECK(auth::verify_password(set.password_hash, "a new one"));
@@ -150,8 +150,8 @@ TEST_CASE_FIXTURE(fixture, "changing the password requires the old password") {
 TEST_CASE_FIXTURE(fixture,
                   "only one of two simultaneous password changes succeeds") {
   row.password_hash = auth::hash_password(password);
-  refusal = errc::conflict;
-  CHECK(answer(change_password{token(), password, "a new one"}).error
+  rejection = errc::conflict;
+  CHECK(response_to(change_password{token(), password, "a new one"}).error
         == errc::conflict);
   CHECK_FALSE(out->closed);
 }
@@ -159,7 +159,7 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "a login returns a token of the user's epoch") {
   row.password_hash = auth::hash_password(password);
   row.tokens.epoch = 5;
-  const auto ok = answer(login_account{{"alice", password, {}}});
+  const auto ok = response_to(login_account{{"alice", password, {}}});
   REQUIRE(ok.error == errc::none);
   auth::claims who;
   REQUIRE(tokens->verify(ok.token, now, who) == errc::none);

@@ -66,12 +66,13 @@ struct fixture : connection_fixture {
     held = {};
   }
 
-  /// Sends a request. The response is stored in `answers` under `name`.
+  /// Sends a request. The response is stored in `responses` under `name`.
   template <class What>
   void begin(const std::string& name, What request) {
-    test::request_account(accounts, request, [this, name](const auto& answer) {
-      answers.emplace(name, answer);
-    });
+    test::request_account(accounts, request,
+                          [this, name](const auto& response) {
+                            responses.emplace(name, response);
+                          });
     run();
   }
 
@@ -97,8 +98,8 @@ struct fixture : connection_fixture {
       const auto name = std::string{user} + " guess " + std::to_string(i);
       log_in(name, user, {from});
       hashed(false);
-      REQUIRE(answers.at(name).error == errc::bad_credentials);
-      answers.erase(name);
+      REQUIRE(responses.at(name).error == errc::bad_credentials);
+      responses.erase(name);
     }
   }
 
@@ -107,7 +108,7 @@ struct fixture : connection_fixture {
   }
 
   held_hashes held;
-  std::map<std::string, net::account_answer> answers;
+  std::map<std::string, net::account_response> responses;
   accounts_actor accounts = keep(spawn_accounts(
     system(),
     {services,
@@ -127,8 +128,8 @@ TEST_CASE_FIXTURE(fixture,
   for (int i = 0; i < 4; ++i)
     hashed(true);
   CHECK(held.asked == std::vector<std::string>{"a1", "a2", "b1", "a3"});
-  CHECK(answers.size() == 4);
-  CHECK(answers.at("b1").error == errc::none);
+  CHECK(responses.size() == 4);
+  CHECK(responses.at("b1").error == errc::none);
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -142,7 +143,7 @@ TEST_CASE_FIXTURE(fixture,
   hashed(false);
   hashed(true);
   CHECK(held.asked == std::vector<std::string>{"a1", "a2"});
-  CHECK(answers.at("a2").error == errc::none);
+  CHECK(responses.at("a2").error == errc::none);
 }
 
 TEST_CASE_FIXTURE(
@@ -153,22 +154,22 @@ TEST_CASE_FIXTURE(
   advance(limits::password_turn_time);
   hashed(false);
   CHECK(held.asked.size() == 1);
-  CHECK(answers.at("a2").error == errc::unavailable);
+  CHECK(responses.at("a2").error == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(fixture, "one address cannot fill the queue") {
   log_in("first", "ann", {1});
   for (std::size_t i = 0; i < limits::passwords_waiting_max; ++i)
     log_in("a" + std::to_string(i), "u", {1});
-  CHECK(answers.empty());
+  CHECK(responses.empty());
   log_in("more", "u", {1});
-  CHECK(answers.at("more").error == errc::unavailable);
+  CHECK(responses.at("more").error == errc::unavailable);
   log_in("b", "bob", {1 << 16});
-  CHECK(answers.size() == 2); // a login from the first IP address was dropped
+  CHECK(responses.size() == 2); // a login from the first IP address was dropped
   hashed(false);
   hashed(false);
   hashed(true);
-  CHECK(answers.at("b").error == errc::none);
+  CHECK(responses.at("b").error == errc::none);
 }
 
 TEST_CASE_FIXTURE(fixture, "token requests skip the queue; a password change "
@@ -176,9 +177,9 @@ TEST_CASE_FIXTURE(fixture, "token requests skip the queue; a password change "
   for (int i = 0; i < 50; ++i)
     log_in("a" + std::to_string(i), "ann", {1});
   begin("refresh", refresh_token{token("bob")});
-  CHECK(answers.at("refresh").error == errc::none);
+  CHECK(responses.at("refresh").error == errc::none);
   begin("logout", logout_account{token("bob"), true});
-  CHECK(answers.at("logout").error == errc::none);
+  CHECK(responses.at("logout").error == errc::none);
   begin("change", change_password{token("cat"), right, "a new horse", {1}});
   hashed(false);
   CHECK(held.asked.back() == right);
@@ -192,20 +193,20 @@ TEST_CASE_FIXTURE(fixture, "wrong passwords slow down their address for that "
     const auto before = held.asked.size();
     log_in("soon", user, {1});
     CHECK(held.asked.size() == before);
-    CHECK(answers.at("soon").error == errc::rate_limited);
-    CHECK(answers.at("soon").retry_after_ms == 1000);
-    answers.clear();
+    CHECK(responses.at("soon").error == errc::rate_limited);
+    CHECK(responses.at("soon").retry_after_ms == 1000);
+    responses.clear();
     log_in("elsewhere", user, {2 << 16});
     hashed(true);
-    CHECK(answers.at("elsewhere").error == errc::none);
+    CHECK(responses.at("elsewhere").error == errc::none);
     log_in("another", "bob", {1});
     hashed(true);
-    CHECK(answers.at("another").error == errc::none);
+    CHECK(responses.at("another").error == errc::none);
     advance(limits::wrong_password_pause_min);
     log_in("later", user, {1});
     hashed(true);
-    CHECK(answers.at("later").error == errc::none);
-    answers.clear();
+    CHECK(responses.at("later").error == errc::none);
+    responses.clear();
   }
 }
 
@@ -217,7 +218,7 @@ TEST_CASE_FIXTURE(
     hashed(false);
   CHECK(held.checks.empty());
   CHECK(held.asked.size() == limits::wrong_passwords_free);
-  CHECK(answers.at("g19").error == errc::rate_limited);
+  CHECK(responses.at("g19").error == errc::rate_limited);
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -228,7 +229,7 @@ TEST_CASE_FIXTURE(fixture,
     hashed(false);
   }
   begin("more", change_password{token("ann"), "a guess", "a new horse", {1}});
-  CHECK(answers.at("more").error == errc::rate_limited);
+  CHECK(responses.at("more").error == errc::rate_limited);
 }
 
 TEST_CASE_FIXTURE(
@@ -236,12 +237,13 @@ TEST_CASE_FIXTURE(
   for (int i = 0; i < 50; ++i)
     log_in(std::to_string(i), "ann", {1});
   CHECK(held.asked.size() == 1);
-  CHECK(answers.empty());
+  CHECK(responses.empty());
   kill(accounts);
   log_in("late", "ann", {1});
-  CHECK(answers.size() == 51);
-  for (const auto& [name, answer] : answers)
-    CHECK(answer.error == (name == "late" ? errc::unavailable : errc::timeout));
+  CHECK(responses.size() == 51);
+  for (const auto& [name, response] : responses)
+    CHECK(response.error
+          == (name == "late" ? errc::unavailable : errc::timeout));
 }
 
 TEST_CASE_FIXTURE(
@@ -251,10 +253,10 @@ TEST_CASE_FIXTURE(
     return caf::make_error(errc::unavailable);
   };
   log_in("ann", "ann", {1});
-  CHECK(answers.empty());
+  CHECK(responses.empty());
   kill(accounts);
-  REQUIRE(answers.contains("ann"));
-  CHECK(answers.at("ann").error == errc::timeout);
+  REQUIRE(responses.contains("ann"));
+  CHECK(responses.at("ann").error == errc::timeout);
 }
 
 } // namespace accounts_turns_test

@@ -21,10 +21,10 @@ const std::string one_key
     R"("y":"x_FEzRu9m36HLN_tue659LNpXW6pCyStikYjKIWI5a0"}]})";
 
 struct held_sender : outbound::sender {
-  void send(outbound::request, outbound::on_answer done) override {
+  void send(outbound::request, outbound::on_response done) override {
     fetches.push_back(std::move(done));
   }
-  std::vector<outbound::on_answer> fetches;
+  std::vector<outbound::on_response> fetches;
 };
 
 /// Starts with the first fetch in flight.

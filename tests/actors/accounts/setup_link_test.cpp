@@ -32,8 +32,9 @@ struct fixture : test::deterministic {
       {.user = user,
        .password = "long enough",
        .setup = auth::make_setup_code(*signer, 1)}};
-    test::request_account(accounts, request,
-                          [&](const auto& answer) { outcome = answer.error; });
+    test::request_account(accounts, request, [&](const auto& response) {
+      outcome = response.error;
+    });
     advance(limits::command_retry_time);
     writes_left = -1;
     return outcome;
@@ -57,7 +58,7 @@ struct fixture : test::deterministic {
                 = {.password_hash = row.password_hash, .used_setup = true};
               return apply_result{};
             },
-            [this](const admin_call& call) -> caf::result<admin_answer> {
+            [this](const admin_call& call) -> caf::result<admin_response> {
               if (writes_left == 0)
                 return caf::make_error(errc::timeout);
               --writes_left;
@@ -65,7 +66,7 @@ struct fixture : test::deterministic {
                 return caf::make_error(errc::conflict);
               state = call.setting_after;
               node->settings.map.put({.setup = state});
-              return admin_answer{};
+              return admin_response{};
             }};
   }
 

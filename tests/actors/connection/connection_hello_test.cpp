@@ -13,7 +13,7 @@ using namespace caucus::test;
 namespace {
 
 struct fixture : connection_fixture {
-  void shard_answers(errc code) {
+  void shard_responses(errc code) {
     script.on_check = [code](const check_token&) -> caf::result<frame::reply> {
       if (code != errc::none)
         return caf::make_error(code);
@@ -24,7 +24,7 @@ struct fixture : connection_fixture {
   /// Returns a connection whose `hello` is pending, because the user's shard
   /// has no leader.
   connection_actor knock() {
-    shard_answers(errc::unavailable);
+    shard_responses(errc::unavailable);
     auto conn = connect(out);
     say(conn, hello("alice"));
     CHECK(out->take().empty());
@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "a revoked token is refused as bad_token") {
   for (const auto why :
        {errc::bad_token, errc::user_not_found, errc::forbidden}) {
-    shard_answers(why);
+    shard_responses(why);
     auto where = std::make_shared<fake_sink>();
     auto conn = connect(where);
     say(conn, hello("alice"));
@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(fixture, "commands after hello wait for its answer") {
   REQUIRE(frames.size() == 1);
   CHECK(has(frames[0], "already_hello"));
   CHECK(script.user_calls.empty());
-  shard_answers(errc::none);
+  shard_responses(errc::none);
   advance(limits::command_retry_max);
   frames = out->take();
   REQUIRE(frames.size() == 2);
@@ -103,7 +103,7 @@ TEST_CASE_FIXTURE(
   CHECK(has(frames[0], "unavailable"));
   CHECK(has(frames[1], "hello_required"));
   CHECK_FALSE(out->closed);
-  shard_answers(errc::none);
+  shard_responses(errc::none);
   say(conn, hello("alice"));
   frames = out->take();
   REQUIRE(frames.size() == 1);
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(fixture,
                   "a client that disconnects during hello gets no session") {
   auto conn = knock();
   tell(conn, socket_closed{});
-  shard_answers(errc::none);
+  shard_responses(errc::none);
   advance(limits::command_retry_max);
   CHECK(script.ups.empty());
 }
@@ -158,7 +158,7 @@ TEST_CASE_FIXTURE(fixture,
   run();
   CHECK(script.checks.size() == 2);
   CHECK_FALSE(out->closed);
-  shard_answers(errc::bad_token);
+  shard_responses(errc::bad_token);
   tell(relay, message);
   run();
   CHECK(out->closed == net::close_code::unauthorized);
@@ -170,7 +170,7 @@ TEST_CASE_FIXTURE(fixture, "an HTTP session is not reported to a new leader, "
   auto text = hello("alice");
   text.insert(text.size() - 1, R"(,"quiet":true)");
   say(connect(out), text);
-  shard_answers(errc::bad_token);
+  shard_responses(errc::bad_token);
   tell(relay, announce_sessions{shard_of(user_id{"alice"}), log_term{2}});
   run();
   CHECK(script.ups.empty());
@@ -181,7 +181,7 @@ TEST_CASE_FIXTURE(
   fixture,
   "a token that was revoked while the node was cut off is found later") {
   enter("alice", out);
-  shard_answers(errc::bad_token);
+  shard_responses(errc::bad_token);
   tell(relay, resync_clients{});
   run();
   CHECK(out->closed == net::close_code::unauthorized);
@@ -190,7 +190,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(fixture,
                   "sessions stay open if no shard can check their tokens") {
   enter("alice", out);
-  shard_answers(errc::unavailable);
+  shard_responses(errc::unavailable);
   tell(relay, announce_sessions{shard_of(user_id{"alice"}), log_term{2}});
   run();
   advance(limits::command_retry_time + limits::command_retry_max);

@@ -52,7 +52,7 @@ struct fixture : connection_fixture {
     return enter(name, out);
   }
 
-  std::string answer(const connection_actor& conn, std::string text) {
+  std::string response_to(const connection_actor& conn, std::string text) {
     say(conn, std::move(text));
     const auto frames = out->take();
     REQUIRE(frames.size() == 1);
@@ -89,9 +89,9 @@ TEST_CASE_FIXTURE(
   fixture,
   "a member can neither act for others nor use the commands of backends") {
   auto conn = enter_as(user_role::member);
-  CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
+  CHECK(has(response_to(conn, send_as("ann", "g:1")), "forbidden"));
   for (const auto* command : commands_of_back_ends)
-    CHECK(has(answer(conn, command), "forbidden"));
+    CHECK(has(response_to(conn, command), "forbidden"));
   CHECK(script.user_calls.empty());
   CHECK(script.conv_calls.empty());
   say(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
@@ -102,11 +102,11 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(fixture, "an admin has owner permissions everywhere, but "
                            "cannot act for others or create services") {
   auto conn = enter_as(user_role::admin);
-  CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
-  CHECK(has(answer(conn, R"({"op":"user.put","rid":2,"user":"x",)"
-                         R"("role":"service"})"),
+  CHECK(has(response_to(conn, send_as("ann", "g:1")), "forbidden"));
+  CHECK(has(response_to(conn, R"({"op":"user.put","rid":2,"user":"x",)"
+                              R"("role":"service"})"),
             "forbidden"));
-  CHECK(has(answer(conn, R"({"op":"conv.delete","rid":2,"conv":"g:1"})"),
+  CHECK(has(response_to(conn, R"({"op":"conv.delete","rid":2,"conv":"g:1"})"),
             R"("ok")"));
   REQUIRE(script.conv_calls.size() == 1);
   CHECK(script.conv_calls[0].privileged);
@@ -118,9 +118,9 @@ TEST_CASE_FIXTURE(fixture, "a password hash must be one that the node can "
                            "check, or empty") {
   auto conn = enter_as(user_role::service);
   const auto put = [&](const std::string& hash) {
-    return answer(conn, R"({"op":"user.put","rid":2,"user":"ann",)"
-                        R"("password_hash":")"
-                          + hash + "\"}");
+    return response_to(conn, R"({"op":"user.put","rid":2,"user":"ann",)"
+                             R"("password_hash":")"
+                               + hash + "\"}");
   };
   CHECK(has(put("secret"), "bad_request"));
   CHECK(has(put("$argon2id$v=19$m=4000000,t=9,p=1$c29tZXNhbHQ$"
@@ -147,13 +147,13 @@ TEST_CASE_FIXTURE(fixture, "a conversation that is gone counts as deleted, "
   CHECK(script.conv_calls.size() == 2);
   CHECK(out->take() == std::vector<std::string>{R"({"re":2,"ok":{}})"});
   why = errc::forbidden;
-  CHECK(has(answer(conn, end), "forbidden"));
+  CHECK(has(response_to(conn, end), "forbidden"));
 }
 
 TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   auto conn = enter_as(user_role::service);
-  CHECK(has(answer(conn, send_as("ann", "g:1")), R"("ok")"));
-  CHECK(has(answer(conn, send_as("ann", "g:2")), R"("ok")"));
+  CHECK(has(response_to(conn, send_as("ann", "g:1")), R"("ok")"));
+  CHECK(has(response_to(conn, send_as("ann", "g:2")), R"("ok")"));
   REQUIRE(script.conv_calls.size() == 2);
   CHECK(script.conv_calls[0].user == ann);
   CHECK_FALSE(script.conv_calls[0].privileged);
@@ -161,7 +161,7 @@ TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   REQUIRE(script.user_calls.size() == 2);
   CHECK(script.user_calls[0].user == ann);
   user_error = errc::user_not_found;
-  CHECK(has(answer(conn, send_as("nobody", "g:1")), "user_not_found"));
+  CHECK(has(response_to(conn, send_as("nobody", "g:1")), "user_not_found"));
   CHECK(script.conv_calls.size() == 2);
 }
 
@@ -188,9 +188,9 @@ TEST_CASE_FIXTURE(fixture, "what a service does for an invisible user stays "
   auto conn = enter_as(user_role::service);
   constexpr auto read
     = R"({"op":"mark.read","rid":2,"as":"ann","conv":"g:1","seq":1})";
-  answer(conn, read);
+  response_to(conn, read);
   other.chosen = presence_status::invisible;
-  answer(conn, read);
+  response_to(conn, read);
   REQUIRE(script.conv_calls.size() == 2);
   CHECK_FALSE(script.conv_calls[0].hidden);
   CHECK(script.conv_calls[1].hidden);
@@ -202,7 +202,7 @@ TEST_CASE_FIXTURE(fixture, "commands about the session itself take no `as`") {
        {R"({"op":"hello","rid":2,"as":"ann","token":"t"})",
         R"({"op":"token.renew","rid":2,"as":"ann","token":"t"})",
         R"({"op":"presence.watch","rid":2,"as":"ann","users":["bob"]})"})
-    CHECK(has(answer(conn, command), "bad_request"));
+    CHECK(has(response_to(conn, command), "bad_request"));
   CHECK(script.user_calls.empty());
   CHECK_FALSE(out->closed);
 }
@@ -219,13 +219,13 @@ TEST_CASE_FIXTURE(fixture, "a service is never online and has no rate limit, "
   enter("shop", std::make_shared<fake_sink>());
   CHECK(script.ups.empty());
   for (int i = 0; i < 50; ++i)
-    CHECK(has(answer(conn, send_as("ann", "g:1")), R"("ok")"));
+    CHECK(has(response_to(conn, send_as("ann", "g:1")), R"("ok")"));
   std::vector<caf::typed_response_promise<frame::reply>> late;
   script.on_conv_late = [&late](auto to) { late.push_back(std::move(to)); };
   for (std::size_t i = 0; i < limits::in_flight_max; ++i)
     say(conn, send_as("ann", "g:1"));
   CHECK(out->take().empty());
-  CHECK(has(answer(conn, send_as("ann", "g:1")), "too_many_in_flight"));
+  CHECK(has(response_to(conn, send_as("ann", "g:1")), "too_many_in_flight"));
   for (auto& to : late)
     to.deliver(frame::reply{frame::done{}});
   run();
@@ -241,7 +241,7 @@ TEST_CASE_FIXTURE(
   tell(relay, revoke_sessions{user_id{"shop"}, {}});
   run();
   CHECK_FALSE(out->closed);
-  CHECK(has(answer(conn, send_as("ann", "g:1")), "forbidden"));
+  CHECK(has(response_to(conn, send_as("ann", "g:1")), "forbidden"));
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -264,10 +264,11 @@ TEST_CASE_FIXTURE(fixture,
 TEST_CASE_FIXTURE(fixture, "the audit log has a line for each write of a "
                            "service, and a count of its reads") {
   auto conn = enter_as(user_role::service);
-  answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
-  answer(conn, send_as("ann", "g:1"));
-  answer(conn, R"({"op":"user.put","rid":2,"user":"ann","password_hash":""})");
-  answer(
+  response_to(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})");
+  response_to(conn, send_as("ann", "g:1"));
+  response_to(conn,
+              R"({"op":"user.put","rid":2,"user":"ann","password_hash":""})");
+  response_to(
     conn,
     R"({"op":"conv.remove","rid":2,"as":"ann","conv":"g:2","members":["a","b"]})");
   CHECK(services->audit.ordinary == 1);
@@ -283,9 +284,9 @@ TEST_CASE_FIXTURE(fixture, "the audit log has a line for each write of a "
 TEST_CASE_FIXTURE(fixture,
                   "the outcome of an action on behalf of a user is audited") {
   auto conn = enter_as(user_role::service);
-  answer(conn, send_as("ann", "g:1"));
+  response_to(conn, send_as("ann", "g:1"));
   other.disabled = true;
-  answer(conn, send_as("ann", "g:1"));
+  response_to(conn, send_as("ann", "g:1"));
   CHECK(outcomes
         == std::vector<std::string>{"request=1 outcome=ok",
                                     "request=2 outcome=forbidden"});
@@ -300,10 +301,10 @@ TEST_CASE_FIXTURE(fixture,
       return frame::reply{frame::done{}};
     return caf::make_error(errc::conv_not_found);
   };
-  CHECK(has(answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:own"})"),
+  CHECK(has(response_to(conn, R"({"op":"conv.info","rid":2,"conv":"g:own"})"),
             R"("ok")"));
-  CHECK(
-    has(answer(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})"), R"("ok")"));
+  CHECK(has(response_to(conn, R"({"op":"conv.info","rid":2,"conv":"g:1"})"),
+            R"("ok")"));
   say(conn, R"({"op":"conv.info","rid":2,"conv":"d:ann:bob"})");
   advance(limits::not_found_time);
   CHECK(has(out->take().at(0), "conv_not_found"));
@@ -324,7 +325,7 @@ TEST_CASE_FIXTURE(fixture, "all connections of an API key share one in-flight "
     say(busy, typing);
   }
   auto conn = enter_as(user_role::service);
-  CHECK(has(answer(conn, typing), "too_many_in_flight"));
+  CHECK(has(response_to(conn, typing), "too_many_in_flight"));
   say(enter_as(user_role::service, "crm"), typing);
   tell(busy, socket_closed{});
   run();
@@ -364,16 +365,17 @@ struct with_tokens : fixture {
   }
 
   std::string ask_token(const std::string& ttl = "") {
-    return answer(enter_as(user_role::service),
-                  R"({"op":"user.token","rid":2,"user":"ann")" + ttl + "}");
+    return response_to(enter_as(user_role::service),
+                       R"({"op":"user.token","rid":2,"user":"ann")" + ttl
+                         + "}");
   }
 
   /// Returns the claims of the token in a response.
-  auth::claims read(const std::string& answer) {
+  auth::claims read(const std::string& response) {
     constexpr std::string_view before = R"("token":")";
-    const auto begin = answer.find(before);
+    const auto begin = response.find(before);
     REQUIRE(begin != std::string::npos);
-    const auto text = answer.substr(begin + before.size());
+    const auto text = response.substr(begin + before.size());
     auth::claims who;
     REQUIRE(tokens->verify(text.substr(0, text.find('"')), now, who)
             == errc::none);
@@ -428,7 +430,7 @@ struct with_groups : fixture {
 
 TEST_CASE_FIXTURE(with_groups, "conv.put creates a group in one step") {
   auto conn = enter_as(user_role::service);
-  const auto told = answer(conn, put("a:order-1", 3));
+  const auto told = response_to(conn, put("a:order-1", 3));
   CHECK(has(told, R"("conv":"a:order-1")"));
   CHECK(has(told, R"("created":true)"));
   REQUIRE(script.conv_calls.size() == 1);
@@ -442,7 +444,7 @@ TEST_CASE_FIXTURE(with_groups,
   fresh = false;
   auto conn = enter_as(user_role::service);
   const auto count = limits::people_change_max + 1;
-  CHECK(has(answer(conn, put("a:order-1", count)), R"("created":false)"));
+  CHECK(has(response_to(conn, put("a:order-1", count)), R"("created":false)"));
   REQUIRE(script.conv_calls.size() == 4);
   CHECK(get<frame::conv_update>(script.conv_calls[1].op).title == "t");
   std::size_t added = 0;
@@ -462,7 +464,7 @@ TEST_CASE_FIXTURE(with_groups,
     return caf::make_error(errc::forbidden);
   };
   auto conn = enter_as(user_role::service);
-  CHECK(has(answer(conn, put("d:ann:bob", 1)), "forbidden"));
+  CHECK(has(response_to(conn, put("d:ann:bob", 1)), "forbidden"));
   CHECK(script.conv_calls.size() == 1);
 }
 
@@ -470,9 +472,9 @@ TEST_CASE_FIXTURE(with_groups, "a retry of conv.create with the same cid gets "
                                "the same group") {
   auto conn = enter_as(user_role::member, "ann");
   const auto create = [&](const std::string& cid) {
-    answer(conn, R"({"op":"conv.create","rid":2,"kind":"group",)"
-                 R"("members":["bob"],"cid":")"
-                   + cid + "\"}");
+    response_to(conn, R"({"op":"conv.create","rid":2,"kind":"group",)"
+                      R"("members":["bob"],"cid":")"
+                        + cid + "\"}");
     return script.conv_calls.back().conv;
   };
   const auto first = create("c1");

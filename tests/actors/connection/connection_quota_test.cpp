@@ -18,7 +18,7 @@ struct fixture : connection_fixture {
       REQUIRE(command);
       REQUIRE(holds_alternative<count_bytes>(*command));
       told.push_back(get<count_bytes>(*command));
-      return apply_result{.error = count_answer, .fresh = true};
+      return apply_result{.error = count_response, .fresh = true};
     };
   }
 
@@ -29,7 +29,7 @@ struct fixture : connection_fixture {
     conn_services = shared;
   }
 
-  std::string answer(const connection_actor& conn, std::string text) {
+  std::string response_to(const connection_actor& conn, std::string text) {
     say(conn, std::move(text));
     const auto frames = out->take();
     REQUIRE(frames.size() == 1);
@@ -42,7 +42,7 @@ struct fixture : connection_fixture {
   }
 
   std::vector<count_bytes> told;
-  errc count_answer = errc::none;
+  errc count_response = errc::none;
 };
 
 constexpr auto mark = R"({"op":"mark.read","rid":6,"conv":"g:1","seq":1})";
@@ -59,16 +59,16 @@ TEST_CASE_FIXTURE(
   std::string names;
   for (int i = 0; i < 299; ++i)
     names += (i == 0 ? "\"u" : ",\"u") + std::to_string(i) + '"';
-  CHECK(has(answer(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"
-                         R"("members":[)"
-                           + names + "]}"),
+  CHECK(has(response_to(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"
+                              R"("members":[)"
+                                + names + "]}"),
             R"("ok")"));
-  const auto refused = answer(conn, mark);
-  CHECK(has(refused, "rate_limited"));
-  CHECK(has(refused, R"("retry_after_ms":1010)"));
-  CHECK(has(answer(enter("bob", out), mark), R"("ok")"));
+  const auto rejected = response_to(conn, mark);
+  CHECK(has(rejected, "rate_limited"));
+  CHECK(has(rejected, R"("retry_after_ms":1010)"));
+  CHECK(has(response_to(enter("bob", out), mark), R"("ok")"));
   advance(std::chrono::milliseconds{1010});
-  CHECK(has(answer(conn, mark), R"("ok")"));
+  CHECK(has(response_to(conn, mark), R"("ok")"));
 }
 
 TEST_CASE_FIXTURE(
@@ -93,13 +93,13 @@ TEST_CASE_FIXTURE(fixture, "a connection with too many commands must wait") {
   limits.commands_per_second = 1; // a burst of two
   allow(limits);
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, mark), R"("ok")"));
-  const auto refused = answer(conn, mark);
-  CHECK(has(refused, "rate_limited"));
-  CHECK(has(refused, R"("retry_after_ms":1000)"));
-  CHECK(has(answer(enter("alice", out), mark), R"("ok")"));
+  CHECK(has(response_to(conn, mark), R"("ok")"));
+  const auto rejected = response_to(conn, mark);
+  CHECK(has(rejected, "rate_limited"));
+  CHECK(has(rejected, R"("retry_after_ms":1000)"));
+  CHECK(has(response_to(enter("alice", out), mark), R"("ok")"));
   advance(std::chrono::seconds{1});
-  CHECK(has(answer(conn, mark), R"("ok")"));
+  CHECK(has(response_to(conn, mark), R"("ok")"));
 }
 
 TEST_CASE_FIXTURE(
@@ -111,8 +111,8 @@ TEST_CASE_FIXTURE(
   for (std::size_t i = 0; i < limits::in_flight_max; ++i)
     say(conn, mark);
   CHECK(out->take().empty());
-  CHECK(has(answer(conn, mark), "too_many_in_flight"));
-  CHECK(has(answer(conn, R"({"op":"msg.history","rid":7,"conv":"g:1"})"),
+  CHECK(has(response_to(conn, mark), "too_many_in_flight"));
+  CHECK(has(response_to(conn, R"({"op":"msg.history","rid":7,"conv":"g:1"})"),
             "too_many_in_flight"));
   waiting.front().deliver(frame::reply{frame::done{}});
   run();
@@ -131,10 +131,10 @@ TEST_CASE_FIXTURE(fixture, "an invalid command costs one rate-limit unit") {
   allow(limits);
   auto conn = enter("alice", out);
   constexpr auto wrong = R"({"op":"no.such","rid":7})";
-  CHECK(has(answer(conn, wrong), "unknown_op"));
-  CHECK(has(answer(conn, R"({"op":"msg.send","rid":7})"), "bad_request"));
-  CHECK(has(answer(conn, wrong), R"("retry_after_ms":1000)"));
-  CHECK(has(answer(conn, mark), "rate_limited"));
+  CHECK(has(response_to(conn, wrong), "unknown_op"));
+  CHECK(has(response_to(conn, R"({"op":"msg.send","rid":7})"), "bad_request"));
+  CHECK(has(response_to(conn, wrong), R"("retry_after_ms":1000)"));
+  CHECK(has(response_to(conn, mark), "rate_limited"));
   CHECK_FALSE(out->closed);
 }
 
@@ -149,11 +149,11 @@ TEST_CASE_FIXTURE(
       frame::msg_sent{call.conv, message_seq{1}, message_id{1}}, 25);
   };
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, send(1)), R"("ok")"));
+  CHECK(has(response_to(conn, send(1)), R"("ok")"));
   // The commands so far have cost 26 rate-limit units, which exceeds the
   // allowed burst of 20.
-  const auto refused = answer(conn, mark);
-  CHECK(has(refused, R"("retry_after_ms":700)"));
+  const auto rejected = response_to(conn, mark);
+  CHECK(has(rejected, R"("retry_after_ms":700)"));
 }
 
 TEST_CASE_FIXTURE(fixture,
@@ -162,16 +162,16 @@ TEST_CASE_FIXTURE(fixture,
   limits.user_bytes_per_day = 64'000;
   allow(limits);
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, send(700)), R"("ok")"));
+  CHECK(has(response_to(conn, send(700)), R"("ok")"));
   CHECK(told.empty());
-  CHECK(has(answer(conn, mark), R"("ok")"));
-  CHECK(has(answer(conn, send(700)), R"("ok")"));
+  CHECK(has(response_to(conn, mark), R"("ok")"));
+  CHECK(has(response_to(conn, send(700)), R"("ok")"));
   REQUIRE(told.size() == 1);
   CHECK(told[0].user == user_id{"alice"});
   CHECK(told[0].day == now / 86'400'000);
   CHECK(told[0].bytes == 2 * (700 + 8 + 1 + entry_bytes(conv_id{"g:1"})));
   CHECK(told[0].limit == 64'000);
-  CHECK(has(answer(conn, send(100)), R"("ok")"));
+  CHECK(has(response_to(conn, send(100)), R"("ok")"));
 }
 
 TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and send "
@@ -179,23 +179,23 @@ TEST_CASE_FIXTURE(fixture, "a user over the daily limit can read and send "
   client_limits limits;
   limits.user_bytes_per_day = 64'000;
   allow(limits);
-  count_answer = errc::quota_exceeded;
+  count_response = errc::quota_exceeded;
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, send(1000)), R"("ok")"));
+  CHECK(has(response_to(conn, send(1000)), R"("ok")"));
   auto other = enter("alice", out); // the quota covers all connections
-  const auto refused = answer(other, send(1));
-  CHECK(has(refused, R"("code":"quota_exceeded")"));
-  CHECK(has(refused, R"("retry":false)"));
+  const auto rejected = response_to(other, send(1));
+  CHECK(has(rejected, R"("code":"quota_exceeded")"));
+  CHECK(has(rejected, R"("retry":false)"));
   // The daily quota resets in 16 h, because the test's clock shows 08:00.
-  CHECK(has(refused, R"("retry_after_ms":57600000)"));
-  CHECK(has(refused, "You have reached your daily write quota of 62 KiB. "
-                     "You can write again in 16 h 1 min."));
-  CHECK(has(answer(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"
-                         R"("members":["bob"]})"),
+  CHECK(has(rejected, R"("retry_after_ms":57600000)"));
+  CHECK(has(rejected, "You have reached your daily write quota of 62 KiB. "
+                      "You can write again in 16 h 1 min."));
+  CHECK(has(response_to(conn, R"({"op":"conv.create","rid":5,"kind":"group",)"
+                              R"("members":["bob"]})"),
             "quota_exceeded"));
-  CHECK(has(answer(conn, mark), R"("ok")"));
-  CHECK(has(answer(conn, R"({"op":"conv.list","rid":5})"), R"("ok")"));
-  CHECK(has(answer(enter("bob", out), send(1)), R"("ok")"));
+  CHECK(has(response_to(conn, mark), R"("ok")"));
+  CHECK(has(response_to(conn, R"({"op":"conv.list","rid":5})"), R"("ok")"));
+  CHECK(has(response_to(enter("bob", out), send(1)), R"("ok")"));
 }
 
 TEST_CASE_FIXTURE(
@@ -219,7 +219,7 @@ TEST_CASE_FIXTURE(fixture, "without a limit, no bytes are reported") {
   limits.user_bytes_per_day = 0;
   allow(limits);
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, send(10'000)), R"("ok")"));
+  CHECK(has(response_to(conn, send(10'000)), R"("ok")"));
   CHECK(told.empty());
 }
 
@@ -230,12 +230,12 @@ TEST_CASE_FIXTURE(
     return caf::make_error(errc::overloaded);
   };
   auto conn = enter("alice", out);
-  const auto refused
-    = answer(conn, R"({"op":"msg.history","rid":5,"conv":"g:1"})");
-  CHECK(has(refused, R"("code":"unavailable")"));
-  CHECK(has(refused, R"("retry":true)"));
-  const auto at = refused.find("retry_after_ms\":") + 16;
-  const auto wait = std::atoi(refused.c_str() + at);
+  const auto rejected
+    = response_to(conn, R"({"op":"msg.history","rid":5,"conv":"g:1"})");
+  CHECK(has(rejected, R"("code":"unavailable")"));
+  CHECK(has(rejected, R"("retry":true)"));
+  const auto at = rejected.find("retry_after_ms\":") + 16;
+  const auto wait = std::atoi(rejected.c_str() + at);
   CHECK(wait >= 500);
   CHECK(wait <= 1500);
   CHECK(script.conv_calls.size() == 1);
@@ -244,8 +244,8 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(fixture,
                   "a page request detects that its client has disconnected") {
   auto conn = enter("alice", out);
-  answer(conn, R"({"op":"msg.history","rid":5,"conv":"g:1"})");
-  answer(conn, R"({"op":"conv.list","rid":5})");
+  response_to(conn, R"({"op":"msg.history","rid":5,"conv":"g:1"})");
+  response_to(conn, R"({"op":"conv.list","rid":5})");
   REQUIRE(script.conv_calls.size() == 1);
   REQUIRE(script.user_calls.size() == 1);
   CHECK_FALSE(script.conv_calls[0].by.has_left());

@@ -333,10 +333,10 @@ TEST_CASE_FIXTURE(connection_fixture,
   say(busy, R"({"op":"conv.leave","conv":"g:2"})");
   CHECK(calls.size() == 3); // another conversation does not wait
   send(busy, "4");
-  const auto refusals = out->take();
-  REQUIRE(refusals.size() == 1);
-  CHECK(has(refusals[0], "rate_limited"));
-  CHECK(has(refusals[0], "retry_after_ms"));
+  const auto rejections = out->take();
+  REQUIRE(rejections.size() == 1);
+  CHECK(has(rejections[0], "rate_limited"));
+  CHECK(has(rejections[0], "retry_after_ms"));
   for (std::size_t i = 0; i < calls.size(); ++i) {
     calls[i].deliver(frame::reply{frame::done{}});
     run();
@@ -355,7 +355,7 @@ TEST_CASE_FIXTURE(
   constexpr auto command = R"({"op":"conv.leave","conv":"g:1"})";
   say(conn, command);
   CHECK(out->read_limit == 2 + limits::read_ahead_messages);
-  advance(limits::refusal_grace_time);
+  advance(limits::rejection_grace_time);
   for (std::size_t i = 0; i <= limits::early_commands_max; ++i)
     say(conn, command);
   const auto read = 3 + limits::early_commands_max;

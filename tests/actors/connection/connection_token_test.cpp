@@ -22,7 +22,7 @@ struct fixture : connection_fixture {
     conn_services = shared;
   }
 
-  std::string answer(const connection_actor& conn, std::string text) {
+  std::string response_to(const connection_actor& conn, std::string text) {
     say(conn, std::move(text));
     const auto frames = out->take();
     REQUIRE(frames.size() == 1);
@@ -36,13 +36,15 @@ constexpr auto list = R"({"op":"conv.list","rid":5})";
 
 TEST_CASE_FIXTURE(fixture, "hello returns how long the token is valid") {
   auto conn = connect(out);
-  CHECK(has(answer(conn, hello("alice", now + 90'000)), R"("token_s":90)"));
+  CHECK(
+    has(response_to(conn, hello("alice", now + 90'000)), R"("token_s":90)"));
   CHECK(out->left == std::chrono::seconds{90});
 }
 
 TEST_CASE_FIXTURE(fixture, "a new token extends the session") {
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, renewal("alice", now + 600'000)), R"("token_s":600)"));
+  CHECK(has(response_to(conn, renewal("alice", now + 600'000)),
+            R"("token_s":600)"));
   CHECK(out->left == std::chrono::seconds{600});
   CHECK(script.checks.size() == 2);
   CHECK(script.ups.size() == 1);
@@ -51,15 +53,15 @@ TEST_CASE_FIXTURE(fixture, "a new token extends the session") {
 TEST_CASE_FIXTURE(fixture,
                   "an invalid new token leaves the session unchanged") {
   auto conn = enter("alice", out);
-  CHECK(has(answer(conn, renewal("bob", now + 600'000)), "forbidden"));
-  CHECK(has(answer(conn, renewal("alice", now - 1000)), "token_expired"));
+  CHECK(has(response_to(conn, renewal("bob", now + 600'000)), "forbidden"));
+  CHECK(has(response_to(conn, renewal("alice", now - 1000)), "token_expired"));
   script.on_check = [](const check_token&) -> caf::result<frame::reply> {
     return caf::make_error(errc::bad_token);
   };
-  CHECK(has(answer(conn, renewal("alice", now + 600'000)), "bad_token"));
+  CHECK(has(response_to(conn, renewal("alice", now + 600'000)), "bad_token"));
   CHECK(out->left == std::chrono::seconds{60});
   CHECK_FALSE(out->closed);
-  CHECK(has(answer(conn, list), R"("ok")"));
+  CHECK(has(response_to(conn, list), R"("ok")"));
 }
 
 TEST_CASE_FIXTURE(
@@ -67,7 +69,7 @@ TEST_CASE_FIXTURE(
   "revoking the old token does not end a session that has renewed it") {
   auto conn = enter("alice", out);
   const auto first = script.checks[0].token;
-  answer(conn, renewal("alice", now + 600'000));
+  response_to(conn, renewal("alice", now + 600'000));
   const auto second = script.checks[1].token;
   tell(relay, revoke_sessions{user_id{"alice"}, {0, 0, {{first.hash, now}}}});
   run();
@@ -99,9 +101,9 @@ TEST_CASE_FIXTURE(
   allow(limits);
   auto first = std::make_shared<fake_sink>();
   auto conn = enter("alice", first);
-  const auto refused = answer(connect(out), hello("alice"));
-  CHECK(has(refused, "rate_limited"));
-  CHECK(has(refused, R"("retry_after_ms":5000)"));
+  const auto rejected = response_to(connect(out), hello("alice"));
+  CHECK(has(rejected, "rate_limited"));
+  CHECK(has(rejected, R"("retry_after_ms":5000)"));
   CHECK(out->closed == net::close_code::crowded);
   CHECK(script.ups.size() == 1);
   tell(conn, socket_closed{});
@@ -115,14 +117,14 @@ TEST_CASE_FIXTURE(fixture, "all connections of a user share one rate limit") {
   allow(limits);
   auto one = enter("alice", out);
   auto two = enter("alice", out);
-  CHECK(has(answer(one, list), R"("ok")"));
-  CHECK(has(answer(two, list), R"("ok")"));
-  const auto refused = answer(one, list);
-  CHECK(has(refused, "rate_limited"));
-  CHECK(has(refused, R"("retry_after_ms":1000)"));
-  CHECK(has(answer(enter("bob", out), list), R"("ok")"));
+  CHECK(has(response_to(one, list), R"("ok")"));
+  CHECK(has(response_to(two, list), R"("ok")"));
+  const auto rejected = response_to(one, list);
+  CHECK(has(rejected, "rate_limited"));
+  CHECK(has(rejected, R"("retry_after_ms":1000)"));
+  CHECK(has(response_to(enter("bob", out), list), R"("ok")"));
   advance(std::chrono::seconds{1});
-  CHECK(has(answer(two, list), R"("ok")"));
+  CHECK(has(response_to(two, list), R"("ok")"));
 }
 
 } // namespace connection_token_test

@@ -15,7 +15,7 @@ namespace {
 struct call {
   explicit call(int n) : number(n) {}
   [[nodiscard]] bool pending() const { return *open; }
-  void answer() const { *open = false; }
+  void respond() const { *open = false; }
   int number;
   std::shared_ptr<bool> open = std::make_shared<bool>(true);
 };
@@ -51,8 +51,8 @@ TEST_CASE("an answered call never expires and needs no timer") {
   deadlines.add(first, 0);
   deadlines.add(call{2}, 1);
   deadlines.add(third, 2);
-  first.answer();
-  third.answer();
+  first.respond();
+  third.respond();
   CHECK(deadlines.next() == 1 + age);
   CHECK(numbers(deadlines.expired(10 * age)) == std::vector{2});
 }
@@ -62,7 +62,7 @@ TEST_CASE("abandon returns each unanswered call once") {
   const call second{2};
   deadlines.add(call{1}, 0);
   deadlines.add(second, 0);
-  second.answer();
+  second.respond();
   CHECK(numbers(deadlines.abandon()) == std::vector{1});
   CHECK(deadlines.abandon().empty());
   CHECK_FALSE(deadlines.next());
@@ -74,7 +74,7 @@ TEST_CASE("answered calls are removed even if an older call is still waiting") {
   for (int i = 1; i < 50'000; ++i) {
     const call one{i};
     deadlines.add(one, i);
-    one.answer();
+    one.respond();
   }
   CHECK(deadlines.size() <= 2 * limits::conversation_pending_max);
   CHECK(numbers(deadlines.expired(100 * age)) == std::vector{0});

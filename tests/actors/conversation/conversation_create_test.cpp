@@ -153,8 +153,8 @@ TEST_CASE("two users who create the same conversation at once both get it") {
               conv_call{conv, user_id{"bob"}, session_id{2},
                         of(conv_kind::direct, {"ann"})});
     node.run_shuffled(rng);
-    REQUIRE(node.answers->size() == 2);
-    for (const auto& one : *node.answers)
+    REQUIRE(node.responses->size() == 2);
+    for (const auto& one : *node.responses)
       CHECK(get<frame::conv_created>(one.reply).created);
     CHECK(node.events("conv.added").size() == 2); // one for each user
     CHECK(node.disk->count(storage::data_table::user_conversation) == 2);

@@ -28,9 +28,9 @@ struct in_a_club : fake_node {
   }
 
   frame::entry_made made(const std::string& user, frame::op op) {
-    const auto answer = ask_conv(user, room, std::move(op));
-    REQUIRE(error_of(answer) == errc::none);
-    return get<frame::entry_made>(*answer);
+    const auto response = ask_conv(user, room, std::move(op));
+    REQUIRE(error_of(response) == errc::none);
+    return get<frame::entry_made>(*response);
   }
 
   /// Returns the JSON of the event of this kind. There must be exactly one.
@@ -252,9 +252,9 @@ TEST_CASE_FIXTURE(in_a_club,
 
 TEST_CASE_FIXTURE(in_a_club,
                   "information about a conversation is read from disk") {
-  const auto answer = ask_conv("ann", room, frame::conv_info{room});
-  REQUIRE(error_of(answer) == errc::none);
-  CHECK(get<frame::conv_summary>(*answer).conv.conv == room);
+  const auto response = ask_conv("ann", room, frame::conv_info{room});
+  REQUIRE(error_of(response) == errc::none);
+  CHECK(get<frame::conv_summary>(*response).conv.conv == room);
 }
 
 TEST_CASE_FIXTURE(in_a_club,

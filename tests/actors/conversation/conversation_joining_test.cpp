@@ -36,12 +36,12 @@ struct with_joining : fake_node {
   }
 
   /// Returns the error code and its text.
-  std::string refusal(const std::string& user, const conv_id& conv,
-                      frame::op op) {
-    const auto answer = ask_conv(user, conv, std::move(op));
-    return answer
+  std::string rejection(const std::string& user, const conv_id& conv,
+                        frame::op op) {
+    const auto response = ask_conv(user, conv, std::move(op));
+    return response
              ? "done"
-             : to_string(to_errc(answer.error())) + text_of(answer.error());
+             : to_string(to_errc(response.error())) + text_of(response.error());
   }
 
   /// The users who got events of this kind.
@@ -93,11 +93,11 @@ TEST_CASE_FIXTURE(
   const auto commands = disk->log.size();
   for (std::size_t i = 0; i < everything(tea).size(); ++i) {
     CAPTURE(i);
-    const auto none = refusal("eve", nowhere, everything(nowhere)[i]);
+    const auto none = rejection("eve", nowhere, everything(nowhere)[i]);
     CHECK(none == "conv_not_found");
-    CHECK(refusal("eve", tea, everything(tea)[i]) == none);
-    CHECK(refusal("eve", named, everything(named)[i]) == none);
-    CHECK(refusal("eve", pair, everything(pair)[i]) == none);
+    CHECK(rejection("eve", tea, everything(tea)[i]) == none);
+    CHECK(rejection("eve", named, everything(named)[i]) == none);
+    CHECK(rejection("eve", pair, everything(pair)[i]) == none);
   }
   CHECK(disk->log.size() == commands); // no request reached the Raft log
   CHECK(heard->empty());
@@ -105,9 +105,9 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(with_joining,
                   "a former member is treated like any non-member") {
-  CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "done");
-  CHECK(refusal("bob", tea, frame::conv_leave{tea}) == "conv_not_found");
-  CHECK(refusal("bob", tea, frame::conv_join{tea}) == "conv_not_found");
+  CHECK(rejection("bob", tea, frame::conv_leave{tea}) == "done");
+  CHECK(rejection("bob", tea, frame::conv_leave{tea}) == "conv_not_found");
+  CHECK(rejection("bob", tea, frame::conv_join{tea}) == "conv_not_found");
 }
 
 TEST_CASE_FIXTURE(
@@ -115,51 +115,51 @@ TEST_CASE_FIXTURE(
   "a public group can be joined by its id if the id is a secret") {
   open(tea);
   open(named);
-  CHECK(refusal("eve", tea, frame::conv_info{tea}) == "conv_not_found");
-  CHECK(refusal("eve", tea, frame::conv_join{tea}) == "done");
-  CHECK(refusal("eve", tea, frame::conv_info{tea}) == "done");
-  CHECK(refusal("eve", named, frame::conv_join{named}) == "conv_not_found");
+  CHECK(rejection("eve", tea, frame::conv_info{tea}) == "conv_not_found");
+  CHECK(rejection("eve", tea, frame::conv_join{tea}) == "done");
+  CHECK(rejection("eve", tea, frame::conv_info{tea}) == "done");
+  CHECK(rejection("eve", named, frame::conv_join{named}) == "conv_not_found");
   // The group's members can still add users.
-  CHECK(refusal("bob", named, frame::conv_add{named, {user_id{"eve"}}})
+  CHECK(rejection("bob", named, frame::conv_add{named, {user_id{"eve"}}})
         == "done");
-  CHECK(refusal("eve", named, message(named, "c1")) == "done");
+  CHECK(rejection("eve", named, message(named, "c1")) == "done");
 }
 
 TEST_CASE_FIXTURE(
   with_joining,
   "a direct conversation appears for the other user with the first message") {
-  CHECK(refusal("ann", pair, frame::typing_set{pair, true}) == "done");
+  CHECK(rejection("ann", pair, frame::typing_set{pair, true}) == "done");
   for (const auto& op : {frame::op{frame::conv_info{pair}},
                          frame::op{frame::conv_members{pair, {}, 0}}})
-    CHECK(refusal("bob", pair, op) == "conv_not_found");
+    CHECK(rejection("bob", pair, op) == "conv_not_found");
   // Only Ann gets her typing event, because Bob cannot see the conversation
   // before its first message.
   CHECK(told("typing") == names_list{"ann"});
   CHECK(heard->size() == 1);
   CHECK_FALSE(disk->membership(user_id{"bob"}, pair));
   forget();
-  CHECK(refusal("ann", pair, message(pair, "c1")) == "done");
+  CHECK(rejection("ann", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added") == names_list{"bob"});
   CHECK(told("message") == names_list{"ann", "bob"});
   CHECK((*heard)[0].users->size() == 1); // `conv.added` is sent first
   forget();
-  CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
+  CHECK(rejection("bob", pair, message(pair, "c1")) == "done");
   CHECK(told("conv.added").empty());
 }
 
 TEST_CASE_FIXTURE(with_joining,
                   "the other user may write first in a direct conversation") {
-  CHECK(refusal("bob", pair, message(pair, "c1")) == "done");
+  CHECK(rejection("bob", pair, message(pair, "c1")) == "done");
   CHECK(told("message") == names_list{"ann", "bob"});
-  CHECK(refusal("eve", pair, message(pair, "c1")) == "conv_not_found");
+  CHECK(rejection("eve", pair, message(pair, "c1")) == "conv_not_found");
 }
 
 TEST_CASE_FIXTURE(
   with_joining,
   "the user who creates a direct conversation sees both members") {
-  const auto answer = ask_conv("ann", pair, frame::conv_members{pair, {}, 0});
-  REQUIRE(answer);
-  const auto& page = get<frame::member_page>(*answer);
+  const auto response = ask_conv("ann", pair, frame::conv_members{pair, {}, 0});
+  REQUIRE(response);
+  const auto& page = get<frame::member_page>(*response);
   REQUIRE(page.members.size() == 2);
   CHECK(page.members[0].member.user == user_id{"ann"});
   CHECK(page.members[1].member.user == user_id{"bob"});

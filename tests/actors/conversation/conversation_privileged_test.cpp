@@ -178,11 +178,11 @@ TEST_CASE_FIXTURE(with_service,
   tell(client, std::string{"send"},
        conv_call{tea, user_id{"ann"}, session_id{1}, message(tea, "c2")});
   run();
-  CHECK(answers->empty());
+  CHECK(responses->empty());
   script->hold = false;
   commit();
-  REQUIRE(answers->size() == 2);
-  for (const auto& one : *answers)
+  REQUIRE(responses->size() == 2);
+  for (const auto& one : *responses)
     CHECK((one.error == errc::none) == (one.label == "delete"));
 }
 

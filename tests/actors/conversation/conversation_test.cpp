@@ -58,10 +58,10 @@ TEST_CASE_FIXTURE(in_a_room,
   auto ann = new_client();
   tell(ann, std::string{"1"}, post_of("ann", "c1"));
   run();
-  CHECK(answers->empty());
+  CHECK(responses->empty());
   CHECK(heard->empty());
   commit();
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   CHECK(events("message").size() == 1);
 }
 
@@ -73,8 +73,8 @@ TEST_CASE_FIXTURE(in_a_room,
   tell(ann, std::string{"retry"}, post_of("ann", "c1"));
   run();
   commit();
-  REQUIRE(answers->size() == 2);
-  for (const auto& one : *answers)
+  REQUIRE(responses->size() == 2);
+  for (const auto& one : *responses)
     CHECK(get<frame::msg_sent>(one.reply).seq == message_seq{1});
   CHECK(disk->entries(room).size() == 1);
   CHECK(events("message").size() == 1);
@@ -97,10 +97,10 @@ TEST_CASE_FIXTURE(in_a_room, "the same cid with another body is a conflict") {
   tell(ann, std::string{"other"}, post_of("ann", "c1", "{\"a\":1}"));
   run();
   commit();
-  REQUIRE(answers->size() == 2);
-  CHECK((*answers)[0].error == errc::none);
-  CHECK((*answers)[1].label == "other");
-  CHECK((*answers)[1].error == errc::conflict);
+  REQUIRE(responses->size() == 2);
+  CHECK((*responses)[0].error == errc::none);
+  CHECK((*responses)[1].label == "other");
+  CHECK((*responses)[1].error == errc::conflict);
   script->hold = false;
   const auto late = ask_conv("ann", room, message(room, "c1", "{\"a\":1}"));
   CHECK(error_of(late) == errc::conflict);
@@ -142,9 +142,10 @@ TEST_CASE_FIXTURE(in_a_room, "calls wait while the conversation is loaded") {
   for (int i = 0; i < 10; ++i)
     tell(ann, std::to_string(i), post_of("ann", "c" + std::to_string(i)));
   run();
-  REQUIRE(answers->size() == 10);
+  REQUIRE(responses->size() == 10);
   for (std::uint64_t i = 0; i < 10; ++i)
-    CHECK(get<frame::msg_sent>((*answers)[i].reply).seq == message_seq{i + 1});
+    CHECK(get<frame::msg_sent>((*responses)[i].reply).seq
+          == message_seq{i + 1});
   CHECK(disk->conversation_reads == 1);
 }
 
@@ -160,10 +161,10 @@ TEST_CASE_FIXTURE(
     tell(ann, std::to_string(i), call);
   }
   run();
-  CHECK(answers->size() == 10);
-  CHECK(answers->front().error == errc::unavailable);
+  CHECK(responses->size() == 10);
+  CHECK(responses->front().error == errc::unavailable);
   commit();
-  CHECK(answers->size() == count);
+  CHECK(responses->size() == count);
   CHECK(disk->entries(room).size() == limits::conversation_pending_max);
 }
 
@@ -177,12 +178,12 @@ TEST_CASE_FIXTURE(in_a_room, "two members cannot fill a conversation") {
     run();
   };
   flood("ann");
-  CHECK(answers->empty()); // a single sender is not throttled
+  CHECK(responses->empty()); // a single sender is not throttled
   flood("bob");
-  REQUIRE(answers->size() > limits::user_in_flight_max / 2);
-  CHECK(answers->front().error == errc::rate_limited);
+  REQUIRE(responses->size() > limits::user_in_flight_max / 2);
+  CHECK(responses->front().error == errc::rate_limited);
   commit();
-  CHECK(answers->size() == 2 * limits::user_in_flight_max);
+  CHECK(responses->size() == 2 * limits::user_in_flight_max);
 }
 
 TEST_CASE_FIXTURE(in_a_room,
@@ -215,11 +216,11 @@ TEST_CASE_FIXTURE(in_a_room, "a linearizable history is read after a barrier") {
   run();
   CHECK(script->barriers == 1);
   CHECK(reads_done == 0);
-  CHECK(answers->empty());
+  CHECK(responses->empty());
   commit();
   CHECK(reads_done == 1);
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().error == errc::none);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().error == errc::none);
   all.linearizable = false;
   CHECK(error_of(ask_conv("ann", room, all)) == errc::none);
   CHECK(script->barriers == 1);
@@ -242,8 +243,8 @@ TEST_CASE_FIXTURE(in_a_room,
   auto ann = new_client();
   tell(ann, "read", conv_call{room, user_id{"ann"}, session_id{1}, all});
   advance(limits::command_timeout);
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().error == errc::timeout);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().error == errc::timeout);
 }
 
 TEST_CASE("messages stay in order under every schedule") {
@@ -261,7 +262,7 @@ TEST_CASE("messages stay in order under every schedule") {
                   node.post_of(people[who], "c" + std::to_string(i)));
     node.run_shuffled(rng);
 
-    REQUIRE(node.answers->size() == 60);
+    REQUIRE(node.responses->size() == 60);
     const auto told = node.events("message");
     REQUIRE(told.size() == 60);
     for (std::uint64_t i = 0; i < 60; ++i)

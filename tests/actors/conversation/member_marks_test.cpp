@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(
   }
   advance(limits::mark_pause_max);
   CHECK(disk->log.size() - before <= 10);
-  CHECK(std::ranges::count(*answers, errc::none, &outcome::error) == 999);
+  CHECK(std::ranges::count(*responses, errc::none, &outcome::error) == 999);
   const auto stored = disk->conversation(room).members;
   CHECK(std::ranges::count(stored, message_seq{1}, &member_row::read) == 1000);
 }
@@ -62,14 +62,14 @@ TEST_CASE_FIXTURE(with_readers, "a single receipt is not delayed, and batched "
   make_room(5);
   for (const auto* user : {"u1", "u2", "u3"})
     read(user, 1);
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   // A member who leaves must not make the other receipts of the batch fail.
   REQUIRE(ask_conv("u2", room, frame::conv_leave{room}));
   script->hold = true;
   advance(limits::mark_pause_max);
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   commit();
-  CHECK(std::ranges::count(*answers, errc::none, &outcome::error) == 3);
+  CHECK(std::ranges::count(*responses, errc::none, &outcome::error) == 3);
   CHECK(events("mark").size() == 2);
 }
 
@@ -113,7 +113,7 @@ TEST_CASE_FIXTURE(with_readers,
   read("u1", 1);
   read("u2", 1);
   REQUIRE(ask_conv("u2", room, frame::mark_unread{room, message_seq{1}}));
-  CHECK(answers->size() == 2);
+  CHECK(responses->size() == 2);
 }
 
 TEST_CASE_FIXTURE(
@@ -124,12 +124,12 @@ TEST_CASE_FIXTURE(
   REQUIRE(ask_conv("u1", room, frame::typing_set{room, true}));
   CHECK(events("typing").empty());
   read("u1", 1);
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   overload_for(limits::overload_lasting_time);
   read("u2", 1);
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   overload_for(limits::mark_pause_max);
-  CHECK(answers->size() == 2);
+  CHECK(responses->size() == 2);
 }
 
 } // namespace member_marks_test

@@ -13,8 +13,8 @@ TEST_CASE("a call counts until it is answered or dropped, and ends only once") {
   const open_calls::guard waiting{*calls, ann};
   {
     const open_calls::guard dropped{*calls, ann};
-    open_calls::guard answered{*calls, ann};
-    answered.release();
+    open_calls::guard responded{*calls, ann};
+    responded.release();
     CHECK(calls->size() == 2);
   }
   CHECK(calls->size() == 1);

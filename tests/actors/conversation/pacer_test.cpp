@@ -66,13 +66,13 @@ TEST_CASE_FIXTURE(
     send("ann", "a" + std::to_string(i));
   send("bob", "b");
   CHECK(events("message").empty());
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().label == "a5");
-  CHECK(answers->front().error == errc::rate_limited);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().label == "a5");
+  CHECK(responses->front().error == errc::rate_limited);
   advance(limits::pacing_time);
   CHECK(events("message").size() == 6);
   CHECK(services->metrics.frames.sends_delayed == 6);
-  CHECK(services->metrics.frames.sends_refused == 1);
+  CHECK(services->metrics.frames.sends_rejected == 1);
 }
 
 TEST_CASE_FIXTURE(fake_node,
@@ -91,8 +91,8 @@ TEST_CASE_FIXTURE(fake_node,
   for (int i = 0;
        i <= limits::pacing_wait_max / limits::fan_out_report_interval; ++i)
     pause();
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().error == errc::rate_limited);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().error == errc::rate_limited);
   advance(limits::pacing_time);
   CHECK(events("message").empty());
 }

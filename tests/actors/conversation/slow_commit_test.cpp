@@ -31,9 +31,9 @@ struct slow_node : fake_node {
     run();
   }
 
-  const outcome& answer_to(const std::string& label) {
+  const outcome& response_to(const std::string& label) {
     const outcome* found = nullptr;
-    for (const auto& one : *answers)
+    for (const auto& one : *responses)
       if (one.label == label) {
         REQUIRE(found == nullptr); // only one answer for each call
         found = &one;
@@ -58,21 +58,21 @@ TEST_CASE_FIXTURE(
   say("a", message(room, "c1"));
   say("b", message(room, "c2"));
   advance(limits::command_timeout - seconds{1});
-  CHECK(answers->empty());
+  CHECK(responses->empty());
   advance(seconds{1});
-  CHECK(answer_to("a").error == errc::timeout);
-  CHECK(answer_to("b").error == errc::timeout);
+  CHECK(response_to("a").error == errc::timeout);
+  CHECK(response_to("b").error == errc::timeout);
   CHECK(heard->empty());
   commit();
   const auto told = events("message");
   REQUIRE(told.size() == 2);
   CHECK(told[0].content.outgoing.seq == message_seq{1});
   CHECK(told[1].content.outgoing.seq == message_seq{2});
-  CHECK(answers->size() == 2);
+  CHECK(responses->size() == 2);
 
   script->hold = false;
   say("c", message(room, "c3"));
-  CHECK(seq_of(answer_to("c")) == message_seq{3});
+  CHECK(seq_of(response_to("c")) == message_seq{3});
   say("far", frame::mark_read{room, message_seq{99}});
   // Sending already advanced the read position to 3.
   CHECK(disk->logged<advance_mark>().empty());
@@ -83,10 +83,10 @@ TEST_CASE_FIXTURE(slow_node,
                   "a retry during a slow commit gets the first answer") {
   say("try", message(room, "c1"));
   advance(limits::command_timeout);
-  CHECK(answer_to("try").error == errc::timeout);
+  CHECK(response_to("try").error == errc::timeout);
   say("retry", message(room, "c1"));
   commit();
-  CHECK(seq_of(answer_to("retry")) == message_seq{1});
+  CHECK(seq_of(response_to("retry")) == message_seq{1});
   CHECK(disk->entries(room).size() == 1);
   CHECK(events("message").size() == 1);
 }
@@ -99,7 +99,7 @@ TEST_CASE_FIXTURE(
   commit();
   script->hold = false;
   say("retry", message(room, "c1"));
-  CHECK(seq_of(answer_to("retry")) == message_seq{1});
+  CHECK(seq_of(response_to("retry")) == message_seq{1});
   CHECK(events("message").size() == 1);
 }
 
@@ -108,12 +108,12 @@ TEST_CASE_FIXTURE(slow_node, "each caller has its own timeout") {
   advance(seconds{10});
   say("young", message(room, "c2"));
   advance(limits::command_timeout - seconds{10});
-  CHECK(answer_to("old").error == errc::timeout);
-  CHECK(answers->size() == 1);
+  CHECK(response_to("old").error == errc::timeout);
+  CHECK(responses->size() == 1);
   advance(seconds{9});
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   advance(seconds{1});
-  CHECK(answer_to("young").error == errc::timeout);
+  CHECK(response_to("young").error == errc::timeout);
 }
 
 TEST_CASE_FIXTURE(slow_node,
@@ -129,8 +129,8 @@ TEST_CASE_FIXTURE(slow_node,
   say("create", frame::conv_create{conv_kind::group, {user_id{"bob"}}, "t"},
       other);
   advance(limits::command_timeout);
-  CHECK(answer_to("mark").error == errc::timeout);
-  CHECK(answer_to("create").error == errc::timeout);
+  CHECK(response_to("mark").error == errc::timeout);
+  CHECK(response_to("create").error == errc::timeout);
   commit();
   CHECK(events("mark").size() == 1);
   CHECK(events("conv.added").size() == 1);
@@ -147,13 +147,13 @@ TEST_CASE_FIXTURE(
   }
   run();
   advance(limits::command_timeout);
-  CHECK(answers->size() == limits::conversation_pending_max);
+  CHECK(responses->size() == limits::conversation_pending_max);
   say("more", message(room, "more"));
-  CHECK(answer_to("more").error == errc::unavailable);
+  CHECK(response_to("more").error == errc::unavailable);
   commit();
   script->hold = false;
   say("then", message(room, "then"));
-  CHECK(seq_of(answer_to("then"))
+  CHECK(seq_of(response_to("then"))
         == message_seq{limits::conversation_pending_max + 1});
 }
 
@@ -162,27 +162,27 @@ TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers get an "
   say("held", message(room, "c1"));
   script->error = errc::timeout; // leadership is lost
   say("lost", message(room, "c2"));
-  CHECK(answer_to("held").error == errc::timeout);
-  CHECK(answer_to("lost").error == errc::timeout);
+  CHECK(response_to("held").error == errc::timeout);
+  CHECK(response_to("lost").error == errc::timeout);
   CHECK(disk->conversation_reads == 1);
   commit(); // the first message was committed after all
   CHECK(events("message").empty());
   script->error = errc::none;
   script->hold = false;
   say("again", message(room, "c3"));
-  CHECK(seq_of(answer_to("again")) == message_seq{2});
+  CHECK(seq_of(response_to("again")) == message_seq{2});
   CHECK(disk->conversation_reads == 2);
 }
 
 TEST_CASE_FIXTURE(slow_node, "a registration does not wait for a slow commit") {
   auto accounts = keep(spawn_accounts(
     system(), {services, nullptr, {keep(spawn_hasher(system()))}}));
-  net::account_answer got;
+  net::account_response got;
   bool done = false;
   test::request_account(accounts,
                         register_account{{"eve", "correct horse", "Eve"}},
-                        [&](const auto& answer) {
-                          got = answer;
+                        [&](const auto& response) {
+                          got = response;
                           done = true;
                         });
   run();

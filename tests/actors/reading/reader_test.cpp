@@ -77,9 +77,9 @@ TEST_CASE_FIXTURE(fixture,
   const read_history asked{ann, frame::msg_history{tea, {}, {}}, by};
   CHECK(ask<frame::reply>(reader, asked));
   by.leave();
-  const auto refused = ask<frame::reply>(reader, asked);
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error() == errc::overloaded);
+  const auto rejected = ask<frame::reply>(reader, asked);
+  REQUIRE_FALSE(rejected);
+  CHECK(rejected.error() == errc::overloaded);
   CHECK(ask<frame::reply>(reader,
                           read_history{ann, frame::msg_history{tea, {}, {}}}));
 }
@@ -92,23 +92,23 @@ TEST_CASE_FIXTURE(fixture,
   const read_sync sync{ann, {membership}, {}};
   CHECK(ask<sync_rows>(reader, sync));
   floor.heard({shard_of(tea), log_index{99}}); // committed by a new leader
-  const auto refused = [](const auto& answer) {
-    return !answer && answer.error() == errc::unavailable;
+  const auto rejected = [](const auto& response) {
+    return !response && response.error() == errc::unavailable;
   };
-  CHECK(refused(ask<sync_rows>(reader, sync)));
-  CHECK(refused(ask<std::vector<frame::conv_summary>>(
+  CHECK(rejected(ask<sync_rows>(reader, sync)));
+  CHECK(rejected(ask<std::vector<frame::conv_summary>>(
     reader, read_summaries{ann, {membership}})));
-  CHECK(refused(ask<frame::reply>(
+  CHECK(rejected(ask<frame::reply>(
     reader, read_history{ann, frame::msg_history{tea, {}, {}}})));
   const read_feed feed{{}, {{shard_of(tea), 0}}, 9};
-  CHECK(refused(ask<feed_part>(reader, feed)));
+  CHECK(rejected(ask<feed_part>(reader, feed)));
   floor.committed(shard_of(tea), log_index{99}); // the replica has caught up
   CHECK(ask<sync_rows>(reader, sync));
   CHECK(ask<feed_part>(reader, feed));
   floor.heard({shard_of(ann), log_index{99}});
-  CHECK(refused(
+  CHECK(rejected(
     ask<std::vector<membership_row>>(reader, read_memberships{ann, "", 9})));
-  CHECK(refused(ask<frame::reply>(reader, check_token{ann, {}})));
+  CHECK(rejected(ask<frame::reply>(reader, check_token{ann, {}})));
 }
 
 TEST_CASE_FIXTURE(fixture, "contacts and watchers can be read") {
@@ -217,19 +217,19 @@ TEST_CASE_FIXTURE(
   fill.converse(tea, {ann, bob});
   fill.converse(pair, {ann, bob});
   fill.talk(tea, ann, 7);
-  const auto refusal = [this](const user_id& who, const conv_id& conv,
-                              std::optional<message_seq> seen = {}) {
+  const auto rejection = [this](const user_id& who, const conv_id& conv,
+                                std::optional<message_seq> seen = {}) {
     frame::msg_history request{conv, {}, {}, 10};
     request.seen = seen;
     const auto got = ask<frame::reply>(reader, read_history{who, request});
     return got ? errc::none : to_errc(got.error());
   };
-  CHECK(refusal(ann, conv_id{"g:9"}) == errc::conv_not_found);
+  CHECK(rejection(ann, conv_id{"g:9"}) == errc::conv_not_found);
   // A non-member does not learn that the group exists.
-  CHECK(refusal(cat, tea) == errc::conv_not_found);
-  CHECK(refusal(cat, pair) == errc::conv_not_found);
-  CHECK(refusal(ann, tea, message_seq{7}) == errc::none);
-  CHECK(refusal(ann, tea, message_seq{8}) == errc::unavailable);
+  CHECK(rejection(cat, tea) == errc::conv_not_found);
+  CHECK(rejection(cat, pair) == errc::conv_not_found);
+  CHECK(rejection(ann, tea, message_seq{7}) == errc::none);
+  CHECK(rejection(ann, tea, message_seq{8}) == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(fixture, "a conversation is returned with all its members") {
@@ -367,9 +367,9 @@ TEST_CASE_FIXTURE(fixture, "only existing users and credentials are returned") {
 TEST_CASE_FIXTURE(fixture, "a token is valid until the user's epoch changes") {
   fill.put(shard_of(ann), create_user{ann, "Ann", "hash", 1});
   const auto check = [&](const user_id& user) {
-    const auto answer
+    const auto response
       = ask<frame::reply>(reader, check_token{user, {5, 0, 1, 0}});
-    return answer ? caf::error{} : answer.error();
+    return response ? caf::error{} : response.error();
   };
   CHECK(check(ann) == caf::error{});
   CHECK(check(bob) == errc::user_not_found);
@@ -385,9 +385,9 @@ TEST_CASE_FIXTURE(fixture, "the check of a token returns the user's row") {
   change.data = "{}";
   fill.put(shard_of(ann), change);
   const check_token request{ann, {5, 0, 1, 0}};
-  const auto answer = ask<frame::reply>(reader, request);
-  REQUIRE(answer);
-  const auto& row = get<frame::user_reply>(*answer).row;
+  const auto response = ask<frame::reply>(reader, request);
+  REQUIRE(response);
+  const auto& row = get<frame::user_reply>(*response).row;
   CHECK(row.user == ann);
   CHECK(row.chosen == presence_status::busy);
   CHECK(row.role == user_role::admin);
@@ -425,9 +425,9 @@ TEST_CASE_FIXTURE(
   fill.put(shard_of(ann), create_user{ann, "Ann", "hash", 1});
   fill.put(shard_of(bob), create_user{bob, "Bob", {}, 1, idp});
   const auto check = [&](const user_id& user, std::uint64_t issuer) {
-    const auto answer
+    const auto response
       = ask<frame::reply>(reader, check_token{user, {5, 0, 1, issuer}});
-    return answer ? caf::error{} : answer.error();
+    return response ? caf::error{} : response.error();
   };
   CHECK(check(ann, idp) == errc::forbidden);
   CHECK(check(bob, 0) == errc::forbidden);

@@ -76,9 +76,9 @@ struct world : test::chat_cluster {
   }
 
   /// Sends a request to the router actor of any node. The response is stored in
-  /// `answers`.
+  /// `responses`.
   void call(const std::string& label, const auto& message) {
-    caf::anon_send(system().spawn(test::client, any_router(), answers), label,
+    caf::anon_send(system().spawn(test::client, any_router(), responses), label,
                    message);
   }
 
@@ -147,10 +147,10 @@ struct world : test::chat_cluster {
     return marks;
   }
 
-  void take(device& own, const test::outcome& answer) {
+  void take(device& own, const test::outcome& response) {
     own.is_waiting = false;
-    REQUIRE(answer.error != errc::cursor_expired);
-    const auto* page = get_if<frame::sync_page>(&answer.reply);
+    REQUIRE(response.error != errc::cursor_expired);
+    const auto* page = get_if<frame::sync_page>(&response.reply);
     own.must_sync |= page == nullptr || page->more || page->is_partial;
     if (page == nullptr)
       return;
@@ -186,9 +186,9 @@ struct world : test::chat_cluster {
         call(std::to_string(i), user_call{own.user, {}, own.request});
       }
     run_shuffled(random);
-    for (const auto& answer : std::exchange(*answers, {}))
-      if (!answer.label.empty())
-        take(devices[std::stoul(answer.label)], answer);
+    for (const auto& response : std::exchange(*responses, {}))
+      if (!response.label.empty())
+        take(devices[std::stoul(response.label)], response);
   }
 
   /// Crashes a node. The undelivered events of the conversations that it leads
@@ -273,7 +273,7 @@ struct world : test::chat_cluster {
   std::vector<user_id> users;
   std::vector<conv_id> groups;
   std::vector<device> devices;
-  std::shared_ptr<std::vector<test::outcome>> answers
+  std::shared_ptr<std::vector<test::outcome>> responses
     = std::make_shared<std::vector<test::outcome>>();
   std::size_t partial_pages = 0;
   std::size_t rows = 0;
@@ -330,7 +330,7 @@ TEST_CASE_FIXTURE(world, "a cursor that is ahead of a log has expired") {
   const auth::cursor_codec codec{*services[0]->token_keys, users[0], own_id};
   call("", user_call{users[0], {}, frame::sync{{}, "", codec.to_text(forged)}});
   advance(1s);
-  CHECK(answers->at(0).error == errc::cursor_expired);
+  CHECK(responses->at(0).error == errc::cursor_expired);
 }
 
 } // namespace resume_test

@@ -22,7 +22,7 @@ std::size_t commands_in(const shared_bytes& payload) {
   return decode_batch(*payload)->size();
 }
 
-std::vector<int> answers(batch& batch, log_index index) {
+std::vector<int> responses(batch& batch, log_index index) {
   std::vector<int> out;
   batch.applied(index, [&](int who, std::size_t) { out.push_back(who); });
   return out;
@@ -39,7 +39,7 @@ TEST_CASE("commands wait until the entry before them is applied, and then "
   for (int i = 3; i <= 12; ++i)
     b.add(mark(i), i);
   CHECK_FALSE(b.take(newest_version));
-  CHECK(answers(b, log_index{1}) == std::vector{2});
+  CHECK(responses(b, log_index{1}) == std::vector{2});
   const auto payload = b.take(newest_version);
   REQUIRE(payload);
   const auto commands = decode_batch(**payload);
@@ -80,9 +80,9 @@ TEST_CASE("answers go to the proposers of their entry, in order") {
   b.add(mark(1), 1);
   REQUIRE(b.take(newest_version));
   b.submitted(log_index{4});
-  CHECK(answers(b, log_index{3}).empty());
-  CHECK(answers(b, log_index{4}) == std::vector{1});
-  CHECK(answers(b, log_index{4}).empty());
+  CHECK(responses(b, log_index{3}).empty());
+  CHECK(responses(b, log_index{4}) == std::vector{1});
+  CHECK(responses(b, log_index{4}).empty());
   CHECK(b.size() == 0);
 }
 
@@ -96,7 +96,7 @@ TEST_CASE("a batch is full until answers free some space") {
       b.submitted(log_index{++index});
   }
   CHECK(added == limits::shard_pending_max);
-  CHECK(answers(b, log_index{1}).size() == 1);
+  CHECK(responses(b, log_index{1}).size() == 1);
   CHECK_FALSE(b.full());
 }
 
@@ -127,14 +127,14 @@ TEST_CASE("losing leadership fails every proposer once") {
   CHECK(left.submitted == in_log);
   CHECK(left.waiting == std::vector{sent, sent + 1}); // never proposed
   CHECK(b.size() == 0);
-  CHECK(answers(b, log_index{1}).empty());
+  CHECK(responses(b, log_index{1}).empty());
 }
 
 TEST_CASE("a rejected entry fails only its own proposers") {
   batch b;
   b.add(mark(1), 1);
   REQUIRE(b.take(newest_version));
-  CHECK(b.refused() == std::vector{1});
+  CHECK(b.rejected() == std::vector{1});
   CHECK(b.size() == 0);
 }
 
@@ -148,7 +148,7 @@ TEST_CASE("barriers share an entry with each other and with waiting commands") {
   // This read cannot share the read barrier in flight, which started earlier.
   b.add_barrier(3);
   b.add(mark(1), 4);
-  CHECK(answers(b, log_index{1}) == std::vector{1, 2});
+  CHECK(responses(b, log_index{1}) == std::vector{1, 2});
   CHECK(commands_in(*b.take(newest_version)) == 1);
   b.submitted(log_index{2});
   std::vector<std::pair<int, std::size_t>> positions;
@@ -177,7 +177,7 @@ TEST_CASE(
         == limits::shard_pending_max);
   b.add_barrier(1);
   REQUIRE(b.take(newest_version));
-  CHECK(b.refused() == std::vector{1});
+  CHECK(b.rejected() == std::vector{1});
   CHECK(b.size() == 0);
 }
 
@@ -202,7 +202,7 @@ TEST_CASE("deferred commands wait, but delay nothing else") {
   REQUIRE(b.take(newest_version));
   b.submitted(log_index{1});
   b.add_deferred(mark(3), 3);
-  CHECK(answers(b, log_index{1}).front() == 1);
+  CHECK(responses(b, log_index{1}).front() == 1);
   CHECK_FALSE(b.take(newest_version));
   CHECK(b.abandon().waiting == std::vector{3});
 }

@@ -63,9 +63,9 @@ TEST_CASE("three replicas elect a leader, and acknowledged commands reach all "
   cluster.advance(1s);
   CHECK(everywhere(cluster, 0));
   const auto follower = (*leader + 1) % 3;
-  const auto refused = cluster.ask<apply_result>(cluster.replica(follower),
-                                                 replica_cluster::user(1));
-  CHECK(refused.error() == errc::unavailable);
+  const auto rejected = cluster.ask<apply_result>(cluster.replica(follower),
+                                                  replica_cluster::user(1));
+  CHECK(rejected.error() == errc::unavailable);
   CHECK(node_of(cluster.status(follower).leader) == cluster.id_of(*leader));
 }
 
@@ -185,9 +185,9 @@ TEST_CASE("a node without the shard answers unavailable") {
   const auto& absent = cluster.replica(1);
   CHECK(cluster.status(1).self == replica_id{});
   CHECK(cluster.status(1).shard == replica_cluster::shard);
-  const auto refused
+  const auto rejected
     = cluster.ask<apply_result>(absent, replica_cluster::user(0));
-  CHECK(refused.error() == errc::unavailable);
+  CHECK(rejected.error() == errc::unavailable);
   CHECK_FALSE(cluster.ask_void(absent, change_members{}));
   CHECK(cluster.last_error == errc::unavailable);
   CHECK_FALSE(cluster.ask_void(absent, transfer_leader{}));
@@ -407,7 +407,7 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   const auto leader = cluster.leader();
   REQUIRE(leader.has_value());
   cluster.advance(1s);
-  const auto refused = [&](std::size_t n) {
+  const auto rejected = [&](std::size_t n) {
     return to_errc(
       cluster
         .ask<apply_result>(cluster.replica(*leader), replica_cluster::user(n))
@@ -416,9 +416,9 @@ TEST_CASE("if no node has free space, clients are refused without retries") {
   for (std::size_t i = 0; i < 3; ++i)
     cluster.node(i).services->status.space_level = disk_space_level::low;
   // The error is retryable, because the next leader may have free disk space.
-  CHECK(refused(0) == errc::unavailable);
+  CHECK(rejected(0) == errc::unavailable);
   cluster.advance(limits::leadership_transfer_timeout);
-  CHECK(refused(1) == errc::overloaded);
+  CHECK(rejected(1) == errc::overloaded);
   CHECK(cluster.ask<apply_result>(cluster.replica(*leader), read_barrier{}));
   // While some disk space is left, users can still revoke tokens and set their
   // status to invisible.

@@ -74,9 +74,9 @@ TEST_CASE(
   const auto before = cluster.status(*leader).applied;
   REQUIRE(cluster.ask<apply_result>(cluster.replica(*leader), barrier));
   CHECK(cluster.status(*leader).applied.value() == before.value() + 1);
-  const auto refused
+  const auto rejected
     = cluster.ask<apply_result>(cluster.replica((*leader + 1) % 3), barrier);
-  CHECK(refused.error() == errc::unavailable);
+  CHECK(rejected.error() == errc::unavailable);
 }
 
 TEST_CASE("a leader that was cut off answers no barrier") {

@@ -35,12 +35,12 @@ struct proposer_state {
   void propose_one() {
     const auto n = next_++;
     self_->request(to_, caf::infinite, replica_node::to(home_, user(n, home_)))
-      .then([this, n](const apply_result& r) { answers.emplace_back(n, r); },
+      .then([this, n](const apply_result& r) { responses.emplace_back(n, r); },
             [this, n](const caf::error& why) {
               failures.emplace_back(n, to_errc(why));
             });
   }
-  std::vector<std::pair<std::size_t, apply_result>> answers;
+  std::vector<std::pair<std::size_t, apply_result>> responses;
   std::vector<std::pair<std::size_t, errc>> failures;
 
 private:
@@ -118,11 +118,11 @@ TEST_CASE_FIXTURE(
   for (int i = 0; i < 50; ++i)
     tell(from, caf::tick_atom_v);
   run();
-  const auto& answers = state<proposer>(from).answers;
-  REQUIRE(answers.size() == 50);
+  const auto& responses = state<proposer>(from).responses;
+  REQUIRE(responses.size() == 50);
   for (std::size_t i = 0; i < 50; ++i) {
-    CHECK(answers[i].first == i);
-    CHECK(answers[i].second.fresh);
+    CHECK(responses[i].first == i);
+    CHECK(responses[i].second.fresh);
   }
   std::vector<std::size_t> sizes;
   for (const auto& one : disk.log->written)
@@ -151,11 +151,11 @@ TEST_CASE_FIXTURE(replica_node, "a slow disk delays answers but loses none") {
   run();
   advance(10 * limits::command_timeout);
   CHECK(state<proposer>(from).failures.empty());
-  CHECK(state<proposer>(from).answers.empty());
-  for (const std::size_t answers : {1U, 2U}) { // one entry at a time
+  CHECK(state<proposer>(from).responses.empty());
+  for (const std::size_t responses : {1U, 2U}) { // one entry at a time
     tell(gate, caf::flush_atom_v);
     run();
-    CHECK(state<proposer>(from).answers.size() == answers);
+    CHECK(state<proposer>(from).responses.size() == responses);
   }
   CHECK(state<proposer>(from).failures.empty());
   services->actors.log_writer = disk_thread;
@@ -207,11 +207,11 @@ TEST_CASE("answers stay in order under every schedule") {
         node.run_shuffled(rng);
     }
     node.run_shuffled(rng);
-    const auto& answers = node.state<proposer>(from).answers;
-    REQUIRE(answers.size() == 30);
+    const auto& responses = node.state<proposer>(from).responses;
+    REQUIRE(responses.size() == 30);
     for (std::size_t i = 0; i < 30; ++i)
-      CHECK(answers[i].first == i);
-    CHECK(node.state<proposer>(noise).answers.size() == 30);
+      CHECK(responses[i].first == i);
+    CHECK(node.state<proposer>(noise).responses.size() == 30);
     CHECK(node.disk.fatal.lines->empty());
   }
 }

@@ -31,8 +31,8 @@ struct fixture : caucus::test::deterministic {
     services->actors.links.put(there,
                                caf::actor_cast<link_actor>(
                                  spawn<caucus::test::recorder>("link", asked)));
-    asked->answer = [this](const caf::message& message) {
-      return answer(message.get_as<snapshot_chunk_request>(0));
+    asked->respond = [this](const caf::message& message) {
+      return respond(message.get_as<snapshot_chunk_request>(0));
     };
     source = keep(spawn_snapshot_source(system(), &from.db->snapshots()));
     fetch = keep(spawn_snapshot_fetch(system(), services->actors.links,
@@ -47,7 +47,7 @@ struct fixture : caucus::test::deterministic {
 
   /// Returns the response of the other node's snapshot source, or a failure
   /// that the test injects.
-  caf::message answer(const snapshot_chunk_request& request) {
+  caf::message respond(const snapshot_chunk_request& request) {
     if (broken && broken())
       return caf::make_message(caf::make_error(errc::timeout));
     snapshot_chunk result;

@@ -75,8 +75,8 @@ struct fixture : actor_scoped, test::deterministic {
   task<> say_in_turn(texts all) {
     const auto held = witness;
     for (const auto& text : all) {
-      const auto answer = AWAIT(say({text, witness}));
-      heard.push_back(answer);
+      const auto response = AWAIT(say({text, witness}));
+      heard.push_back(response);
     }
   }
 
@@ -90,8 +90,8 @@ struct fixture : actor_scoped, test::deterministic {
 
   task<> try_to_hear(task<std::string> work) {
     const auto held = witness;
-    const auto answer = AWAIT_RESULT(std::move(work));
-    heard.push_back(answer ? *answer : "error");
+    const auto response = AWAIT_RESULT(std::move(work));
+    heard.push_back(response ? *response : "error");
   }
 
   ~fixture() {

@@ -117,17 +117,17 @@ TEST_CASE_FIXTURE(
   script->hold = true;
   add_late("slow");
   advance(limits::command_timeout - 2s);
-  CHECK(answers->empty());
+  CHECK(responses->empty());
   advance(4s);
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().error == errc::timeout);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().error == errc::timeout);
   commit();
   CHECK(disk->contacts(user_id{"ann"}) == std::vector{user_id{"bob"}});
   add_late("lost");
   run();
   lead(false);
-  REQUIRE(answers->size() == 2);
-  CHECK(answers->back().error == errc::timeout);
+  REQUIRE(responses->size() == 2);
+  CHECK(responses->back().error == errc::timeout);
 }
 
 TEST_CASE_FIXTURE(with_people,

@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(with_room,
        conv_call{room, user_id{"ann"}, session_id{1}, message(room, "c")});
   advance(limits::conversation_idle_timeout + 5s);
   // The caller has timed out, but the conversation still waits for the commit.
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   commit();
   CHECK(events("message").size() == 1);
 }
@@ -96,8 +96,8 @@ TEST_CASE("a call that arrives while a conversation ends is not lost") {
                           message(room, "c" + std::to_string(i))});
     }
     node.run_shuffled(rng);
-    REQUIRE(node.answers->size() == 5);
-    for (const auto& one : *node.answers)
+    REQUIRE(node.responses->size() == 5);
+    for (const auto& one : *node.responses)
       CHECK(one.error == errc::none);
     CHECK(node.disk->entries(room).size() == 6);
   }
@@ -119,8 +119,8 @@ TEST_CASE_FIXTURE(with_room,
        conv_call{room, user_id{"ann"}, session_id{1}, message(room, "c")});
   run();
   kill_proposer();
-  REQUIRE(answers->size() == 1);
-  CHECK(retryable(answers->front().error));
+  REQUIRE(responses->size() == 1);
+  CHECK(retryable(responses->front().error));
   commit();
   script->hold = false;
   CHECK(post("c") == 1); // the retry finds the committed message

@@ -138,10 +138,10 @@ TEST_CASE_FIXTURE(with_relay, "a commit that takes too long is a timeout") {
   tell(new_client(), std::string{"slow"},
        user_call{ann, session_id{1}, frame::user_put{.user = ann}});
   advance(limits::command_timeout + 2s);
-  REQUIRE(answers->size() == 1);
-  CHECK(answers->front().error == errc::timeout);
+  REQUIRE(responses->size() == 1);
+  CHECK(responses->front().error == errc::timeout);
   commit();
-  CHECK(answers->size() == 1);
+  CHECK(responses->size() == 1);
   CHECK(disk->user(ann));
 }
 

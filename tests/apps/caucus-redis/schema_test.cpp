@@ -13,9 +13,9 @@ frame::msg_send message_with(std::string body) {
 
 /// Returns Redis's reply to the history script `script_page`, with messages
 /// from seq `first` on.
-std::vector<answer> page_of(std::uint64_t head, std::uint64_t first,
-                            const std::vector<std::string>& texts) {
-  answer found;
+std::vector<response> page_of(std::uint64_t head, std::uint64_t first,
+                              const std::vector<std::string>& texts) {
+  response found;
   for (const auto& text : texts) {
     found.items.push_back({R"({"user":"bob","msg":")" + text + R"("})"});
     found.items.push_back({"1678901234.5"});
@@ -102,18 +102,18 @@ TEST_CASE("a page says whether there is more in its direction") {
 }
 
 TEST_CASE("a script's answer has its rows, and its result or its error") {
-  const answer result{{}, {{"7"}, {"1.5"}}};
-  const auto got = read_script_answer({{}, {{"12"}, result}});
+  const response result{{}, {{"7"}, {"1.5"}}};
+  const auto got = read_script_response({{}, {{"12"}, result}});
   CHECK(got.rows == 12);
   CHECK(got.items.size() == 2);
   CHECK(got.error == errc::none);
-  const auto refused = read_script_answer({{}, {{"3"}, {"too_large"}}});
-  CHECK(refused.rows == 3);
-  CHECK(refused.error == errc::too_large);
+  const auto rejected = read_script_response({{}, {{"3"}, {"too_large"}}});
+  CHECK(rejected.rows == 3);
+  CHECK(rejected.error == errc::too_large);
 }
 
 TEST_CASE("a row counts what the user has not read") {
-  const answer found{
+  const response found{
     {}, {{"123"}, {"2"}, {"Desk"}, {"ann"}, {"7"}, {"5"}, {"3"}, {}}};
   const auto row = read_row(user_id{"ann"}, found);
   CHECK(row.conv.conv == conv_id{"a:123"});

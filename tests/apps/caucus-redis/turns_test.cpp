@@ -15,19 +15,20 @@ namespace {
 
 struct fixture {
   query_queue queue{100};
-  std::vector<errc> answers;
+  std::vector<errc> responses;
 
   void push(const char* user, std::size_t count = 1, query asked = {}) {
     asked.user = user_id{user};
     for (std::size_t i = 0; i < count; ++i) {
       asked.words = {user + std::to_string(i)};
-      queue.push(
-        {asked, [this](const answer& got) { answers.push_back(got.error); }});
+      queue.push({asked, [this](const response& got) {
+                    responses.push_back(got.error);
+                  }});
     }
   }
 
   /// Runs one batch. Returns the names of its queries.
-  std::string run(query_queue::time now = 1s, const answer& got = {}) {
+  std::string run(query_queue::time now = 1s, const response& got = {}) {
     std::string names;
     for (const auto& job : queue.take_batch(now)) {
       names += job.asked.words[0] + ' ';
@@ -49,7 +50,7 @@ TEST_CASE_FIXTURE(fixture,
 
 TEST_CASE_FIXTURE(fixture,
                   "a user is charged for the rows and bytes of a query") {
-  answer got;
+  response got;
   SUBCASE("rows") {
     got.rows = 300 * limits::redis_rows_per_unit;
   }
@@ -58,21 +59,21 @@ TEST_CASE_FIXTURE(fixture,
   }
   push("eve");
   run(1s, got);
-  push("eve", 1, {.words = {}, .may_refuse = true});
-  push("ann", 1, {.words = {}, .may_refuse = true});
+  push("eve", 1, {.words = {}, .may_reject = true});
+  push("ann", 1, {.words = {}, .may_reject = true});
   CHECK(run() == "ann0 ");
-  CHECK(answers.at(1) == errc::rate_limited);
+  CHECK(responses.at(1) == errc::rate_limited);
   push("eve"); // for example, the query that records Eve's disconnect
   CHECK(run() == "eve0 ");
-  push("eve", 1, {.words = {}, .may_refuse = true});
+  push("eve", 1, {.words = {}, .may_reject = true});
   CHECK(run(3s) == "eve0 ");
 }
 
 TEST_CASE_FIXTURE(fixture, "a user's queries that wait are limited") {
   push("eve", limits::redis_user_queries_max + 1,
-       {.words = {}, .may_refuse = true});
-  push("ann", 1, {.words = {}, .may_refuse = true});
-  CHECK(answers == std::vector{errc::too_many_in_flight});
+       {.words = {}, .may_reject = true});
+  push("ann", 1, {.words = {}, .may_reject = true});
+  CHECK(responses == std::vector{errc::too_many_in_flight});
 }
 
 TEST_CASE_FIXTURE(fixture, "a page is not read for a client that has left") {
@@ -80,7 +81,7 @@ TEST_CASE_FIXTURE(fixture, "a page is not read for a client that has left") {
   push("eve", 3, {.words = {}, .client = client});
   client.leave();
   CHECK(run().empty());
-  CHECK(answers.size() == 3);
+  CHECK(responses.size() == 3);
 }
 
 TEST_CASE("password checks are round-robin by IP address, and abandoned ones "

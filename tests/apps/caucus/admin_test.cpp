@@ -28,7 +28,7 @@ unix_ms wall_now() {
     .count();
 }
 
-struct scripted_answer {
+struct scripted_response {
   errc error;
   std::string text;
   std::string json;
@@ -45,24 +45,24 @@ public:
     if (const auto code
         = tokens ? tokens->verify_admin(call->token, wall_now()) : errc::none;
         code != errc::none)
-      return done(refuse_token(code, call->declared.sender));
-    error = answers.front().error;
-    text = answers.front().text;
-    body = answers.front().json;
-    if (answers.size() > 1)
-      answers.pop_front();
+      return done(reject_token(code, call->declared.sender));
+    error = responses.front().error;
+    text = responses.front().text;
+    body = responses.front().json;
+    if (responses.size() > 1)
+      responses.pop_front();
     fake_service::run(call, done);
   }
 
   std::optional<auth::token_authority> tokens; // unset: accepts every token
-  std::deque<scripted_answer> answers;
+  std::deque<scripted_response> responses;
 };
 
 class nobody final : public net::session_acceptor {
   std::shared_ptr<net::session_events> accept() override { return nullptr; }
 };
 
-scripted_answer state(const char* state, int leaders, int replicas) {
+scripted_response state(const char* state, int leaders, int replicas) {
   const json node{{"node", 2},          {"state", state},
                   {"client_url", "u"},  {"cluster_address", "c"},
                   {"up", true},         {"connections", 1},
@@ -78,7 +78,7 @@ scripted_answer state(const char* state, int leaders, int replicas) {
 class port {
 public:
   port() {
-    admin.answers.push_back(state("active", 1, 65));
+    admin.responses.push_back(state("active", 1, 65));
     url = "http://127.0.0.1:" + std::to_string(server.bind().value());
     server.start({std::make_shared<nobody>()});
   }
@@ -191,8 +191,8 @@ TEST_CASE("a missing permission, secret or node is reported in one line") {
 
 TEST_CASE_FIXTURE(port,
                   "drain waits until nothing is left, and reports progress") {
-  admin.answers = {state("draining", 20, 65), state("draining", 0, 40),
-                   state("draining", 0, 0)};
+  admin.responses = {state("draining", 20, 65), state("draining", 0, 40),
+                     state("draining", 0, 0)};
   CHECK(run({"drain", "2", "--token", "t"}) == 0);
   CHECK(said("node 2: 20 leaders, 1 clients, 65 replicas left\n"));
   CHECK(said("node 2: 0 leaders, 1 clients, 40 replicas left\n"));
@@ -203,13 +203,13 @@ TEST_CASE_FIXTURE(port,
 }
 
 TEST_CASE_FIXTURE(port, "drain fails if another operator stops it") {
-  admin.answers = {state("draining", 20, 65), state("active", 0, 40)};
+  admin.responses = {state("draining", 20, 65), state("active", 0, 40)};
   CHECK(run({"drain", "2", "--token", "t"}) == 1);
   CHECK(said("node 2 is active, and no longer draining"));
 }
 
 TEST_CASE_FIXTURE(port, "drain can return without waiting") {
-  admin.answers = {state("draining", 20, 65)};
+  admin.responses = {state("draining", 20, 65)};
   CHECK(run({"drain", "2", "--no-wait", "--token", "t"}) == 0);
   CHECK(said("node 2 is draining"));
   CHECK(admin.calls.size() == 1);
@@ -224,20 +224,21 @@ TEST_CASE_FIXTURE(port, "each verb sends its own request") {
 
 TEST_CASE_FIXTURE(
   port, "the exit code of a backup says whether something is missing") {
-  admin.answers = {{errc::none,
-                    {},
-                    R"({"to":"/var/b","name":"7","sent_bytes":9,)"
-                    R"("complete":false,"problem":"it lacks a file"})"}};
+  admin.responses = {{errc::none,
+                      {},
+                      R"({"to":"/var/b","name":"7","sent_bytes":9,)"
+                      R"("complete":false,"problem":"it lacks a file"})"}};
   CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 3);
   CHECK(admin.last<http_ops::backup>().dir == "/var/b");
   CHECK(said("backup 7 is in /var/b, 9 new bytes\nit lacks a file\n"));
-  admin.answers = {{errc::conflict, "/var/b: this folder exists already", {}}};
+  admin.responses
+    = {{errc::conflict, "/var/b: this folder exists already", {}}};
   CHECK(run({"backup", "--dir", "/var/b", "--token", "t"}) == 1);
   CHECK(said("caucus: /var/b: this folder exists already (conflict)\n"));
 }
 
 TEST_CASE_FIXTURE(port, "a new API key is printed with its role and lifetime") {
-  admin.answers = {{errc::none, {}, R"({"name":"billing","key":"ck_abc"})"}};
+  admin.responses = {{errc::none, {}, R"({"name":"billing","key":"ck_abc"})"}};
   CHECK(run({"key", "add", "billing", "--token", "t"}) == 0);
   CHECK(program.text().starts_with("ck_abc\n"));
   CHECK(admin.last<http_ops::key_add>().name == "billing");
@@ -257,7 +258,7 @@ TEST_CASE_FIXTURE(port, "the list of keys has the day of the last use") {
                      R"("created":1800000000000,"used":1800057600000},)"
                      R"({"name":"x","role":"admin","created":0,)"
                      R"("expires":1800000000000}]})";
-  admin.answers = {{errc::none, {}, keys}};
+  admin.responses = {{errc::none, {}, keys}};
   CHECK(run({"key", "list", "--token", "t"}) == 0);
   CHECK(program.text()
         == "NAME     ROLE     CREATED     EXPIRES     LAST USED\n"
@@ -269,8 +270,8 @@ TEST_CASE_FIXTURE(port, "the list of keys has the day of the last use") {
 }
 
 TEST_CASE_FIXTURE(port, "a key is removed by its name") {
-  admin.answers = {{errc::none, {}, R"({"keys":[]})"},
-                   {errc::user_not_found, "there is no such key", {}}};
+  admin.responses = {{errc::none, {}, R"({"keys":[]})"},
+                     {errc::user_not_found, "there is no such key", {}}};
   CHECK(run({"key", "remove", "billing", "--token", "t"}) == 0);
   CHECK(said("key billing is removed\n"));
   CHECK(admin.last<http_ops::key_remove>().name == "billing");
@@ -311,22 +312,22 @@ TEST_CASE("a folder that is not a backup is not restored") {
 }
 
 TEST_CASE_FIXTURE(port, "a rejected request prints the node's error message") {
-  admin.answers = {{errc::conflict, "node 2 is active: drain it first", {}}};
+  admin.responses = {{errc::conflict, "node 2 is active: drain it first", {}}};
   CHECK(run({"remove", "2", "--token", "t"}) == 1);
   CHECK(said("caucus: node 2 is active: drain it first (conflict)\n"));
 }
 
 TEST_CASE_FIXTURE(port,
                   "a request is repeated while the cluster has no leader") {
-  admin.answers = {{errc::unavailable, "no leader of the control group", {}},
-                   state("active", 1, 65)};
+  admin.responses = {{errc::unavailable, "no leader of the control group", {}},
+                     state("active", 1, 65)};
   CHECK(run({"undrain", "2", "--token", "t"}) == 0);
   CHECK(admin.calls.size() == 2);
 }
 
 TEST_CASE_FIXTURE(port, "after a timeout, only a safe request is repeated") {
-  const scripted_answer timeout{errc::timeout, {}, {}};
-  admin.answers = {timeout, timeout, state("active", 1, 65)};
+  const scripted_response timeout{errc::timeout, {}, {}};
+  admin.responses = {timeout, timeout, state("active", 1, 65)};
   CHECK(run({"key", "add", "drain", "--token", "t"}) == 1);
   CHECK(admin.calls.size() == 1);
   CHECK(run({"undrain", "2", "--token", "t"}) == 0);

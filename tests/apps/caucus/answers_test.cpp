@@ -5,7 +5,7 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-namespace answers_test {
+namespace responses_test {
 
 using namespace caucus::cli;
 using nlohmann::json;
@@ -53,17 +53,17 @@ TEST_CASE("the status shows the progress of jobs and purges") {
 }
 
 TEST_CASE("a purge is complete only if every node is done in every shard") {
-  auto answer
+  auto response
     = json::parse(R"({"nodes":[{"node":1,"state":"done"}],"missing":[]})");
-  CHECK(exit_code_of_purge(answer) == 0);
-  answer["nodes"][0]["state"] = "away";
-  CHECK(exit_code_of_purge(answer) == 3);
-  answer["missing"].push_back(5);
-  CHECK(exit_code_of_purge(answer) == 1);
-  answer = json::parse(
+  CHECK(exit_code_of_purge(response) == 0);
+  response["nodes"][0]["state"] = "away";
+  CHECK(exit_code_of_purge(response) == 3);
+  response["missing"].push_back(5);
+  CHECK(exit_code_of_purge(response) == 1);
+  response = json::parse(
     R"({"nodes":[{"node":1,"state":"failed","problem":"no room"}],"missing":[]})");
-  CHECK(exit_code_of_purge(answer) == 1);
-  CHECK(lines_of_purge(answer)
+  CHECK(exit_code_of_purge(response) == 1);
+  CHECK(lines_of_purge(response)
         == "node 1: failed, and will retry: no room\n"
            "INCOMPLETE: deleted text is left\n");
 }
@@ -92,9 +92,9 @@ TEST_CASE("an invalid status is reported in one sentence") {
 }
 
 TEST_CASE("a refusal shows the node's text or the HTTP status") {
-  const http_reply refusal{
+  const http_reply rejection{
     409, R"({"status":409,"code":"conflict","detail":"drain it first"})"};
-  CHECK(refusal.problem() == "drain it first (conflict)");
+  CHECK(rejection.problem() == "drain it first (conflict)");
   for (const auto* text : {"", "no", "{}", "[]", R"({"code":7,"detail":"x"})"})
     CHECK(http_reply{502, text}.problem()
           == "the node returned HTTP status 502");
@@ -113,4 +113,4 @@ TEST_CASE("a webhook's line has its delay and its last error") {
   CHECK_THROWS_AS((void)lines_of_webhooks(json::object(), 1), json::exception);
 }
 
-} // namespace answers_test
+} // namespace responses_test

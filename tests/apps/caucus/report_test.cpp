@@ -88,7 +88,7 @@ TEST_CASE("every message must be answered, and read back exactly once") {
   report->found = read_back_counts{.acknowledged = 20, .whole = false};
   CHECK(!good(*report));
   report->found.reset();
-  report->totals.unanswered = 1;
+  report->totals.pending = 1;
   CHECK(!good(*report));
 }
 
@@ -96,10 +96,10 @@ TEST_CASE("an extra delivery, a refusal or a lost session is an error") {
   auto twice = sample();
   twice->totals.delivered = 401;
   CHECK(!good(*twice));
-  auto refused = sample();
-  refused->totals.errors["rate_limited"] = 2;
-  CHECK(!good(*refused));
-  CHECK(to_table(to_json(*refused)).find("2 rate_limited")
+  auto rejected = sample();
+  rejected->totals.errors["rate_limited"] = 2;
+  CHECK(!good(*rejected));
+  CHECK(to_table(to_json(*rejected)).find("2 rate_limited")
         != std::string::npos);
   auto lost = sample();
   lost->totals.sessions_lost = 1;

@@ -11,13 +11,13 @@ namespace config_access_test {
 using namespace caucus::node;
 using caucus::test::flags;
 using caucus::test::parse_flags;
-using caucus::test::refused;
+using caucus::test::rejected;
 
 namespace {
 
 access_config accepted(const flags& options) {
   const auto result = parse_flags(options);
-  CAPTURE(result.refused);
+  CAPTURE(result.rejected);
   REQUIRE(result.got);
   return result.got->access;
 }
@@ -34,12 +34,12 @@ TEST_CASE("without a certificate, the client port uses plain HTTP") {
 
 TEST_CASE("a certificate needs its key, and the reverse") {
   flags options{{"client-tls-cert", "a.pem"}};
-  CHECK(refused(options) == "client-tls-key");
+  CHECK(rejected(options) == "client-tls-key");
   options["client-tls-key"] = "a.key";
   CHECK(accepted(options).tls());
   CHECK(accepted(options).tls_key == "a.key");
   options["client-tls-cert"].clear();
-  CHECK(refused(options) == "client-tls-cert");
+  CHECK(rejected(options) == "client-tls-cert");
 }
 
 TEST_CASE("trusted proxies and unlimited addresses must be IP networks") {
@@ -47,8 +47,9 @@ TEST_CASE("trusted proxies and unlimited addresses must be IP networks") {
   CHECK(out.addresses.proxies.size() == 2);
   CHECK(out.addresses.key_of("127.0.0.1") == 0); // unlimited by default
   CHECK(out.addresses.key_of("::1") == 0);
-  CHECK(refused({{"trusted-proxy", "proxy.example"}}) == "trusted-proxy");
-  CHECK(refused({{"unlimited-address", "10.0.0.0/33"}}) == "unlimited-address");
+  CHECK(rejected({{"trusted-proxy", "proxy.example"}}) == "trusted-proxy");
+  CHECK(rejected({{"unlimited-address", "10.0.0.0/33"}})
+        == "unlimited-address");
 }
 
 TEST_CASE("allowed origins come from all sources of options") {
@@ -74,18 +75,18 @@ TEST_CASE("allowed origins come from all sources of options") {
 TEST_CASE("an allowed origin must be one, and * needs loopback") {
   for (const auto* text : {"app.example", "https://app.example/", "null",
                            "https://a.example,https://*.example"})
-    CHECK_MESSAGE(refused({{"allow-origin", text}}) == "allow-origin", text);
+    CHECK_MESSAGE(rejected({{"allow-origin", text}}) == "allow-origin", text);
   CHECK(obeyed({{"allow-origin", "*"}}).origins.has_all());
   CHECK(
     obeyed({{"allow-origin", "*"}, {"listen", "[::1]:80"}}).origins.has_all());
   for (const auto* host : {"0.0.0.0:80", "192.0.2.1:80", "[::]:80"})
-    CHECK_MESSAGE(refused({{"allow-origin", "*"}, {"listen", host}})
+    CHECK_MESSAGE(rejected({{"allow-origin", "*"}, {"listen", host}})
                     == "allow-origin",
                   host);
   std::string many = "https://a.example";
   for (int i = 0; i < 64; ++i)
     many += ",https://a" + std::to_string(i) + ".example";
-  CHECK(refused({{"allow-origin", many}}) == "allow-origin");
+  CHECK(rejected({{"allow-origin", many}}) == "allow-origin");
 }
 
 } // namespace config_access_test

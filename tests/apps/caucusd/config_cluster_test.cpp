@@ -9,7 +9,7 @@ namespace config_cluster_test {
 using namespace caucus::node;
 using caucus::test::flags;
 using caucus::test::parse_flags;
-using caucus::test::refused;
+using caucus::test::rejected;
 
 namespace {
 
@@ -20,7 +20,7 @@ flags on_loopback() {
 
 cluster_config accepted(const flags& options) {
   const auto result = parse_flags(options);
-  CAPTURE(result.refused);
+  CAPTURE(result.rejected);
   REQUIRE(result.got);
   return result.got->cluster;
 }
@@ -44,7 +44,7 @@ TEST_CASE("options that need a cluster are refused without one") {
   const auto with = [](auto change) {
     flags options;
     change(options);
-    return refused(options);
+    return rejected(options);
   };
   CHECK(with([](auto& o) { o["bootstrap-expect"] = "3"; })
         == "bootstrap-expect");
@@ -95,7 +95,7 @@ TEST_CASE("links without TLS are allowed on loopback only") {
     options["cluster-listen"] = where;
     options["cluster-advertise"] = "10.0.0.1:9000";
     options["bootstrap-expect"] = "3";
-    CHECK(refused(options) == "cluster-listen");
+    CHECK(rejected(options) == "cluster-listen");
     give_tls(options);
     CHECK(accepted(options).tls_key == "key.pem");
   }
@@ -104,18 +104,18 @@ TEST_CASE("links without TLS are allowed on loopback only") {
     CAPTURE(where);
     auto options = on_loopback();
     options["cluster-listen"] = where;
-    CHECK(refused(options).empty());
+    CHECK(rejected(options).empty());
   }
 }
 
 TEST_CASE("TLS needs all three files") {
   auto options = on_loopback();
   options["tls-ca"] = "ca.pem";
-  CHECK(refused(options) == "tls-cert");
+  CHECK(rejected(options) == "tls-cert");
   options["tls-cert"] = "cert.pem";
-  CHECK(refused(options) == "tls-key");
+  CHECK(rejected(options) == "tls-key");
   options["tls-ca"].clear();
-  CHECK(refused(options) == "tls-ca");
+  CHECK(rejected(options) == "tls-ca");
 }
 
 TEST_CASE("a secret opens the cluster's port, with multicast everywhere") {
@@ -149,7 +149,7 @@ TEST_CASE("an error for an invalid address names the option") {
   const auto with = [](auto change) {
     auto options = on_loopback();
     change(options);
-    return refused(options);
+    return rejected(options);
   };
   CHECK(with([](auto& o) { o["cluster-listen"] = "nowhere"; })
         == "cluster-listen");

@@ -19,7 +19,7 @@ using flags = std::map<std::string, std::string>;
 struct flags_result {
   expected<node::config, int> got;
   /// The name of the invalid option, or empty if all are valid.
-  std::string refused{};
+  std::string rejected{};
 };
 
 inline flags_result parse_flags(const flags& options) {
@@ -36,14 +36,14 @@ inline flags_result parse_flags(const flags& options) {
   std::cerr.rdbuf(before);
   const std::string start = "caucusd: --";
   if (const auto text = said.str(); text.starts_with(start))
-    result.refused
+    result.rejected
       = text.substr(start.size(), text.find(": ", start.size()) - start.size());
   return result;
 }
 
 /// Returns the name of the invalid option, or an empty string if all are valid.
-inline std::string refused(const flags& options) {
-  return parse_flags(options).refused;
+inline std::string rejected(const flags& options) {
+  return parse_flags(options).rejected;
 }
 
 /// Returns the effective settings of a new single node. Works only for settings

@@ -98,8 +98,8 @@ withNode("the admin console", scene => {
     const link = await page.getByRole("dialog").getByRole("textbox").inputValue();
     await checkScreen(page, "admin_reset");
     await confirm("Close");
-    const answer = await fetch(link.replace("#reset=", "api/v1/resets/"));
-    assert.deepEqual(await answer.json(), { user: "ben", by: olga.name });
+    const response = await fetch(link.replace("#reset=", "api/v1/resets/"));
+    assert.deepEqual(await response.json(), { user: "ben", by: olga.name });
   });
 
   it("makes a link for the first password of an unclaimed account", limit, async () => {

@@ -21,7 +21,7 @@ const GUESTS = [
   "Jo O'Neill",
 ];
 const QUESTION = "Who brings the boards on Friday?";
-const ANSWER = "I do, and two clocks.";
+const RESPONSE = "I do, and two clocks.";
 
 /** Creates a group chat and returns its invite link. */
 async function foundGroup({ page }, title) {
@@ -60,14 +60,14 @@ it("ten users get from the setup link to a reply", { timeout: LIMIT_MS }, async 
   const [ben, ...others] = guests;
   await anna.write(QUESTION);
   await ben.act(QUESTION, "Reply");
-  await ben.write(ANSWER);
+  await ben.write(RESPONSE);
   for (const person of [anna, ...others]) {
-    const reply = person.message(ANSWER);
+    const reply = person.message(RESPONSE);
     await reply.getByText(ben.name, { exact: true }).waitFor();
     assert.ok((await reply.locator(".quote").textContent()).includes(QUESTION));
   }
   await anna.page.getByRole("button", { name: "1 reply" }).click();
-  await anna.page.getByRole("region", { name: "Thread" }).getByText(ANSWER).waitFor();
+  await anna.page.getByRole("region", { name: "Thread" }).getByText(RESPONSE).waitFor();
   await checkScreen(anna.page, "ten_people");
   await Promise.all([anna, ...guests].map(person => person.leave()));
 });

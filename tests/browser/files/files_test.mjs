@@ -171,7 +171,7 @@ withClub("files", ["--max-file", "2MB"], club => {
     await chooseFiles(page, [pdf("wrong.pdf", 300_000)]);
     await ann.write("the map");
     await page.waitForFunction(() => document.querySelector("progress")?.value > 0.4);
-    const cancelled = page.waitForResponse(answer => answer.request().method() === "DELETE");
+    const cancelled = page.waitForResponse(response => response.request().method() === "DELETE");
     await button(page, "Cancel").click();
     assert.equal((await cancelled).status(), 204);
     assert.equal(await page.locator("#composer").inputValue(), "the map");

@@ -9,13 +9,13 @@ import { settled } from "../support/fake_timers.mjs";
 
 const BASE = "http://node:8080";
 
-/** Returns a fake `fetch` that responds with `status` and `answer`, and the list of requests that
+/** Returns a fake `fetch` that responds with `status` and `response`, and the list of requests that
  * it records. */
-function listener(status, answer) {
+function listener(status, response) {
   const heard = [];
   const fetch = async (url, { method, headers, body }) => {
     heard.push({ url, method, fields: JSON.parse(body), token: headers.Authorization });
-    return Response.json(answer, { status });
+    return Response.json(response, { status });
   };
   return { fetch, heard };
 }
@@ -45,8 +45,8 @@ describe("an account", () => {
 
   it("fails with the node's error code, or says that the node cannot be reached", async () => {
     const fields = { user: "anna", password: "x" };
-    const refusing = listener(401, { status: 401, code: "bad_credentials", detail: "No." });
-    await assert.rejects(login(BASE, fields, refusing.fetch), {
+    const rejecting = listener(401, { status: 401, code: "bad_credentials", detail: "No." });
+    await assert.rejects(login(BASE, fields, rejecting.fetch), {
       code: "bad_credentials",
       message: "No.",
       retry: false,

@@ -20,7 +20,7 @@ const textsOf = (node, conv = "c") => node.conversations.get(conv).log.map(({ bo
 
 /** Makes the fake node reject every frame that contains `text` as unparsable: one error for the
  * whole frame, without a `rid`. */
-function refuseFramesWith(node, text) {
+function rejectFramesWith(node, text) {
   const { WebSocket } = node;
   node.refused = 0;
   node.WebSocket = class extends WebSocket {
@@ -50,7 +50,7 @@ describe("outgoing data", () => {
   it("arrives, and so does the next message", async () => {
     const node = oneConversation();
     const { client } = await connected(node);
-    refuseFramesWith(node, "\\ud83d");
+    rejectFramesWith(node, "\\ud83d");
     await client.send("c", { text: "half \ud83d" });
     await client.send("c", { text: "whole" });
     assert.deepEqual(textsOf(node), ["half \ufffd", "whole"]);
@@ -69,7 +69,7 @@ describe("outgoing data", () => {
 describe("a frame that the node cannot parse", () => {
   it("fails its command if it had only one, and later commands are sent", async () => {
     const node = oneConversation();
-    refuseFramesWith(node, "poison");
+    rejectFramesWith(node, "poison");
     const { client, timers } = await connected(node);
     await assert.rejects(client.send("c", { text: "poison" }), { code: "bad_request", message: "not JSON" });
     await client.send("c", { text: "next" });
@@ -83,7 +83,7 @@ describe("a frame that the node cannot parse", () => {
 
   it("does not affect the other commands in it", async () => {
     const node = twoConversations();
-    refuseFramesWith(node, "poison");
+    rejectFramesWith(node, "poison");
     const { client, timers } = await connected(node);
     const outcomes = Promise.allSettled([
       client.send("d", { text: "first" }),
@@ -103,7 +103,7 @@ describe("a frame that the node cannot parse", () => {
 
   it("makes the client list the conversations again if it contained the cursor", async () => {
     const node = oneConversation(1);
-    refuseFramesWith(node, '"cursor"');
+    rejectFramesWith(node, '"cursor"');
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
     assert.deepEqual(
@@ -183,7 +183,7 @@ describe("a message that breaks the connection", () => {
 
 describe("an error for a message", () => {
   /** Sends a message that is always rejected with `err`, and another one after it. */
-  async function refused(err) {
+  async function rejected(err) {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     node.intercept = ({ op, rid, body }, socket) =>
@@ -206,7 +206,7 @@ describe("an error for a message", () => {
       "forbidden",
       "quota_exceeded",
     ]) {
-      const { node, entry } = await refused({ code, retry: false });
+      const { node, entry } = await rejected({ code, retry: false });
       await settled();
       assert.deepEqual([entry.state, textsOf(node)], ["failed", ["behind"]], code);
     }
@@ -214,7 +214,7 @@ describe("an error for a message", () => {
 
   it("that is temporary keeps the message in its place", async () => {
     for (const code of ["rate_limited", "too_many_in_flight", "timeout", "unavailable", "shutting_down"]) {
-      const { node, timers, entry } = await refused({ code, retry: true, retry_after_ms: 1000 });
+      const { node, timers, entry } = await rejected({ code, retry: true, retry_after_ms: 1000 });
       await timers.advance(10 * LONG_MS);
       assert.deepEqual([entry.state, textsOf(node)], ["sending", []], code);
       node.intercept = () => false;
@@ -227,15 +227,15 @@ describe("an error for a message", () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
     // Simulate a node that stores the message but responds with a timeout.
-    const refusal = { code: "timeout", retry: true, retry_after_ms: 5000 };
-    node.intercept = ({ op, rid }, socket) => op === "msg.send" && (socket.say({ re: rid, err: refusal }), true);
+    const rejection = { code: "timeout", retry: true, retry_after_ms: 5000 };
+    node.intercept = ({ op, rid }, socket) => op === "msg.send" && (socket.say({ re: rid, err: rejection }), true);
     const sent = client.send("c", { text: "late" });
     client.send("c", { text: "behind it" });
     const dropped = client.send("c", { text: "discarded" });
     client.send("c", { text: "last" });
     await settled();
     node.intercept = ({ op, rid, body }, socket) =>
-      op === "msg.send" && body.text === "discarded" && (socket.say({ re: rid, err: refusal }), true);
+      op === "msg.send" && body.text === "discarded" && (socket.say({ re: rid, err: rejection }), true);
     const [{ cid }, , { cid: third }] = client.outbox.all();
     node.tellEntry(node.append("c", "anna", "late", cid));
     assert.equal((await sent).seq, 1);
@@ -249,14 +249,14 @@ describe("an error for a message", () => {
 
   it("that concerns the session keeps the message", async () => {
     for (const code of ["bad_token", "token_expired"]) {
-      const { timers, entry } = await refused({ code, retry: false });
+      const { timers, entry } = await rejected({ code, retry: false });
       await timers.advance(LONG_MS);
       assert.equal(entry.state, "sending", code);
     }
   });
 
   it("that is temporary but persists fails the message eventually", async () => {
-    const { node, timers, entry } = await refused({ code: "internal", retry: true });
+    const { node, timers, entry } = await rejected({ code: "internal", retry: true });
     await timers.advance(20_000);
     assert.equal(entry.state, "sending");
     await timers.advance(LONG_MS);
@@ -264,7 +264,7 @@ describe("an error for a message", () => {
   });
 
   it("with a retry delay of hours fails the message, so that the user can decide", async () => {
-    const { entry } = await refused({ code: "rate_limited", retry: true, retry_after_ms: 3_600_000 });
+    const { entry } = await rejected({ code: "rate_limited", retry: true, retry_after_ms: 3_600_000 });
     await settled();
     assert.equal(entry.state, "failed");
     assert.equal(entry.outcome.retry, true);

@@ -234,10 +234,10 @@ describe("a message that is sent", () => {
   it("waits for the node's retry delay, and no other message overtakes it", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    let refusals = 1;
+    let rejections = 1;
     node.intercept = ({ op, rid }, socket) =>
       op === "msg.send" &&
-      refusals-- > 0 &&
+      rejections-- > 0 &&
       (socket.say({ re: rid, err: { code: "rate_limited", retry: true, retry_after_ms: 3000 } }), true);
     client.send("c", { text: "first" });
     client.send("c", { text: "second" });

@@ -163,7 +163,7 @@ describe("the subscription to a group", () => {
  * Makes the fake node's next response stale: `makeEntry` creates a conversation event after the
  * response was built, and that event reaches the client first.
  */
-function overtakeAnswer(node, makeEntry) {
+function overtakeResponse(node, makeEntry) {
   node.intercept = () => {
     node.intercept = () => false;
     queueMicrotask(() => node.tellEntry(makeEntry()));
@@ -175,7 +175,7 @@ it("a removal survives a stale second page of members", async () => {
   const group = node.addLunchGroup();
   const { store } = await storeOf(node);
   await store.loadMembers("g");
-  overtakeAnswer(node, () => group.remove("anna", ["ben"]));
+  overtakeResponse(node, () => group.remove("anna", ["ben"]));
   await store.loadMoreMembers("g");
   assert.deepEqual([...store.membersOf("g").keys()], ["anna"]);
 });
@@ -195,7 +195,7 @@ it("a deletion survives a stale list of pins", async () => {
   const group = node.addLunchGroup();
   group.pin("anna", 1);
   const { store } = await storeOf(node);
-  overtakeAnswer(node, () => group.erase("ben", 1));
+  overtakeResponse(node, () => group.erase("ben", 1));
   store.pins.open("g");
   await settled();
   assert.deepEqual(store.pins.messages, []);

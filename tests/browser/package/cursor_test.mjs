@@ -17,7 +17,7 @@ function manyConversations() {
 }
 
 /** Responds to the next `op` command with `reply(command)`. */
-function answerOnce(node, op, reply) {
+function respondOnce(node, op, reply) {
   node.intercept = (command, socket) => {
     if (command.op !== op) return false;
     node.intercept = () => false;
@@ -30,7 +30,7 @@ it("lists one page, and the rest on demand, also after an error", async () => {
   const node = manyConversations();
   const { client, timers } = await connected(node);
   assert.deepEqual([client.state, client.conversations.size], ["online", 100]);
-  answerOnce(node, "conv.list", () => ({ err: { code: "rate_limited", retry: true } }));
+  respondOnce(node, "conv.list", () => ({ err: { code: "rate_limited", retry: true } }));
   await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
   assert.deepEqual([client.hasAllConversations, client.conversations.size], [true, 121]);
 });
@@ -134,7 +134,7 @@ it("a new notification level survives a stale conversation row", async () => {
   const node = oneConversation(1);
   const { client, timers } = await connected(node);
   const stored = node.conversations.get("c");
-  answerOnce(node, "sync", ({ cursor }) => {
+  respondOnce(node, "sync", ({ cursor }) => {
     const older = stored.rowFor("anna");
     stored.row.notify = { level: "nothing" };
     node.tell({ ev: "conv.preferences", ...stored.rowFor("anna") });
@@ -147,7 +147,7 @@ it("a new notification level survives a stale conversation row", async () => {
 it("a stale rejection does not end a newer membership", async () => {
   const node = new FakeNode();
   const { client } = await connected(node);
-  answerOnce(node, "conv.info", () => {
+  respondOnce(node, "conv.info", () => {
     node.addConversation("c", 0);
     node.tell({ ev: "conv.added", conv: "c" });
     return { err: { code: "conv_not_found" } };
@@ -158,11 +158,11 @@ it("a stale rejection does not end a newer membership", async () => {
 it("retries after a partial response", async () => {
   const node = oneConversation(1);
   const partial = ({ cursor }) => ({ ok: { conversations: [], cursor, partial: true } });
-  answerOnce(node, "conv.list", partial);
+  respondOnce(node, "conv.list", partial);
   const { client, timers, shown } = await connected(node);
   assert.deepEqual([client.state, client.hasAllConversations], ["online", false]);
   await timers.advance(LONG_MS);
-  answerOnce(node, "sync", partial);
+  respondOnce(node, "sync", partial);
   node.append("c", "ben", "missed");
   await reconnect(node, timers);
   assert.deepEqual(shown, ["missed"]);

@@ -131,17 +131,17 @@ describe("changes of messages", () => {
     const node = oneConversation(3);
     const group = node.conversations.get("c");
     const { client } = await connected(node);
-    let answer = null;
+    let respond = null;
     node.intercept = ({ op, rid }, socket) => {
       if (op !== "msg.history") return false;
       const ok = group.pageBefore(4, 50);
-      answer = () => socket.say({ re: rid, ok });
+      respond = () => socket.say({ re: rid, ok });
       return true;
     };
     const loaded = client.loadOlder("c");
     await settled();
     node.tellEntry(group.edit("ben", 2, "edited meanwhile"));
-    answer();
+    respond();
     await loaded;
     assert.equal(linesOf(client)[1].body.text, "edited meanwhile");
   });
@@ -237,10 +237,10 @@ describe("a change that the user makes", () => {
   it("waits for the node's retry delay", async () => {
     const { node } = oneGroup(1);
     const { client, timers } = await connected(node);
-    let refusals = 1;
+    let rejections = 1;
     node.intercept = ({ op, rid }, socket) =>
       op === "msg.react" &&
-      refusals-- > 0 &&
+      rejections-- > 0 &&
       (socket.say({ re: rid, err: { code: "rate_limited", retry: true, retry_after_ms: 5000 } }), true);
     const done = client.react("c", 1, "👍");
     await timers.advance(4900);

@@ -92,22 +92,22 @@ describe("the example bot of release 1.0.0", { timeout: LIMIT_MS }, () => {
     anna.connect();
     await ready;
     const { conv } = await anna.create({ kind: "direct", members: ["bot"] });
-    const answers = async count => {
+    const responses = async count => {
       await anna.send(conv, { text: "ping" });
       while (heard.length < count)
         await new Promise(resolve => {
           onMessage = resolve;
         });
     };
-    await answers(1);
+    await responses(1);
     await node.kill();
     await node.up();
     await bot.says("up to date");
-    await answers(2);
+    await responses(2);
     const own = await login(base, { user: "bot", password: PASSWORD });
     await logout(base, { token: own.token, everywhere: true });
     await bot.says("up to date");
-    await answers(3);
+    await responses(3);
     assert.deepEqual(
       heard.map(({ body, mentions }) => [body.text, mentions]),
       Array(3).fill(["@anna pong", ["anna"]]),

@@ -11,7 +11,7 @@ const works = async () => Response.json({ ok: {} });
 const isDead = async () => {
   throw new TypeError("fetch failed");
 };
-const refuses = (status, code) => async () => Response.json({ code }, { status });
+const rejects = (status, code) => async () => Response.json({ code }, { status });
 const hangs = (_path, { signal }) =>
   new Promise((_resolve, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
 const isReadyBut = node => (path, options) => (path === "/readyz" ? works : node)(path, options);
@@ -31,20 +31,20 @@ function clusterOf(...nodes) {
 
 describe("a client with several URLs", () => {
   it("skips nodes that are down, partitioned or hung, and stays with the one that works", async () => {
-    const { server, timers, asked } = clusterOf(isDead, refuses(503), hangs, works);
+    const { server, timers, asked } = clusterOf(isDead, rejects(503), hangs, works);
     await Promise.all([server.asUser("ann").send("a:1", {}), timers.advance(5_000)]);
     await server.putUser("bob");
     assert.deepEqual(asked, [0, 1, 2, 3, 3]);
   });
 
   it("does not fail over after a rejection", async () => {
-    const { url, fetch, asked } = clusterOf(isDead, refuses(401, "bad_credentials"), works);
+    const { url, fetch, asked } = clusterOf(isDead, rejects(401, "bad_credentials"), works);
     await assert.rejects(login(url, {}, fetch), { code: "bad_credentials" });
     assert.deepEqual(asked, [0, 1]);
   });
 
   it("sends a non-idempotent request once, to a node that is ready", async () => {
-    const { server, url, fetch, asked } = clusterOf(isDead, refuses(503), isReadyBut(isDead), works);
+    const { server, url, fetch, asked } = clusterOf(isDead, rejects(503), isReadyBut(isDead), works);
     await assert.rejects(register(url, {}, fetch), { code: "disconnected" });
     await assert.rejects(server.command("invite.create"), { code: "disconnected" });
     assert.deepEqual(asked, [2, 2]);

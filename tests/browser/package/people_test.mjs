@@ -54,10 +54,10 @@ describe("a change to a group", () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
     node.addConversation("c", 0, { kind: "group", title: "Late" });
-    let refusals = 2;
+    let rejections = 2;
     node.intercept = ({ op, rid }, socket) =>
       op === "conv.info" &&
-      refusals-- > 0 &&
+      rejections-- > 0 &&
       (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     const added = { ev: "conv.added", conv: "c", kind: "group" };
     node.tell(added);

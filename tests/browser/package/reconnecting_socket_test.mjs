@@ -17,8 +17,8 @@ class OpenSocket {
 
 describe("a socket", () => {
   it("stays closed if it is closed while the handshake completes", async () => {
-    let answer;
-    const greeted = new Promise(resolve => (answer = resolve));
+    let respond;
+    const greeted = new Promise(resolve => (respond = resolve));
     let ready = 0;
     const socket = new ReconnectingSocket({
       onError: () => {},
@@ -33,7 +33,7 @@ describe("a socket", () => {
     });
     socket.connect();
     await settled();
-    answer(() => ready++);
+    respond(() => ready++);
     socket.close();
     await settled();
     assert.equal(socket.state, "stopped");

@@ -50,19 +50,19 @@ describe("a client that reconnects", () => {
       node.tell({ ev: "resync", within_ms: 0 });
       await timers.advance(0);
     };
-    let answer = null;
+    let respond = null;
     node.intercept = ({ op, rid }, socket) => {
-      if (op !== "sync" || answer) return false;
+      if (op !== "sync" || respond) return false;
       const one = node.conversations.get("c");
       const row = { ...one.rowFor("anna"), ...one.pageAfter(5, 20) };
-      answer = () => socket.say({ re: rid, ok: { conversations: [row] } });
+      respond = () => socket.say({ re: rid, ok: { conversations: [row] } });
       return true;
     };
     const six = node.append("c", "ben", "six");
     await resync();
     node.tellEntry(six);
     node.tellEntry(node.append("c", "ben", "seven"));
-    answer();
+    respond();
     await timers.advance(LONG_MS);
     assert.equal(client.conversations.get("c").log, log);
     assert.deepEqual(shown, ["six", "seven"]);
@@ -313,10 +313,10 @@ describe("a user with several devices", () => {
   it("sends the last of two statuses that are chosen quickly", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
-    let refusals = 1;
+    let rejections = 1;
     node.intercept = ({ op, rid }, socket) =>
       op === "presence.set" &&
-      refusals-- > 0 &&
+      rejections-- > 0 &&
       (socket.say({ re: rid, err: { code: "unavailable", retry: true } }), true);
     client.setStatus("busy");
     client.setStatus("invisible");

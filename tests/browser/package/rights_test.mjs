@@ -65,10 +65,10 @@ describe("the permissions in a conversation", () => {
     node.intercept = () => true;
     const loading = client.loadRights("c");
     await settled();
-    const oldAnswer = { re: node.heard.at(-1).rid, ok: group.rowFor("anna") };
+    const oldResponse = { re: node.heard.at(-1).rid, ok: group.rowFor("anna") };
     node.intercept = () => false;
     group.row.rights = [];
-    node.tell([{ ev: "rights.changed", rights: ["find"] }, oldAnswer]);
+    node.tell([{ ev: "rights.changed", rights: ["find"] }, oldResponse]);
     assert.deepEqual([await loading, client.rights], [[], ["find"]]);
   });
 });

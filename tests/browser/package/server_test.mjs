@@ -9,19 +9,19 @@ import { FakeTimers } from "../support/fake_timers.mjs";
 
 const LOST = null;
 
-function refusal(status, code, headers = {}) {
+function rejection(status, code, headers = {}) {
   return new Response(JSON.stringify({ status, code, detail: "no" }), { status, headers });
 }
 
 /** Creates a CaucusServer that receives these responses in order. `asked` records its requests. */
-function serverWith(...answers) {
+function serverWith(...responses) {
   const timers = new FakeTimers();
   const asked = [];
   const fetch = async (url, { method, headers, body }) => {
     asked.push({ method, url, headers, body: body && JSON.parse(body) });
-    const answer = answers.shift();
-    if (answer === LOST) throw new TypeError("fetch failed");
-    return answer instanceof Response ? answer : Response.json(answer);
+    const response = responses.shift();
+    if (response === LOST) throw new TypeError("fetch failed");
+    return response instanceof Response ? response : Response.json(response);
   };
   const server = new CaucusServer({ url: "http://node", key: "ck_1", fetch, timers, random: () => 0 });
   return { server, timers, asked };
@@ -76,7 +76,7 @@ describe("the backend client", () => {
   });
 
   it("retries a message with the same cid until it gets a response", async () => {
-    const { server, timers, asked } = serverWith(LOST, refusal(503, "unavailable", { "Retry-After": "2" }), {
+    const { server, timers, asked } = serverWith(LOST, rejection(503, "unavailable", { "Retry-After": "2" }), {
       ok: { seq: 1 },
     });
     const sent = server.send("a:1", { text: "hi" });
@@ -87,18 +87,18 @@ describe("the backend client", () => {
   });
 
   it("waits for the server's retry delay", async () => {
-    const { server, timers, asked } = serverWith(refusal(429, "rate_limited", { "Retry-After": "7" }), {});
-    const answer = server.user("ann");
+    const { server, timers, asked } = serverWith(rejection(429, "rate_limited", { "Retry-After": "7" }), {});
+    const response = server.user("ann");
     await timers.advance(6_999);
     assert.equal(asked.length, 1);
     await timers.advance(1);
-    await answer;
+    await response;
   });
 
   it("reports a rejection at once, and gives up after a while", async () => {
-    const refused = serverWith(refusal(403, "forbidden"));
-    await assert.rejects(refused.server.token("ann"), { code: "forbidden", retry: false, message: "no" });
-    const full = serverWith(refusal(429, "quota_exceeded"));
+    const rejected = serverWith(rejection(403, "forbidden"));
+    await assert.rejects(rejected.server.token("ann"), { code: "forbidden", retry: false, message: "no" });
+    const full = serverWith(rejection(429, "quota_exceeded"));
     await assert.rejects(full.server.send("a:1", {}), { code: "quota_exceeded" });
     const { server, timers } = serverWith(...Array(100).fill(LOST));
     const lost = assert.rejects(server.user("ann"), { code: "disconnected" });
@@ -107,7 +107,7 @@ describe("the backend client", () => {
   });
 
   it("treats a deletion as successful if the retry finds no conversation", async () => {
-    const { server, timers } = serverWith(LOST, refusal(404, "conv_not_found"), refusal(404, "conv_not_found"));
+    const { server, timers } = serverWith(LOST, rejection(404, "conv_not_found"), rejection(404, "conv_not_found"));
     const deleted = server.deleteConversation("a:1");
     await timers.advance(1_000);
     await deleted;
@@ -124,7 +124,7 @@ describe("the backend client", () => {
   });
 
   it("sends any command, and reports its error", async () => {
-    const { server, asked } = serverWith({ re: 1, ok: { head: 3 } }, refusal(409, "conflict"));
+    const { server, asked } = serverWith({ re: 1, ok: { head: 3 } }, rejection(409, "conflict"));
     assert.deepEqual(await server.command("conv.info", { conv: "a:1" }), { head: 3 });
     await assert.rejects(server.command("conv.leave", { conv: "a:1" }), { code: "conflict" });
     assert.deepEqual(asked[0].body, { op: "conv.info", rid: 1, conv: "a:1" });
@@ -278,7 +278,7 @@ describe("the event feed", () => {
   });
 
   it("continues where it was after any failure", async () => {
-    const { server, timers, asked } = serverWith(...Array(50).fill(LOST), refusal(503, "shutting_down"), {
+    const { server, timers, asked } = serverWith(...Array(50).fill(LOST), rejection(503, "shutting_down"), {
       events: [{ seq: 8, cursor: "c8" }],
       next: "c8",
     });
@@ -290,7 +290,7 @@ describe("the event feed", () => {
   });
 
   it("reports a cursor that is too old", async () => {
-    const { server } = serverWith(refusal(410, "cursor_expired"));
+    const { server } = serverWith(rejection(410, "cursor_expired"));
     await assert.rejects(server.events({ after: "old" }).next(), { code: "cursor_expired" });
   });
 });

@@ -25,7 +25,7 @@ async function withStore(count = 2) {
 }
 
 /** Makes the fake node respond to `op` with `reply(command)`. */
-function answer(node, op, reply) {
+function respond(node, op, reply) {
   node.intercept = (command, socket) => {
     if (command.op === op) socket.say({ re: command.rid, ...reply(command) });
     return command.op === op;
@@ -75,7 +75,7 @@ describe("a snapshot", () => {
 
   it("says why a message was rejected", async () => {
     const { node, client, store } = await withStore();
-    answer(node, "msg.send", () => ({ err: { code: "refused", text: "No links." } }));
+    respond(node, "msg.send", () => ({ err: { code: "refused", text: "No links." } }));
     await assert.rejects(client.send("c", { text: "hi" }));
     assert.equal(store.conversation("c").unsent[0].error.message, "No links.");
   });
@@ -116,11 +116,11 @@ describe("a snapshot", () => {
 
   it("gets all names with one request, and retries it", async () => {
     const { node, timers, store } = await withStore();
-    answer(node, "profile.get", () => ({ err: { code: "unavailable", retry: true } }));
+    respond(node, "profile.get", () => ({ err: { code: "unavailable", retry: true } }));
     ["ben", "cat"].forEach(user => store.watchProfile(user));
     await settled();
     assert.equal(store.profile("cat").name, "cat");
-    answer(node, "profile.get", capitals);
+    respond(node, "profile.get", capitals);
     await timers.advance(LONG_MS);
     assert.deepEqual([store.profile("cat").name, node.count("profile.get")], ["CAT", 2]);
   });
@@ -141,7 +141,7 @@ it("the hooks show typing, presence and receipts, and unsubscribe", async () => 
   const { window, document } = parseHTML("<main></main>");
   Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });
   const { node } = oneGroup(1);
-  answer(node, "conv.members", () => ({ ok: { members: [{ user: "ben", delivered: 1, read: 0 }] } }));
+  respond(node, "conv.members", () => ({ ok: { members: [{ user: "ben", delivered: 1, read: 0 }] } }));
   const { client } = await connected(node);
   const Chat = () => [useTyping("c"), usePresence("ben")?.status, useReceipts("c")[0]?.read].join();
   const main = document.querySelector("main");
@@ -168,7 +168,7 @@ it("a React hook renders again when its result changes, and only then", async ()
   Object.assign(globalThis, { window, IS_REACT_ACT_ENVIRONMENT: true });
   const node = oneConversation(1);
   node.addConversation("other", 0);
-  answer(node, "profile.get", capitals);
+  respond(node, "profile.get", capitals);
   const { client } = await connected(node);
   let renders = 0;
   const Badge = () => `${useUnreadTotal()} in ${useInbox().length}, `;

@@ -116,9 +116,9 @@ describe("a token that expires", () => {
       () => Promise.reject(undefined),
     ]) {
       const { node, renewals } = nodeWithTokens(1);
-      const answers = [fail, async () => ({ token: "next" })];
+      const responses = [fail, async () => ({ token: "next" })];
       const { client, timers } = await connected(node, {
-        renewToken: () => answers.shift()(),
+        renewToken: () => responses.shift()(),
       });
       await timers.advance(1000);
       assert.deepEqual(renewals, ["next"]);

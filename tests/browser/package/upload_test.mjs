@@ -9,7 +9,7 @@ import { connected, oneConversation } from "../support/client.mjs";
 import { FakeTimers } from "../support/fake_timers.mjs";
 
 const BYTES = randomBytes(300_000);
-const refuse = (status, code) => new Response(JSON.stringify({ code }), { status });
+const reject = (status, code) => new Response(JSON.stringify({ code }), { status });
 
 /** Runs an upload. `fault(number, request)` may replace the response after the server has processed
  * a request. */
@@ -54,7 +54,7 @@ describe("an upload", () => {
     "a lost answer": () => Promise.reject(new Error("reset")),
     "a silent node": ({ signal }) =>
       new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason))),
-    "a conflict": () => refuse(409, "conflict"),
+    "a conflict": () => reject(409, "conflict"),
   };
   for (const [name, fault] of Object.entries(faults))
     it(`continues after ${name}`, async () =>
@@ -64,7 +64,7 @@ describe("an upload", () => {
       }));
 
   it("begins again if its node has died", async () =>
-    assert.deepEqual(await upload(number => ({ 2: refuse(503), 3: refuse(404) })[number]), {
+    assert.deepEqual(await upload(number => ({ 2: reject(503), 3: reject(404) })[number]), {
       outcome: BYTES,
       methods: "POST PATCH HEAD POST PATCH PATCH PATCH",
     }));
@@ -84,12 +84,12 @@ describe("an upload", () => {
   });
 
   it("fails at once if the quota is exceeded", async () => {
-    const { outcome, methods } = await upload(() => refuse(429, "quota_exceeded"));
+    const { outcome, methods } = await upload(() => reject(429, "quota_exceeded"));
     assert.deepEqual([outcome.code, methods], ["quota_exceeded", "POST"]);
   });
 
   it("gives up after repeated restarts", async () => {
-    const { outcome } = await upload(number => number % 3 === 0 && refuse(404, "gone"));
+    const { outcome } = await upload(number => number % 3 === 0 && reject(404, "gone"));
     assert.equal(outcome.code, "gone");
   });
 

@@ -45,12 +45,12 @@ describe("the examples in tests/vectors", () => {
     for (const { name, json } of good) {
       // The SDK replaces unpaired surrogates before sending.
       const { op, rid, ...fields } = JSON.parse(toJson(JSON.parse(json)));
-      const answer = connection.request(op, fields);
+      const response = connection.request(op, fields);
       await settled();
       const frame = JSON.parse(sent.pop());
       assert.deepEqual(frame, { op, rid: frame.rid, ...fields }, name);
       say(`{"re":${frame.rid},"ok":{}}`);
-      await answer;
+      await response;
     }
   });
 
@@ -65,7 +65,7 @@ describe("the examples in tests/vectors", () => {
   it("are replies that the client understands", async () => {
     const { connection, sent, say } = await open();
     for (const { name, json, value } of vectors("replies")) {
-      const answer = connection.request("conv.info").then(
+      const response = connection.request("conv.info").then(
         ok => ({ ok }),
         ({ name: _, message, ...fields }) => ({ err: { ...fields, text: message } }),
       );
@@ -73,7 +73,7 @@ describe("the examples in tests/vectors", () => {
       const { rid } = JSON.parse(sent.pop());
       say(json.replace(/"re":\d+/, `"re":${rid}`));
       const { re, ...rest } = value;
-      assert.deepEqual(await answer, rest, name);
+      assert.deepEqual(await response, rest, name);
     }
   });
 });

@@ -34,11 +34,11 @@ function waitForWorker(page) {
  * 502 while `site.build` is unset.
  */
 async function startSite(node) {
-  const site = createServer(async ({ url }, answer) => {
-    if (!site.build) return answer.writeHead(502).end();
+  const site = createServer(async ({ url }, response) => {
+    if (!site.build) return response.writeHead(502).end();
     const reply = await fetch(new URL(url.replace(/app\d-/, "app-"), node.url));
-    answer.setHeader("content-type", reply.headers.get("content-type"));
-    answer.end(
+    response.setHeader("content-type", reply.headers.get("content-type"));
+    response.end(
       (await reply.text()).replaceAll('"app-', `"app${site.build}-`).replace('"version":"', `$&${site.build}`),
     );
   });

@@ -99,12 +99,12 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
 
   it("shows changes, and says if it cannot reach the cluster", async () => {
     const { person, page, card, enter, sees } = await arrive();
-    let answer = { status: 200, json: cluster([row(0), row(1), row(2)]) };
-    await page.route(PATH, route => route.fulfill(answer));
+    let response = { status: 200, json: cluster([row(0), row(1), row(2)]) };
+    await page.route(PATH, route => route.fulfill(response));
     await enter("any");
     await card(2).getByText("link up").waitFor();
     assert.equal(await page.locator(".node").count(), 3);
-    answer = {
+    response = {
       status: 200,
       json: cluster([row(0), row(1, { state: "draining", leaders: 0, lag: 7 }), row(2, { up: false, zone: "c" })], 12),
     };
@@ -115,7 +115,7 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     await sees("start node 2, or run caucus admin remove 2");
     await card(2).getByText("zone c").waitFor();
     await checkScreen(page, "cluster");
-    answer = { status: 503, json: { detail: "nobody leads" } };
+    response = { status: 503, json: { detail: "nobody leads" } };
     await sees("nobody leads");
     assert.equal(await page.locator(".cluster.stale .node").count(), 3);
     await person.leave();
@@ -123,11 +123,11 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
 
   it("asks for a new token if the old one has expired", async () => {
     const { person, page, enter, sees } = await arrive();
-    let answer = { status: 200, json: cluster([row(0)]) };
-    await page.route(PATH, route => route.fulfill(answer));
+    let response = { status: 200, json: cluster([row(0)]) };
+    await page.route(PATH, route => route.fulfill(response));
     await enter("any");
     await sees("OK: has no fault tolerance");
-    answer = { status: 401, json: { code: "token_expired", detail: "the token is old" } };
+    response = { status: 401, json: { code: "token_expired", detail: "the token is old" } };
     await sees("the token is old");
     await page.reload();
     await page.getByLabel("Token").waitFor();

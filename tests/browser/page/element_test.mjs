@@ -178,11 +178,11 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
       holdBack = resolve;
     });
     await set(page, "#one", "user", "ben");
-    const answerLate = await isAsked;
+    const respondLate = await isAsked;
     assert.equal(await composer.count(), 0);
     await set(page, "#one", "user", "zola");
     await frame.getByText("You are not in this conversation").waitFor();
-    answerLate();
+    respondLate();
     await club.ask("ben", "conv.add", { conv, members: ["zola"] });
     await composer.fill("Who am I?");
     await composer.press("Enter");
@@ -206,8 +206,8 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
   it("takes a token from a response, and asks again after an error page", async () => {
     const page = await visit(`<caucus-chat id="one" conv="a:1"></caucus-chat>`);
     await page.locator("#one").evaluate((chat, token) => {
-      const answers = [new Response("Bad Gateway", { status: 502 })];
-      chat.getToken = () => answers.pop() ?? new Response(token);
+      const responses = [new Response("Bad Gateway", { status: 502 })];
+      chat.getToken = () => responses.pop() ?? new Response(token);
       chat.setAttribute("user", "ann");
     }, club.sessions.ann.token);
     await page.frameLocator("iframe").getByText("You are not in this conversation").waitFor();

@@ -22,7 +22,7 @@ async function annaInGroup() {
   return anna;
 }
 
-function refuse(op, code, text) {
+function reject(op, code, text) {
   node.intercept = (command, socket) =>
     command.op === op && (socket.say({ re: command.rid, err: { code, text } }), true);
 }
@@ -90,11 +90,11 @@ describe("the web client", {
   });
 
   it("shows why an action failed", { timeout: LIMIT_MS }, async () => {
-    refuse("msg.react", "too_large", "This message has enough reactions.");
+    reject("msg.react", "too_large", "This message has enough reactions.");
     const anna = await annaInGroup();
     await anna.react("When?", "Party");
     await anna.page.getByRole("alert").getByText("This message has enough reactions.").waitFor();
-    refuse("conv.update", "conflict", "no owner");
+    reject("conv.update", "conflict", "no owner");
     await anna.openGroup();
     await anna.manageMember("anna", "Member");
     await anna.page.getByText("A group needs an owner").waitFor();
@@ -129,7 +129,7 @@ describe("the web client", {
     await anna.seesNotice("ben made the group private");
     node.tellEntry(group.update("ben", { open: true }));
     await anna.page.waitForFunction(() => document.getElementById("group-open").checked);
-    refuse("conv.update", "forbidden", "Not now.");
+    reject("conv.update", "forbidden", "Not now.");
     await box.click();
     await anna.page.getByText("Not now.").waitFor();
     assert.equal(await box.isChecked(), true);
@@ -189,10 +189,10 @@ describe("the web client", {
   });
 
   it("loads a rejected page of messages again, but not immediately", { timeout: LIMIT_MS }, async () => {
-    let refusals = 2;
+    let rejections = 2;
     node.intercept = ({ op, rid }, socket) =>
       op === "msg.history" &&
-      refusals-- > 0 &&
+      rejections-- > 0 &&
       (socket.say({ re: rid, err: { code: "rate_limited", retry: true } }), true);
     const anna = await annaInGroup();
     await anna.seesExactly(["When?", "At noon"]);

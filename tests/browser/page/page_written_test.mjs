@@ -40,7 +40,7 @@ async function loseNode(person) {
   await person.disconnected();
 }
 
-function refuseMessages(err) {
+function rejectMessages(err) {
   node.intercept = (command, socket) => command.op === "msg.send" && (socket.say({ re: command.rid, err }), true);
 }
 
@@ -193,7 +193,7 @@ describe("unsent text", {
   it("can be put back into the composer if the node rejects it", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
     const { page } = anna;
-    refuseMessages({ code: "too_large", text: "Too long.", retry: false });
+    rejectMessages({ code: "too_large", text: "Too long.", retry: false });
     await anna.write("refused one");
     await anna.write("refused two");
     await page.getByText("Not sent. Too long.").nth(1).waitFor();

@@ -20,7 +20,7 @@ function profilesOf(names) {
   const client = fakeClient({
     profiles: async users => {
       asked.push(users);
-      await client.beforeAnswer?.();
+      await client.beforeResponse?.();
       return { profiles: users.filter(user => user in names).map(user => ({ user, name: names[user], about: "" })) };
     },
   });
@@ -79,9 +79,9 @@ describe("names", () => {
     const lines = [{ ev: "conv.member_removed", members: ["former"] }];
     client.conversations = new Map([["g:1", { log: { lines } }]]);
     // The change happens while the first response is in flight.
-    client.beforeAnswer = () => timers.advance(2000);
+    client.beforeResponse = () => timers.advance(2000);
     await profiles.load(["early"]);
-    client.beforeAnswer = null;
+    client.beforeResponse = null;
     await profiles.load(["late", "former"]);
     client.emit("_author", { conv: "g:1", user: "here", name: "H" });
     client.emit("_author", { conv: "g:2", user: "there", name: "T" });
@@ -120,7 +120,7 @@ describe("names", () => {
 
   it("are not overwritten by a stale response", async () => {
     const { profiles, client } = profilesOf({ a: "Old" });
-    client.beforeAnswer = () => client.emit("profile", { user: "a", name: "New" });
+    client.beforeResponse = () => client.emit("profile", { user: "a", name: "New" });
     await profiles.load(["a"]);
     assert.equal(profiles.nameOf("a"), "New");
   });
@@ -128,9 +128,9 @@ describe("names", () => {
   it("are requested again only after the node's retry delay, plus jitter", async t => {
     t.mock.method(Math, "random", () => 0.5); // 95 ms of jitter
     const { profiles, client, timers, asked } = profilesOf({ a: "Ann" });
-    client.beforeAnswer = () => Promise.reject({ retry: true, retry_after_ms: 9000 });
+    client.beforeResponse = () => Promise.reject({ retry: true, retry_after_ms: 9000 });
     await profiles.load(["a"]);
-    client.beforeAnswer = null;
+    client.beforeResponse = null;
     await timers.advance(9094);
     await profiles.load(["a"]);
     assert.equal(asked.length, 1);

@@ -95,8 +95,8 @@ describe("unsent messages", () => {
 
   it("do not count as discarded if another tab has retried them", async () => {
     const storage = new Storage();
-    const refusal = { code: "forbidden", retry: false };
-    new Written("anna", storage).save([{ conv: "c", cid: "x", body: {}, isLocalOnly: true, refusal }]);
+    const rejection = { code: "forbidden", retry: false };
+    new Written("anna", storage).save([{ conv: "c", cid: "x", body: {}, isLocalOnly: true, refusal: rejection }]);
     const node = oneConversation();
     node.intercept = ({ op }) => op === "msg.send"; // no response
     const openTab = async () => (await connected(node, { outboxStore: new Written("anna", storage) })).client;
@@ -206,12 +206,12 @@ describe("drafts on the node", () => {
       drafts.keep(key, { text });
       drafts.upload();
     };
-    const answer = async () => {
+    const respond = async () => {
       waiting.shift()();
       await settled();
       drafts.upload();
     };
-    return { client, one, drafts, storage, write, answer };
+    return { client, one, drafts, storage, write, answer: respond };
   }
 
   it("do not come back if the message was sent while the draft was in flight", async () => {

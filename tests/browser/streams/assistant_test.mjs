@@ -128,9 +128,9 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["tidy"] });
     const { page } = await club.visit("ann");
     const frame = await openFrame(club, page, conv);
-    const answer = await ask(club, model, conv, "Which tea?");
-    answer.write("Assam.");
-    answer.response.end("data: [DONE]\n\n");
+    const response = await ask(club, model, conv, "Which tea?");
+    response.write("Assam.");
+    response.response.end("data: [DONE]\n\n");
     await club.say("ann", conv, "clean up");
     await button(frame, "Delete them").waitFor();
     await shows(frame, "Assam.");
@@ -145,7 +145,7 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
   it("continues or replaces its answer after it was killed", async t => {
     const { model, restart } = await startAssistant(t, club, "helper");
     const { conv } = await club.ask("ann", "conv.create", { kind: "direct", members: ["helper"] });
-    const answersAre = expected =>
+    const responsesAre = expected =>
       until(
         expected,
         async () =>
@@ -156,18 +156,18 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
             .join(),
       );
     (await ask(club, model, conv, "Which tea?")).write("🍵 Sen");
-    await answersAre("🍵 Sen (open)");
+    await responsesAre("🍵 Sen (open)");
 
     const continued = await takeRequest(model, () => restart({ RESUME: "continue" }), {
       role: "assistant",
       content: "🍵 Sen",
     });
     continued.write("cha, or");
-    await answersAre("🍵 Sencha, or (open)");
+    await responsesAre("🍵 Sencha, or (open)");
 
     const replaced = await takeRequest(model, restart, { role: "user", content: "Which tea?" });
     replaced.write("Assam.");
     replaced.response.end("data: [DONE]\n\n");
-    await answersAre("Assam. (done)");
+    await responsesAre("Assam. (done)");
   });
 });

@@ -15,7 +15,7 @@ describe("a reader", () => {
     node.tell(group.put("ben", { ev: "message.closed", target: 1, body: { text }, stream: "done" }));
   const conversation = () => client.conversations.get("c");
 
-  async function answer(text) {
+  async function respond(text) {
     await timers.advance(1000);
     assert.deepEqual(
       asked.map(({ seqs }) => seqs),
@@ -51,7 +51,7 @@ describe("a reader", () => {
   it("who joins late loads the text once, and an older page does not shorten it", async () => {
     append(2, "c");
     append(3, "d");
-    await answer("abc");
+    await respond("abc");
     await client.loadOlder("c");
     await timers.advance(LONG_MS);
     assert.deepEqual([heard, asked], [["abc", "abcd"], []]);
@@ -61,27 +61,27 @@ describe("a reader", () => {
   it("fetches again if the response leaves a gap", async () => {
     await client.loadOlder("c");
     append(3, "d");
-    await answer("ab");
-    await answer("abc");
+    await respond("ab");
+    await respond("abc");
     assert.deepEqual(heard, ["ab", "abc", "abcd"]);
   });
 
   it("keeps a close event that arrives before the response", async () => {
     append(1, "b");
     close("abc");
-    await answer("ab");
+    await respond("ab");
     assert.deepEqual([heard.at(-1), conversation().unfinished.size], ["abc", 0]);
   });
 
   it("fetches missed text although the latest seq is unchanged", async () => {
     await client.loadOlder("c");
     node.tell({ ev: "heads", heads: { c: 2 } });
-    await answer("ab");
+    await respond("ab");
     group.row.unfinished = [copy("abc")];
     await reconnect(node, timers);
     node.drop(4100); // this close code makes the client start afresh instead of resuming with `sync`
     await timers.advance(2000);
-    await answer("abcd");
+    await respond("abcd");
     assert.deepEqual(heard, ["ab", "abc", "abcd"]);
   });
 
@@ -89,7 +89,7 @@ describe("a reader", () => {
     await client.loadOlder("c");
     append(2, "c");
     node.tell(group.erase("ben", 1));
-    await answer("abc");
+    await respond("abc");
     assert.deepEqual([heard, conversation().unfinished.size], [[undefined], 0]);
     assert.equal(conversation().log.at(1).body, undefined);
   });

@@ -14,20 +14,20 @@ async function* slowly(...pieces) {
 }
 
 describe("a writer", () => {
-  let node, client, timers, status, refusal;
+  let node, client, timers, status, rejection;
 
   const appends = () => node.heard.filter(({ op }) => op === "msg.append").map(({ offset, text }) => [offset, text]);
 
   beforeEach(async () => {
     node = oneConversation();
-    status = refusal = null;
+    status = rejection = null;
     node.intercept = (command, socket) => {
       const reply =
         command.op === "msg.close"
           ? { ok: { status: (status ??= command.status), length: 0 } }
           : command.op === "msg.get"
             ? { ok: { messages: [] } }
-            : command.op === "msg.append" && refusal && { err: refusal };
+            : command.op === "msg.append" && rejection && { err: rejection };
       if (reply) socket.say({ re: command.rid, ...reply });
       return reply;
     };
@@ -64,10 +64,10 @@ describe("a writer", () => {
   });
 
   it("retries an append, and batches the text written in the meantime", async () => {
-    refusal = { code: "unavailable", retry: true, retry_after_ms: 500 };
+    rejection = { code: "unavailable", retry: true, retry_after_ms: 500 };
     const writing = client.stream("c", slowly("a", "b", "c"));
     await timers.advance(100);
-    refusal = null;
+    rejection = null;
     await timers.advance(1000);
     await writing;
     assert.deepEqual(appends(), [
@@ -92,7 +92,7 @@ describe("a writer", () => {
       [0, ""],
       [0, ""],
     ]);
-    [status, refusal] = ["cancelled", { code: "closed" }];
+    [status, rejection] = ["cancelled", { code: "closed" }];
     await timers.advance(2000);
     assert.deepEqual(await writing, { conv: "c", seq: 1, status: "cancelled", length: 0 });
     assert(isCancelled);
@@ -104,9 +104,9 @@ describe("a writer", () => {
   });
 
   it("stops reading an endless iterator when the message is full", async () => {
-    refusal = { code: "too_large" };
+    rejection = { code: "too_large" };
     const endless = { [Symbol.iterator]: () => ({ next: () => ({ value: "a" }) }) };
-    await assert.rejects(client.stream("c", endless), refusal);
+    await assert.rejects(client.stream("c", endless), rejection);
     assert.equal(status, "failed");
   });
 });

@@ -121,13 +121,13 @@ export class FakeNode {
         command.op === "sync" && !this.cursors.has(command.cursor)
           ? "cursor_expired"
           : command.op === "msg.history" && !this.conversations.has(command.conv) && "conv_not_found";
-      const reply = code ? { err: { code } } : { ok: this.#answer(command) };
+      const reply = code ? { err: { code } } : { ok: this.#respond(command) };
       if (command.rid !== undefined)
         queueMicrotask(() => this.sockets.has(socket) && socket.say({ re: command.rid, ...reply }));
     }
   }
 
-  #answer(command) {
+  #respond(command) {
     const one = this.conversations.get(command.conv);
     switch (command.op) {
       case "hello":

@@ -13,7 +13,7 @@ const ORIGIN = "http://caucus.test";
 const TYPES = { js: "text/javascript", css: "text/css", html: "text/html", svg: "image/svg+xml" };
 
 /** Serves a file from the web client's build output. `root` is the web client's path prefix. */
-async function answerFile(route, root) {
+async function respondToFile(route, root) {
   const { pathname } = new URL(route.request().url());
   const path = pathname === root ? "index.html" : pathname.slice(root.length);
   try {
@@ -23,7 +23,7 @@ async function answerFile(route, root) {
   }
 }
 
-function answerSocket(node, outer) {
+function respondToSocket(node, outer) {
   const inner = new node.WebSocket(outer.url());
   inner.onopen = () => {};
   inner.onmessage = ({ data }) => outer.send(data);
@@ -33,8 +33,8 @@ function answerSocket(node, outer) {
 }
 
 async function connect(node, page, root = "/") {
-  await page.route(`${ORIGIN}/**`, route => answerFile(route, root));
-  await page.routeWebSocket(/\/ws$/, socket => answerSocket(node, socket));
+  await page.route(`${ORIGIN}/**`, route => respondToFile(route, root));
+  await page.routeWebSocket(/\/ws$/, socket => respondToSocket(node, socket));
 }
 
 /** Runs in the browser. Logs the user in, but only on the tab's first page load. */

@@ -11,7 +11,7 @@ export async function command(base, { token }, op, fields = {}) {
     headers: { Authorization: `Bearer ${token}` },
     body: JSON.stringify({ op, ...fields }),
   });
-  const answer = await response.json();
-  assert.ok(answer.ok, `${op}: ${JSON.stringify(answer)}`);
-  return answer.ok;
+  const reply = await response.json();
+  assert.ok(reply.ok, `${op}: ${JSON.stringify(reply)}`);
+  return reply.ok;
 }

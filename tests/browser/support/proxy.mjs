@@ -17,9 +17,9 @@ export class ReverseProxy {
    * that the proxy prepends to the web client's main script. */
   static async start(node, folder, { dropsUpgrade = false, host, prelude } = {}) {
     const proxy = new ReverseProxy();
-    proxy.#server = createServer((asked, answer) => {
+    proxy.#server = createServer((asked, response) => {
       const path = proxy.#innerPath(asked.url, folder);
-      if (path === null) return answer.writeHead(404).end();
+      if (path === null) return response.writeHead(404).end();
       const hasPrelude = prelude && /^\/app-\w+\.js$/.test(path);
       if (hasPrelude) delete asked.headers["accept-encoding"];
       asked.pipe(
@@ -33,11 +33,11 @@ export class ReverseProxy {
           },
           reply => {
             if (hasPrelude) delete reply.headers["content-length"];
-            answer.writeHead(reply.statusCode, reply.headers);
-            if (hasPrelude) answer.write(prelude);
-            reply.pipe(answer);
+            response.writeHead(reply.statusCode, reply.headers);
+            if (hasPrelude) response.write(prelude);
+            reply.pipe(response);
           },
-        ).on("error", () => answer.destroy()),
+        ).on("error", () => response.destroy()),
       );
     });
     proxy.#server.on("connection", socket => proxy.#keep(socket));

@@ -9,8 +9,8 @@ export class Site {
 
   static async start() {
     const site = new Site();
-    site.#server = createServer((_, answer) =>
-      answer.writeHead(200, { "Content-Type": "text/html; charset=utf-8" }).end(site.html),
+    site.#server = createServer((_, response) =>
+      response.writeHead(200, { "Content-Type": "text/html; charset=utf-8" }).end(site.html),
     );
     site.#server.listen(0, "127.0.0.1");
     await once(site.#server, "listening");

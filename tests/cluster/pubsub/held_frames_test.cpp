@@ -30,15 +30,15 @@ struct one_node {
   }
 
   /// Answers all lookups: each channel has its subscriber on node 3.
-  std::size_t answer_lookups() {
+  std::size_t respond_to_lookups() {
     std::size_t count = 0;
     for (const auto& mail : node.take_effects().mail)
       if (const auto* asked = std::get_if<lookup_channels>(&mail.content)) {
         ++count;
         node.receive(
           {leader, here, mail.shard,
-           lookup_answer{asked->number,
-                         {asked->names.size(), std::vector{other}}}});
+           lookup_response{asked->number,
+                           {asked->names.size(), std::vector{other}}}});
       }
     for (const auto lookup : node.take_effects().finished)
       frames.on_finished(lookup);
@@ -56,12 +56,12 @@ struct one_node {
 
 TEST_CASE_FIXTURE(one_node, "only a frame's own source waits for its lookup") {
   frames.publish(1, {.others = {"ann"}}, 10, 0);
-  answer_lookups();
+  respond_to_lookups();
   frames.publish(1, {.others = {"bob"}}, 11, 0);
   frames.publish(1, {.others = {"ann"}}, 12, 0);
   frames.publish(2, {.others = {"ann"}}, 13, 0);
   CHECK(sent == sends{{other, 10}, {other, 13}});
-  CHECK(answer_lookups() == 1);
+  CHECK(respond_to_lookups() == 1);
   CHECK(sent == sends{{other, 10}, {other, 13}, {other, 11}, {other, 12}});
 }
 
@@ -88,9 +88,9 @@ TEST_CASE_FIXTURE(one_node,
     members.emplace_back("u" + std::to_string(i));
   const audience group{std::make_shared<const std::vector<user_id>>(members)};
   frames.publish(1, group, 10, 0);
-  CHECK(answer_lookups() == limits::shard_count);
+  CHECK(respond_to_lookups() == limits::shard_count);
   frames.publish(1, group, 11, 0);
-  CHECK(answer_lookups() == 0);
+  CHECK(respond_to_lookups() == 0);
   CHECK(sent == sends{{other, 10}, {other, 11}});
 }
 
@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(
   const auto group = members_channel(conv_id{"g:1"});
   node.receive({leader, here, shard_of_channel("ann"), registry_notice{2, {}}});
   (void)node.find_route({.others = {"ann", group}});
-  answer_lookups();
+  respond_to_lookups();
   const auto nodes = [&] { return node.find_route({.others = {group}}).nodes; };
   REQUIRE(nodes() == std::vector{other});
   (void)node.find_route({.others = {"ann"}, .joined = group});

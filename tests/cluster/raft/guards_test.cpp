@@ -224,11 +224,11 @@ TEST_CASE("G14: messages of an older leader are rejected with the newer term") {
   offer.index = log_index{70};
   CHECK(of_older_term(offer, log_term{5}));
   CHECK_FALSE(of_older_term(offer, log_term{4}));
-  auto answer = rejection_of(offer, log_term{5}, log_index{12});
-  CHECK(answer.kind == replication::message_kind::append_result);
-  CHECK(answer.term == log_term{5});
-  CHECK(answer.index == log_index{12});
-  CHECK(answer.rejected == log_index{70});
+  auto response = rejection_of(offer, log_term{5}, log_index{12});
+  CHECK(response.kind == replication::message_kind::append_result);
+  CHECK(response.term == log_term{5});
+  CHECK(response.index == log_index{12});
+  CHECK(response.rejected == log_index{70});
   auto entries = append({command});
   entries.index = log_index{};
   CHECK(of_older_term(entries, log_term{5}));

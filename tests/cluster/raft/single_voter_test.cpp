@@ -92,7 +92,7 @@ TEST_CASE("an entry is committed once it is persisted, not before") {
   it.start();
   auto payload = bytes("hello");
   auto out = it.peer.submit(entry_kind::command, payload, it.now);
-  CHECK_FALSE(out.refused);
+  CHECK_FALSE(out.rejected);
   REQUIRE(out.entries.size() == 1);
   CHECK(out.entries[0].index == log_index{2});
   CHECK(out.entries[0].term == log_term{2});
@@ -157,10 +157,10 @@ TEST_CASE("a server that is not the leader refuses entries") {
     encode_configuration({{replica_id{1}, true}, {replica_id{2}, true}}));
   CHECK(it.start().now == role::follower);
   auto out = it.submit("a");
-  CHECK(out.refused);
+  CHECK(out.rejected);
   CHECK(out.entries.empty());
   CHECK(it.peer.last_index() == log_index{1});
-  CHECK(it.peer.transfer(replica_id{}, it.now).refused);
+  CHECK(it.peer.transfer(replica_id{}, it.now).rejected);
 }
 
 TEST_CASE("too many uncommitted entries are refused until some are committed") {
@@ -169,13 +169,13 @@ TEST_CASE("too many uncommitted entries are refused until some are committed") {
   log_entry last;
   for (std::uint64_t i = 0; i < limits::raft_uncommitted_max; ++i) {
     auto out = it.submit("x");
-    REQUIRE_FALSE(out.refused);
+    REQUIRE_FALSE(out.rejected);
     last = out.entries.at(0);
   }
-  CHECK(it.submit("one too many").refused);
+  CHECK(it.submit("one too many").rejected);
   CHECK(it.peer.last_index() == last.index);
   CHECK(it.persist(last).commit == last.index);
-  CHECK_FALSE(it.submit("again").refused);
+  CHECK_FALSE(it.submit("again").rejected);
 }
 
 TEST_CASE("the server restarts from a snapshot and the remaining log") {
@@ -192,7 +192,7 @@ TEST_CASE("the server restarts from a snapshot and the remaining log") {
   auto meta = snapshot_meta{log_index{20}, it.peer.current_term(), who, where};
   out = it.peer.snapshot_taken(meta, 5, it.now);
   CHECK(out.commit == log_index{21});
-  CHECK_FALSE(it.submit("goes on").refused);
+  CHECK_FALSE(it.submit("goes on").rejected);
   it.peer.snapshot_taken(meta, 5, it.now); // a repeated call does nothing
 
   alone after;
@@ -259,13 +259,13 @@ TEST_CASE(
   it.start();
   auto grown = bytes(
     encode_configuration({{replica_id{1}, true}, {replica_id{2}, false}}));
-  CHECK(it.peer.submit(entry_kind::change, grown, it.now).refused);
+  CHECK(it.peer.submit(entry_kind::change, grown, it.now).rejected);
   auto barrier
     = it.peer.submit(entry_kind::barrier, bytes(""), it.now).entries.at(0);
-  CHECK(it.peer.submit(entry_kind::change, grown, it.now).refused);
+  CHECK(it.peer.submit(entry_kind::change, grown, it.now).rejected);
   it.persist(barrier);
   auto out = it.peer.submit(entry_kind::change, grown, it.now);
-  REQUIRE_FALSE(out.refused);
+  REQUIRE_FALSE(out.rejected);
   auto index = out.entries.at(0).index;
   CHECK(it.persist(out.entries.at(0)).commit == index);
   CHECK(it.peer.configuration().index == log_index{1});
@@ -289,7 +289,7 @@ TEST_CASE(
     = it.peer.submit(entry_kind::barrier, bytes(""), it.now).entries.at(0);
   it.persist(barrier);
   auto back = bytes(encode_configuration({{replica_id{1}, true}}));
-  CHECK_FALSE(it.peer.submit(entry_kind::change, back, it.now).refused);
+  CHECK_FALSE(it.peer.submit(entry_kind::change, back, it.now).rejected);
 }
 
 } // namespace single_voter_test

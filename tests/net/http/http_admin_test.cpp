@@ -143,9 +143,9 @@ TEST_CASE_FIXTURE(rig, "an unknown path is not found") {
 TEST_CASE_FIXTURE(rig, "a refusal has a code, a text and a status") {
   service.error = errc::conflict;
   service.text = "node 1 is the last active node";
-  const auto refused = post("/api/v1/admin/nodes/1/drain");
-  CHECK(refused.status == 409);
-  CHECK(json::parse(refused.body).at("detail") == service.text);
+  const auto rejected = post("/api/v1/admin/nodes/1/drain");
+  CHECK(rejected.status == 409);
+  CHECK(json::parse(rejected.body).at("detail") == service.text);
   service.error = errc::node_not_found;
   CHECK(post("/api/v1/admin/nodes/1/drain").status == 404);
   service.error = errc::unavailable;

@@ -23,7 +23,7 @@ calling batch(std::string_view body) {
 unsigned status_of_batch(const std::string& body) {
   const auto asked
     = read_http_command(request(http_method::post, "/api/v1/commands", body));
-  return asked.refusal ? asked.refusal->status : 200;
+  return asked.rejection ? asked.rejection->status : 200;
 }
 
 constexpr auto failed = R"("err":{"code":"forbidden","text":"no",)"
@@ -76,15 +76,15 @@ TEST_CASE("an escaped slash stays inside its part of the path") {
         == "a/token");
   CHECK(command(http_method::get, "/api/v1/users/..")["user"] == "..");
   CHECK(command(http_method::get, "/api/v1/users/%22%7D")["user"] == "\"}");
-  CHECK(refusal(request(http_method::get, "/api/v1/users/%4")) == 400);
+  CHECK(rejection(request(http_method::get, "/api/v1/users/%4")) == 400);
 }
 
 TEST_CASE("a known path with a wrong method returns the allowed methods") {
   const auto allowed = [](const char* path) {
     const auto asked = read_http_command(request(http_method::other, path));
-    REQUIRE(asked.refusal);
-    CHECK(asked.refusal->status == 405);
-    return asked.refusal->allow;
+    REQUIRE(asked.rejection);
+    CHECK(asked.rejection->status == 405);
+    return asked.rejection->allow;
   };
   CHECK(allowed("/api/v1/conversations/g:1") == "GET, PUT, DELETE");
   CHECK(allowed("/api/v1/conversations/g:1/members/ann") == "PUT, DELETE");
@@ -115,12 +115,12 @@ TEST_CASE(
   "that would be ignored") {
   auto asked = request(http_method::post, "/api/v1/sync", R"({"as":"bob"})");
   asked.as = "ann";
-  CHECK(read_http_command(asked).refusal->status == 400);
+  CHECK(read_http_command(asked).rejection->status == 400);
   asked = request(http_method::get, "/api/v1/sync?as=bob");
   asked.as = "ann";
-  CHECK(read_http_command(asked).refusal->status == 400);
+  CHECK(read_http_command(asked).rejection->status == 400);
   asked = request(http_method::del, "/api/v1/conversations/g:1?as=bob");
-  CHECK(read_http_command(asked).refusal->status == 400);
+  CHECK(read_http_command(asked).rejection->status == 400);
 }
 
 TEST_CASE("an empty `as` in a query does not fall back to the service's own "
@@ -145,11 +145,11 @@ TEST_CASE("many commands are answered in their order, with their own rids") {
   one.hears(std::string{R"({"re":3,)"} + failed + "}");
   one.hears(R"({"re":3,"ok":{}})"); // a second response is ignored
   one.hears(R"({"re":99,"ok":{}})");
-  CHECK(one.answers.empty());
+  CHECK(one.responses.empty());
   one.hears(R"({"re":2,"ok":{"conversations":[]}})");
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 200);
-  const auto body = json::parse(one.answers[0].body);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 200);
+  const auto body = json::parse(one.responses[0].body);
   REQUIRE(body.size() == 7);
   CHECK(body[0] == json{{"re", 7}, {"ok", {{"conversations", json::array()}}}});
   CHECK(body[1]["re"] == 7);
@@ -167,14 +167,14 @@ TEST_CASE("a single command is answered by an object with the right status") {
   auto good = batch(R"({"op":"conv.list"})");
   good.greet();
   good.hears(R"({"re":2,"ok":{}})");
-  REQUIRE(good.answers.size() == 1);
-  CHECK(good.answers[0].body == R"({"ok":{}})");
+  REQUIRE(good.responses.size() == 1);
+  CHECK(good.responses[0].body == R"({"ok":{}})");
   auto bad = batch(R"({"op":"conv.list","rid":7})");
   bad.greet();
   bad.hears(std::string{R"({"re":2,)"} + failed + "}");
-  REQUIRE(bad.answers.size() == 1);
-  CHECK(bad.answers[0].status == 403);
-  const auto problem = json::parse(bad.answers[0].body);
+  REQUIRE(bad.responses.size() == 1);
+  CHECK(bad.responses[0].status == 403);
+  const auto problem = json::parse(bad.responses[0].body);
   CHECK(problem["code"] == "forbidden");
   CHECK(problem["re"] == 7);
   CHECK(problem["err"]["text"] == "no");
@@ -182,11 +182,11 @@ TEST_CASE("a single command is answered by an object with the right status") {
 
 TEST_CASE("commands that need a WebSocket are refused after the login") {
   auto one = batch(R"([{"op":"token.renew","token":"x"}])");
-  CHECK(one.answers.empty());
+  CHECK(one.responses.empty());
   one.greet();
   CHECK(one.owner->said.size() == 1);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(json::parse(one.answers[0].body)[0]["err"]["code"] == "bad_request");
+  REQUIRE(one.responses.size() == 1);
+  CHECK(json::parse(one.responses[0].body)[0]["err"]["code"] == "bad_request");
 }
 
 TEST_CASE("a request may have 64 commands") {
@@ -224,11 +224,11 @@ TEST_CASE(
     return R"({"re":)" + std::to_string(re) + R"(,"ok":{"x":")"
            + std::string(bytes, 'x') + R"("}})";
   };
-  one.hears(page(2, limits::answers_bytes_max - 100));
-  one.hears(page(3, limits::short_answer_bytes_max));
+  one.hears(page(2, limits::responses_bytes_max - 100));
+  one.hears(page(3, limits::short_response_bytes_max));
   one.hears(page(4, 200));
-  REQUIRE(one.answers.size() == 1);
-  const auto body = json::parse(one.answers[0].body);
+  REQUIRE(one.responses.size() == 1);
+  const auto body = json::parse(one.responses[0].body);
   CHECK(body[0].contains("ok"));
   CHECK(body[1]["err"]["code"] == "too_large");
   CHECK(body[2].contains("ok"));
@@ -239,23 +239,23 @@ TEST_CASE("if the session ends, the other outcomes are unknown") {
   one.greet();
   one.hears(R"({"re":2,"ok":{}})");
   one.call->close(close_code::going_away);
-  REQUIRE(one.answers.size() == 1);
-  const auto body = json::parse(one.answers[0].body);
+  REQUIRE(one.responses.size() == 1);
+  const auto body = json::parse(one.responses[0].body);
   CHECK(body[0] == json{{"ok", json::object()}});
   CHECK(body[1]["re"] == 1);
   CHECK(body[1]["err"]["code"] == "timeout");
   auto early = batch(R"([{"op":"a"}])");
   early.call->close(close_code::going_away);
-  REQUIRE(early.answers.size() == 1);
-  CHECK(early.answers[0].status == 503);
+  REQUIRE(early.responses.size() == 1);
+  CHECK(early.responses[0].status == 503);
 }
 
 TEST_CASE("an invalid token fails the whole request") {
   auto one = batch(R"([{"op":"a"},{"op":"b"}])");
   one.hears(R"({"re":1,"err":{"code":"bad_token","text":"x",)"
             R"("retry":false,"retry_after_ms":0}})");
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 401);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 401);
 }
 
 TEST_CASE("an expired cursor returns 410 Gone") {
@@ -266,8 +266,8 @@ TEST_CASE("an expired cursor returns 410 Gone") {
   one.greet();
   one.hears(R"({"re":2,"err":{"code":"cursor_expired","text":"old",)"
             R"("retry":false,"retry_after_ms":0}})");
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 410);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 410);
 }
 
 } // namespace caucus::net::http_backend_test

@@ -35,10 +35,10 @@ inline json text_of(const http_request& request) {
   return json::parse(asked.command->text);
 }
 
-inline unsigned refusal(const http_request& request) {
+inline unsigned rejection(const http_request& request) {
   const auto asked = read_http_command(request);
-  REQUIRE(asked.refusal);
-  return asked.refusal->status;
+  REQUIRE(asked.rejection);
+  return asked.rejection->status;
 }
 
 /// A fake connection actor that records the commands that it receives.
@@ -66,7 +66,7 @@ struct calling {
     call = std::make_shared<http_call>(
       std::move(command),
       [this](http_response response) {
-        answers.push_back(std::move(response));
+        responses.push_back(std::move(response));
       },
       [this](std::function<void()> work) { later.push_back(std::move(work)); });
     call->start(owner);
@@ -90,7 +90,7 @@ struct calling {
 
   std::shared_ptr<fake_owner> owner = std::make_shared<fake_owner>();
   std::shared_ptr<http_call> call;
-  std::vector<http_response> answers;
+  std::vector<http_response> responses;
   std::vector<std::function<void()>> later;
 };
 

@@ -56,7 +56,7 @@ TEST_CASE("an invalid time to wait is refused") {
   const auto status_of = [](const char* value) {
     const auto asked = read_http_command(
       request(http_method::get, std::string{"/api/v1/sync?wait_s="} + value));
-    return asked.refusal ? asked.refusal->status : 200;
+    return asked.rejection ? asked.rejection->status : 200;
   };
   CHECK(status_of("") == 200);
   CHECK(status_of("30") == 200);
@@ -66,7 +66,7 @@ TEST_CASE("an invalid time to wait is refused") {
   for (const auto* bad :
        {R"({"wait_s":"3"})", R"({"wait_s":-3})", R"({"wait_s":[]})"})
     CHECK(read_http_command(request(http_method::post, "/api/v1/sync", bad))
-            .refusal->status
+            .rejection->status
           == 400);
   CHECK(read_http_command(
           request(http_method::post, "/api/v1/sync", R"({"wait_s":null})"))
@@ -77,7 +77,7 @@ TEST_CASE("an invalid time to wait is refused") {
 TEST_CASE("other paths and invalid commands are refused") {
   const auto is_command = [](const http_request& request) {
     const auto asked = read_http_command(request);
-    return asked.command || asked.refusal;
+    return asked.command || asked.rejection;
   };
   CHECK_FALSE(is_command(request(http_method::get, "/")));
   for (const auto* path :
@@ -87,21 +87,22 @@ TEST_CASE("other paths and invalid commands are refused") {
     CHECK_FALSE(is_command(request(http_method::get, path)));
   CHECK_FALSE(
     is_command(request(http_method::get, "/api/v1/conversations//messages")));
-  CHECK(refusal(request(http_method::other, "/api/v1/sync")) == 405);
+  CHECK(rejection(request(http_method::other, "/api/v1/sync")) == 405);
   CHECK(
-    refusal(request(http_method::head, "/api/v1/conversations/g:1/messages"))
+    rejection(request(http_method::head, "/api/v1/conversations/g:1/messages"))
     == 405);
-  CHECK(refusal(request(http_method::get, "/api/v1/conversations/g%3/messages"))
+  CHECK(
+    rejection(request(http_method::get, "/api/v1/conversations/g%3/messages"))
+    == 400);
+  CHECK(rejection(request(http_method::get,
+                          "/api/v1/conversations/g:1/messages?limit=%3"))
         == 400);
-  CHECK(refusal(request(http_method::get,
-                        "/api/v1/conversations/g:1/messages?limit=%3"))
-        == 400);
-  CHECK(refusal(request(http_method::post, "/api/v1/conversations/g:1/messages",
-                        "[]"))
+  CHECK(rejection(request(http_method::post,
+                          "/api/v1/conversations/g:1/messages", "[]"))
         == 400);
   auto nobody = request(http_method::get, "/api/v1/sync");
   nobody.authorization = "";
-  CHECK(refusal(nobody) == 401);
+  CHECK(rejection(nobody) == 401);
 }
 
 TEST_CASE("a query value that is not JSON is a string and adds no fields") {
@@ -137,15 +138,15 @@ TEST_CASE(
   CHECK(one.owner->said[1] == R"({"op":"sync","rid":2})");
   one.hears(R"({"ev":"presence"})", traffic::ephemeral);
   one.hears(empty_page);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 200);
-  CHECK(one.answers[0].body == R"({"conversations":[],"more":false})");
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 200);
+  CHECK(one.responses[0].body == R"({"conversations":[],"more":false})");
   // The close is deferred, to avoid re-entering the session.
   CHECK(one.owner->closed == 0);
   one.settle();
   CHECK(one.owner->closed == 1);
   one.hears(full_page);
-  CHECK(one.answers.size() == 1);
+  CHECK(one.responses.size() == 1);
 }
 
 TEST_CASE("a refusal has the status of its error code") {
@@ -153,16 +154,16 @@ TEST_CASE("a refusal has the status of its error code") {
   one.hears(R"({"re":1,"err":{"code":"token_expired","text":"old",)"
             R"("retry":false,"retry_after_ms":0}})");
   one.call->close(close_code::unauthorized);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 401);
-  CHECK(one.answers[0].body.find("token_expired") != std::string::npos);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 401);
+  CHECK(one.responses[0].body.find("token_expired") != std::string::npos);
   calling other;
   other.greet();
   other.hears(R"({"re":2,"err":{"code":"rate_limited","text":"x",)"
               R"("retry":true,"retry_after_ms":1500}})");
-  REQUIRE(other.answers.size() == 1);
-  CHECK(other.answers[0].status == 429);
-  CHECK(other.answers[0].retry_after_s == 2);
+  REQUIRE(other.responses.size() == 1);
+  CHECK(other.responses[0].status == 429);
+  CHECK(other.responses[0].retry_after_s == 2);
 }
 
 TEST_CASE("a long poll returns an error when its token becomes invalid") {
@@ -170,8 +171,8 @@ TEST_CASE("a long poll returns an error when its token becomes invalid") {
   one.greet();
   one.hears(empty_page);
   one.call->close(close_code::unauthorized);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 401);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 401);
 }
 
 TEST_CASE("a full or stopping node answers 503") {
@@ -185,15 +186,15 @@ TEST_CASE("a full or stopping node answers 503") {
   calling one;
   one.greet();
   one.call->close(close_code::going_away);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].status == 503);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].status == 503);
 }
 
 TEST_CASE("sync without changes waits for changes and asks again") {
   calling one{std::chrono::seconds{25}};
   one.greet();
   one.hears(empty_page);
-  CHECK(one.answers.empty());
+  CHECK(one.responses.empty());
   one.hears(R"({"ev":"typing"})", traffic::ephemeral);
   CHECK(one.owner->said.size() == 2);
   one.hears(R"({"ev":"message"})", traffic::message);
@@ -205,8 +206,8 @@ TEST_CASE("sync without changes waits for changes and asks again") {
   one.hears(empty_page);
   CHECK(one.owner->said.size() == 4);
   one.hears(full_page);
-  REQUIRE(one.answers.size() == 1);
-  CHECK(one.answers[0].body.find("g:1") != std::string::npos);
+  REQUIRE(one.responses.size() == 1);
+  CHECK(one.responses[0].body.find("g:1") != std::string::npos);
 }
 
 TEST_CASE("a page without changes is recognised whatever its format") {
@@ -228,15 +229,15 @@ TEST_CASE("at the end of the wait, the answer has no changes") {
   calling one{std::chrono::seconds{25}};
   one.greet();
   one.call->time_is_up(); // the call still waits for the sync in flight
-  CHECK(one.answers.empty());
+  CHECK(one.responses.empty());
   one.hears(empty_page);
-  CHECK(one.answers.size() == 1);
+  CHECK(one.responses.size() == 1);
   calling other{std::chrono::seconds{25}};
   other.greet();
   other.hears(empty_page);
   other.call->time_is_up();
-  REQUIRE(other.answers.size() == 1);
-  CHECK(other.answers[0].body == R"({"conversations":[],"more":false})");
+  REQUIRE(other.responses.size() == 1);
+  CHECK(other.responses[0].body == R"({"conversations":[],"more":false})");
 }
 
 TEST_CASE("a cancelled request ends its session immediately") {
@@ -245,7 +246,7 @@ TEST_CASE("a cancelled request ends its session immediately") {
   CHECK(one.call->abandon());
   CHECK(one.owner->closed == 1);
   one.hears(full_page);
-  CHECK(one.answers.empty());
+  CHECK(one.responses.empty());
   calling done;
   done.greet();
   done.hears(full_page);

@@ -133,8 +133,8 @@ TEST_CASE_FIXTURE(rig, "a request without a token or with an invalid body does "
 }
 
 TEST_CASE("no client gets the code `overloaded`") {
-  const auto answer = caucus::net::http_error(caucus::errc::overloaded, {});
-  CHECK(json::parse(answer.body)["code"] == "unavailable");
+  const auto response = caucus::net::http_error(caucus::errc::overloaded, {});
+  CHECK(json::parse(response.body)["code"] == "unavailable");
 }
 
 TEST_CASE_FIXTURE(rig, "a refusal keeps its code, text and status") {

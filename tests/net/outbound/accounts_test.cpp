@@ -69,9 +69,9 @@ fcm_account google() {
 
 /// Stores requests until the test answers them.
 struct fake_sender : sender {
-  using list = std::vector<std::pair<request, on_answer>>;
+  using list = std::vector<std::pair<request, on_response>>;
   explicit fake_sender(list& to) : sent(to) {}
-  void send(request request, on_answer done) override {
+  void send(request request, on_response done) override {
     sent.emplace_back(std::move(request), std::move(done));
   }
   list& sent;
@@ -80,10 +80,10 @@ struct fake_sender : sender {
 struct phones {
   void ask(const std::string& url) {
     sender->send({url, {}, "{}"},
-                 [this](const answer& got) { heard.push_back(got.status); });
+                 [this](const response& got) { heard.push_back(got.status); });
   }
   /// Answers the oldest request and returns it.
-  request answer_next(int status, std::string text = {}) {
+  request respond_to_next(int status, std::string text = {}) {
     REQUIRE_FALSE(sent.empty());
     auto [request, done] = std::move(sent.front());
     sent.erase(sent.begin());
@@ -218,34 +218,34 @@ TEST_CASE_FIXTURE(phones, "waiting requests share one token request") {
   ask(account.send_url + "?access_token=x");
   REQUIRE(sent.size() == 2);
   CHECK(sent[0].first.url == "https://token/");
-  answer_next(200, token_text);
+  respond_to_next(200, token_text);
   // The access token is not sent to any other URL.
-  CHECK(answer_next(201).headers.empty());
+  CHECK(respond_to_next(201).headers.empty());
   REQUIRE(sent.size() == 2);
-  CHECK(has(answer_next(200), "Authorization: Bearer T"));
-  answer_next(404);
+  CHECK(has(respond_to_next(200), "Authorization: Bearer T"));
+  respond_to_next(404);
   CHECK(heard == std::vector{201, 200, 404});
   ask(account.send_url);
-  CHECK(has(answer_next(200), "Authorization: Bearer T"));
+  CHECK(has(respond_to_next(200), "Authorization: Bearer T"));
 }
 
 TEST_CASE_FIXTURE(phones, "an expired or refused token is requested again") {
   ask(account.send_url);
-  answer_next(200, token_text);
-  answer_next(401);
+  respond_to_next(200, token_text);
+  respond_to_next(401);
   CHECK(heard == std::vector{0}); // status 0 makes the caller retry
   ask(account.send_url);
-  CHECK(answer_next(200, token_text).url == "https://token/");
-  answer_next(200);
+  CHECK(respond_to_next(200, token_text).url == "https://token/");
+  respond_to_next(200);
   now += 3600 * 1000;
   ask(account.send_url);
-  CHECK(answer_next(200, token_text).url == "https://token/");
+  CHECK(respond_to_next(200, token_text).url == "https://token/");
 }
 
 TEST_CASE_FIXTURE(phones, "if there is no token, all waiting requests fail") {
   ask(account.send_url);
   ask(account.send_url);
-  answer_next(500);
+  respond_to_next(500);
   CHECK(heard == std::vector{0, 0});
   CHECK(sent.empty());
 }
@@ -263,9 +263,9 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(phones, "a callback can send the next request immediately") {
   sender->send({account.send_url, {}, "{}"},
-               [this](const answer&) { ask(account.send_url); });
-  answer_next(500); // the token request fails
-  CHECK(answer_next(200, token_text).url == "https://token/");
+               [this](const response&) { ask(account.send_url); });
+  respond_to_next(500); // the token request fails
+  CHECK(respond_to_next(200, token_text).url == "https://token/");
 }
 
 } // namespace accounts_test

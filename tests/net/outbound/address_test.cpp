@@ -97,12 +97,13 @@ TEST_CASE("no connection is made to a forbidden address, whatever host name "
   for (const auto* url : {"https://127.0.0.1:9/", "https://localhost:9/",
                           "https://[::1]:9/", "http://1.1.1.1/", "file:///x"}) {
     CAPTURE(url);
-    std::promise<answer> got;
-    sender->send({url, {}, "{}"},
-                 [&got](answer answer) { got.set_value(std::move(answer)); });
-    const auto answer = got.get_future().get();
-    CHECK(answer.forbidden);
-    CHECK(answer.status == 0);
+    std::promise<response> got;
+    sender->send({url, {}, "{}"}, [&got](response response) {
+      got.set_value(std::move(response));
+    });
+    const auto response = got.get_future().get();
+    CHECK(response.forbidden);
+    CHECK(response.status == 0);
   }
 }
 

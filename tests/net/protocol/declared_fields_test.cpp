@@ -41,7 +41,7 @@ struct bill {
   }
 };
 
-std::string refusal_of(std::string_view body) {
+std::string rejection_of(std::string_view body) {
   auto in = field_reader::of_body(body);
   order read;
   decode_fields(in, read);
@@ -58,19 +58,19 @@ std::string fields_of(std::string_view target, std::string_view body) {
 }
 
 TEST_CASE("a required string that may be empty must still be present") {
-  CHECK(refusal_of(R"({"note":""})") == "");
-  CHECK(refusal_of("{}") == "`note` is missing");
+  CHECK(rejection_of(R"({"note":""})") == "");
+  CHECK(rejection_of("{}") == "`note` is missing");
 }
 
 TEST_CASE("a number must fit both its schema and its member") {
-  CHECK(refusal_of(R"({"note":"","table":10})") == "`table` must be 1 to 9");
-  CHECK(refusal_of(R"({"note":"","cups":[{"sugar":256}]})")
+  CHECK(rejection_of(R"({"note":"","table":10})") == "`table` must be 1 to 9");
+  CHECK(rejection_of(R"({"note":"","cups":[{"sugar":256}]})")
         == "`sugar` must be 0 to 255");
 }
 
 TEST_CASE("a list of objects is bounded, and refuses unknown fields") {
   const auto with_cups = [](const std::string& cups) {
-    return refusal_of(R"({"note":"","cups":)" + cups + "}");
+    return rejection_of(R"({"note":"","cups":)" + cups + "}");
   };
   CHECK(with_cups("[{},{}]") == "");
   CHECK(with_cups("[]") == "`cups` is empty");

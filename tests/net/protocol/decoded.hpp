@@ -22,7 +22,7 @@ Op good(std::string_view text) {
   return *op;
 }
 
-inline frame::bad_command refused(std::string_view text) {
+inline frame::bad_command rejected(std::string_view text) {
   auto in = decode_frame(text);
   REQUIRE(in.size() == 1);
   auto result = std::get_if<frame::bad_command>(&in.front());
@@ -31,7 +31,7 @@ inline frame::bad_command refused(std::string_view text) {
 }
 
 inline errc bad(std::string_view text) {
-  return refused(text).code;
+  return rejected(text).code;
 }
 
 } // namespace caucus::net::test

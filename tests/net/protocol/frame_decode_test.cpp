@@ -16,7 +16,7 @@ std::uint64_t seed();
 namespace caucus::net::frame_decode_test {
 
 using test::good;
-using test::refused;
+using test::rejected;
 
 namespace {
 
@@ -63,7 +63,7 @@ TEST_CASE("a history page has one direction and a maximum size") {
   CHECK(good<frame::msg_history>(R"({"op":"msg.history","conv":"g:1"})").limit
         == 0);
   CHECK(
-    refused(R"({"op":"msg.history","conv":"g:1","before":9,"after":1})").code
+    rejected(R"({"op":"msg.history","conv":"g:1","before":9,"after":1})").code
     == errc::bad_request);
 }
 
@@ -75,9 +75,9 @@ TEST_CASE("a history request can ask for the newest data") {
   op = good<frame::msg_history>(R"({"op":"msg.history","conv":"g:1"})");
   CHECK_FALSE(op.seen);
   CHECK_FALSE(op.linearizable);
-  CHECK(refused(R"({"op":"msg.history","conv":"g:1","seen":-1})").code
+  CHECK(rejected(R"({"op":"msg.history","conv":"g:1","seen":-1})").code
         == errc::bad_request);
-  CHECK(refused(R"({"op":"msg.history","conv":"g:1","linearizable":1})").code
+  CHECK(rejected(R"({"op":"msg.history","conv":"g:1","linearizable":1})").code
         == errc::bad_request);
 }
 
@@ -117,9 +117,9 @@ TEST_CASE("the small commands are decoded") {
 
 TEST_CASE("sync can continue after a conversation") {
   CHECK(good<frame::sync>(R"({"op":"sync","after":"g:7"})").after == "g:7");
-  CHECK(refused(R"({"op":"sync","after":7})").code == errc::bad_request);
+  CHECK(rejected(R"({"op":"sync","after":7})").code == errc::bad_request);
   const std::string long_one(limits::conv_bytes_max + 1, 'c');
-  CHECK(refused(R"({"op":"sync","after":")" + long_one + "\"}").code
+  CHECK(rejected(R"({"op":"sync","after":")" + long_one + "\"}").code
         == errc::bad_request);
 }
 
@@ -187,18 +187,18 @@ TEST_CASE("a command in an array may nest as deeply as a single one") {
   const auto max = limits::json_depth_max - 1;
   good<frame::sync>(nested(max));
   good<frame::sync>("[" + nested(max) + "]");
-  CHECK(refused(nested(max + 1)).rid == 5U);
-  CHECK(refused(" [" + nested(max + 1) + "]").rid == 5U);
+  CHECK(rejected(nested(max + 1)).rid == 5U);
+  CHECK(rejected(" [" + nested(max + 1) + "]").rid == 5U);
 }
 
 TEST_CASE("text that is not JSON is one invalid command without rid") {
   for (const auto* text :
        {"", "{", "hello", "[", "\xFF", "[]", R"({"op":"sync","rid":1}x)"}) {
-    auto refusal = refused(text);
-    CHECK(refusal.code == errc::bad_request);
-    CHECK_FALSE(refusal.rid);
-    CHECK_FALSE(refusal.text.empty());
-    CHECK(refusal.whole_frame == (std::string_view{text} != "[]"));
+    auto rejection = rejected(text);
+    CHECK(rejection.code == errc::bad_request);
+    CHECK_FALSE(rejection.rid);
+    CHECK_FALSE(rejection.text.empty());
+    CHECK(rejection.whole_frame == (std::string_view{text} != "[]"));
   }
 }
 
@@ -226,7 +226,7 @@ TEST_CASE("half a surrogate pair becomes U+FFFD in texts and is refused in "
              "mentions":["\ud83d"]})",
          R"({"rid":5,"op":"\ud83d"})",
        })
-    CHECK_MESSAGE(refused(text).rid == 5U, text);
+    CHECK_MESSAGE(rejected(text).rid == 5U, text);
 }
 
 TEST_CASE("the size of a body is checked after invalid bytes were replaced") {
@@ -236,7 +236,7 @@ TEST_CASE("the size of a body is checked after invalid bytes were replaced") {
            + std::string(broken, '\xFF') + "\"}}";
   };
   CHECK(good<frame::msg_send>(send(5000)).body.size() == 15008);
-  CHECK(refused(send(6000)).code == errc::too_large);
+  CHECK(rejected(send(6000)).code == errc::too_large);
 }
 
 TEST_CASE("an invalid field is a bad request with the command's rid") {
@@ -266,10 +266,10 @@ TEST_CASE("an invalid field is a bad request with the command's rid") {
          R"({"rid":5,"op":"presence.set","status":"offline"})",
          R"({"rid":5,"op":"presence.set"})",
        }) {
-    auto refusal = refused(text);
-    CHECK_MESSAGE(refusal.code == errc::bad_request, text);
-    CHECK(refusal.rid == 5U);
-    CHECK_FALSE(refusal.text.empty());
+    auto rejection = rejected(text);
+    CHECK_MESSAGE(rejection.code == errc::bad_request, text);
+    CHECK(rejection.rid == 5U);
+    CHECK_FALSE(rejection.text.empty());
   }
 }
 
@@ -287,15 +287,15 @@ TEST_CASE("the text of a bad request names the field and what is wrong") {
      "specify `role`, or a setting such as `title`"},
   };
   for (const auto& [fields, text] : samples)
-    CHECK(refused("{" + std::string{fields} + "}").text == text);
+    CHECK(rejected("{" + std::string{fields} + "}").text == text);
 }
 
 TEST_CASE("a rid that is not a whole number is a bad request without rid") {
   for (const auto* text :
        {R"({"op":"sync","rid":"1"})", R"({"op":"sync","rid":-1})",
         R"({"op":"sync","rid":1.5})"}) {
-    CHECK(refused(text).code == errc::bad_request);
-    CHECK_FALSE(refused(text).rid);
+    CHECK(rejected(text).code == errc::bad_request);
+    CHECK_FALSE(rejected(text).rid);
   }
 }
 
@@ -311,26 +311,26 @@ TEST_CASE("every limit of a command is checked") {
   auto max = repeated("\"u\"", limits::mentions_max);
   CHECK(good<frame::msg_send>(send(cid, body, max)).body.size()
         == body_bytes_max);
-  CHECK(refused(send(cid + "c", "", "")).code == errc::bad_request);
-  CHECK(refused(send("c", body + "b", "")).code == errc::too_large);
-  CHECK(refused(send("c", "", max + ",\"u\"")).code == errc::bad_request);
+  CHECK(rejected(send(cid + "c", "", "")).code == errc::bad_request);
+  CHECK(rejected(send("c", body + "b", "")).code == errc::too_large);
+  CHECK(rejected(send("c", "", max + ",\"u\"")).code == errc::bad_request);
 
   auto members = repeated("\"u\"", limits::people_list_max + 1);
-  CHECK(refused(R"({"op":"conv.create","kind":"group","members":[)" + members
-                + "]}")
+  CHECK(rejected(R"({"op":"conv.create","kind":"group","members":[)" + members
+                 + "]}")
           .code
         == errc::too_many_members);
 
   std::string since;
   for (std::size_t i = 0; i <= limits::since_max; ++i)
     since += (i == 0 ? "\"g:" : ",\"g:") + std::to_string(i) + "\":1";
-  CHECK(refused(R"({"op":"sync","since":{)" + since + "}}").code
+  CHECK(rejected(R"({"op":"sync","since":{)" + since + "}}").code
         == errc::bad_request);
 
   std::string fields;
   for (std::size_t i = 0; i < limits::json_fields_max; ++i)
     fields += ",\"f" + std::to_string(i) + "\":1";
-  const auto crowded = refused(R"({"op":"sync")" + fields + R"(,"rid":5})");
+  const auto crowded = rejected(R"({"op":"sync")" + fields + R"(,"rid":5})");
   CHECK(crowded.code == errc::bad_request);
   CHECK(crowded.rid == 5U);
 }
@@ -362,7 +362,7 @@ TEST_CASE("random changes never crash the decoder") {
 TEST_CASE("a body with a key twice is refused in CBOR too") {
   const auto frame = json_to_cbor(
     R"({"op":"msg.send","conv":"g:1","cid":"c","body":{"a":1,"a":2}})");
-  CHECK(refused(frame).text == "`body` has a duplicate key");
+  CHECK(rejected(frame).text == "`body` has a duplicate key");
 }
 
 } // namespace caucus::net::frame_decode_test

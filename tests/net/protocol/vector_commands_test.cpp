@@ -703,9 +703,9 @@ struct meaning {
     return result;
   }
 
-  json operator()(const frame::bad_command& refused) const {
-    CHECK_FALSE(refused.text.empty());
-    return with_rid({{"error", to_string(refused.code)}}, refused.rid);
+  json operator()(const frame::bad_command& rejected) const {
+    CHECK_FALSE(rejected.text.empty());
+    return with_rid({{"error", to_string(rejected.code)}}, rejected.rid);
   }
 
 private:

@@ -51,11 +51,11 @@ TEST_CASE("a connection can be used for several requests") {
   rig.send_raw("GET /healthz HTTP/1.1\r\nHost: h\r\n\r\n"
                "GET /healthz HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
   auto text = rig.received_raw();
-  std::size_t answers = 0;
+  std::size_t responses = 0;
   for (auto at = text.find("200 OK"); at != std::string::npos;
        at = text.find("200 OK", at + 1))
-    ++answers;
-  CHECK(answers == 5);
+    ++responses;
+  CHECK(responses == 5);
   CHECK(rig.io.counters().http_requests.get() == 5);
   CHECK(rig.gauge.open() == 0);
 }

@@ -27,9 +27,9 @@ function succeeds({ status, body }) {
 }
 
 /// Checks that `hello` rejects this token.
-async function isRefused(node, { token }) {
+async function isRejected(node, { token }) {
   const c = await Client.connect(node);
-  assert.equal(await c.refusal("hello", { token }), "bad_token");
+  assert.equal(await c.rejection("hello", { token }), "bad_token");
   assert.equal((await c.end()).code, 4101);
 }
 
@@ -47,7 +47,7 @@ describe("on one node", () => {
     assert.deepEqual(succeeds(await logout(node, one)), { user: "lea" });
     for (const c of sessions.slice(0, 2)) assert.equal((await c.end()).code, 4101);
     await sessions[2].ask("conv.list");
-    await isRefused(node, one);
+    await isRejected(node, one);
     assert.equal((await refresh(node, one)).status, 401);
     await sessions[2].close();
     await (await Client.open(node, two)).close();
@@ -61,7 +61,7 @@ describe("on one node", () => {
     for (const c of sessions) assert.equal((await c.end()).code, 4101);
     await node.kill();
     await node.up();
-    for (const who of [one, two]) await isRefused(node, who);
+    for (const who of [one, two]) await isRejected(node, who);
     await (await Client.open(node, await node.login("max"))).close();
   });
 
@@ -81,7 +81,7 @@ describe("on one node", () => {
     await c.ask("conv.list");
     const fresh = succeeds(await change(node, old, password, "another horse"));
     assert.equal((await c.end()).code, 4101);
-    await isRefused(node, old);
+    await isRejected(node, old);
     await (await Client.open(node, fresh)).close();
     const stale = await node.post("/api/v1/login", { user: "ole", password });
     assert.equal(stale.status, 401);

@@ -48,7 +48,7 @@ async function assertDead(code, state) {
   const { status, body } = await register("late", code);
   assert.equal(status, 403);
   assert.match(body.detail, new RegExp(state));
-  assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+  assert.equal(await bob.rejection("invite.accept", { code }), "forbidden");
 }
 
 test("a link shows the inviter, and adds a new user to a private group", async () => {
@@ -72,14 +72,14 @@ test("a link shows the inviter, and adds a new user to a private group", async (
   assert.deepEqual(await cyd.ask("invite.accept", { code }), { conv });
   await assertDead(code, "used");
   await root.ask("conv.remove", { conv, members: ["cyd"] });
-  assert.equal(await cyd.refusal("invite.accept", { code }), "forbidden");
+  assert.equal(await cyd.rejection("invite.accept", { code }), "forbidden");
 });
 
 test("neither a wrong code nor a prefix of a valid code finds a link", async () => {
   for (const code of ["0".repeat(16), (await link(root)).slice(0, 15)]) {
     assert.equal((await preview(code)).status, 404);
     assert.equal((await register("late", code)).status, 403);
-    assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+    assert.equal(await bob.rejection("invite.accept", { code }), "forbidden");
   }
 });
 
@@ -97,7 +97,7 @@ test("max_uses holds when users race on two nodes", async () => {
 
 test("a member's link is only for users who have an account", async () => {
   assert.deepEqual([root.session.may_invite, ann.session.may_invite], [true, false]);
-  assert.equal(await ann.refusal("invite.create"), "forbidden");
+  assert.equal(await ann.rejection("invite.create"), "forbidden");
   const conv = await group(ann);
   const code = await link(ann, { conv });
   assert.equal((await preview(code)).may_register, false);
@@ -158,7 +158,7 @@ test("admins list the links of others without their codes, and members only thei
   }
   assert((await root.ask("invite.list")).invites.some(({ id, code }) => id === own.id && !code));
   for (const code of [own.id, own.id.padEnd(own.code.length, "0")]) {
-    assert.equal(await bob.refusal("invite.accept", { code }), "forbidden");
+    assert.equal(await bob.rejection("invite.accept", { code }), "forbidden");
     assert.equal((await register("guesser", code)).status, 403);
   }
   await ann.ask("invite.revoke", { id: own.id });

@@ -70,9 +70,9 @@ after(async () => {
 
 const open = (user, token) => Client.open(node, { user, token });
 
-async function isRefused(token, code = "bad_token") {
+async function isRejected(token, code = "bad_token") {
   const c = await Client.connect(node);
-  assert.equal(await c.refusal("hello", { token }), code);
+  assert.equal(await c.rejection("hello", { token }), code);
   assert.equal((await c.end()).code, 4101);
 }
 
@@ -99,11 +99,11 @@ test("a user of an external issuer can connect; the first time creates the accou
 test("an account can be used only with tokens of the source that created it", async () => {
   const iss = "https://id.example";
   await node.register("carol"); // may be a different person from the JWT issuer's "carol"
-  await isRefused(rs256({ iss, sub: "carol" }));
+  await isRejected(rs256({ iss, sub: "carol" }));
   const carol = await node.login("carol");
   await (await open("carol", carol.token)).close();
   await (await open("dan", rs256({ iss, sub: "dan" }))).close();
-  await isRefused(hs256({ iss: "shop", name: "dan" }));
+  await isRejected(hs256({ iss: "shop", name: "dan" }));
   assert.equal((await node.post("/api/v1/register", { user: "dan", password })).status, 409);
   await (await open("dan", rs256({ iss, sub: "dan" }))).close();
   const metrics = await node.metrics();
@@ -115,7 +115,7 @@ test("if two sources create the same user at once, one of them gets the account"
   for (let i = 0; i < 5; ++i) {
     const user = `race${i}`;
     const c = await Client.connect(node);
-    const [made, refusal] = await Promise.all([
+    const [made, rejection] = await Promise.all([
       node.post("/api/v1/register", { user, password }),
       c.ask("hello", { token: rs256({ iss, sub: user }) }).then(
         () => null,
@@ -123,7 +123,7 @@ test("if two sources create the same user at once, one of them gets the account"
       ),
     ]);
     c.terminate();
-    assert.equal(made.status === 201, refusal === "bad_token", `${made.status} and ${refusal}`);
+    assert.equal(made.status === 201, rejection === "bad_token", `${made.status} and ${rejection}`);
     assert(made.status === 201 || made.status === 409);
   }
 });
@@ -161,16 +161,16 @@ test("tokens with a wrong signature or wrong claims are rejected", async () => {
   const other = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const pem = rsa.publicKey.export({ type: "spki", format: "pem" });
   const now = Math.floor(Date.now() / 1000);
-  await isRefused(rs256({ iss, sub: "rita" }, other));
-  await isRefused(hs256({ iss, sub: "rita" }, pem));
-  await isRefused(hs256({ iss, sub: "rita" }));
-  await isRefused(jwt({ alg: "none" }, { iss, sub: "rita" }, () => Buffer.alloc(0)));
-  await isRefused(rs256({ iss, sub: "rita", aud: "else" }));
-  await isRefused(rs256({ iss: "nobody", sub: "rita" }));
-  await isRefused(rs256({ iss: "caucus", sub: "rita" }));
-  await isRefused(rs256({ iss, sub: "Not A Name" }));
-  await isRefused(rs256({ iss, sub: "rita", nbf: now + 600 }));
-  await isRefused(rs256({ iss, sub: "rita", exp: now - 1 }), "token_expired");
+  await isRejected(rs256({ iss, sub: "rita" }, other));
+  await isRejected(hs256({ iss, sub: "rita" }, pem));
+  await isRejected(hs256({ iss, sub: "rita" }));
+  await isRejected(jwt({ alg: "none" }, { iss, sub: "rita" }, () => Buffer.alloc(0)));
+  await isRejected(rs256({ iss, sub: "rita", aud: "else" }));
+  await isRejected(rs256({ iss: "nobody", sub: "rita" }));
+  await isRejected(rs256({ iss: "caucus", sub: "rita" }));
+  await isRejected(rs256({ iss, sub: "Not A Name" }));
+  await isRejected(rs256({ iss, sub: "rita", nbf: now + 600 }));
+  await isRejected(rs256({ iss, sub: "rita", exp: now - 1 }), "token_expired");
 });
 
 test("external tokens can be revoked, but not exchanged for new ones", async () => {
@@ -187,7 +187,7 @@ test("external tokens can be revoked, but not exchanged for new ones", async () 
   assert.equal(await ask("token", {}), 403);
   assert.equal(await ask("logout", { everywhere: true }), 200);
   assert.equal((await c.end()).code, 4101);
-  await isRefused(token);
+  await isRejected(token);
   await until("one of a later second to be good", async () => {
     const later = await Client.connect(node);
     const good = await later.ask("hello", { token: hs256({ iss: "shop", name: "lou" }) }).then(
@@ -203,7 +203,7 @@ test("SIGHUP loads new keys, and keeps the old ones if the file is invalid", asy
   const iss = "https://id.example";
   const next = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const token = () => rs256({ iss, sub: "nina" }, next, "n");
-  await isRefused(token());
+  await isRejected(token());
   writeFileSync(jwks, "no keys");
   process.kill(node.pid, "SIGHUP");
   await until("the mistake to be said", () => /msg=key_files_kept/.test(node.said));
@@ -212,7 +212,7 @@ test("SIGHUP loads new keys, and keeps the old ones if the file is invalid", asy
   process.kill(node.pid, "SIGHUP");
   await until("the new keys to be said", () => /msg=key_files_reloaded/.test(node.said));
   await (await open("nina", token())).close();
-  await isRefused(rs256({ iss, sub: "rita" }));
+  await isRejected(rs256({ iss, sub: "rita" }));
 });
 
 test("with an external issuer, registration is closed by default", async () => {

@@ -65,7 +65,7 @@ test("while the issuer is down, known keys work and unknown keys get a retryable
   const token = rotate();
   status = 502;
   const client = await Client.connect(node);
-  const [{ text }, ...errors] = await Promise.all([configure(), client.refusal("hello", { token }), statusOf(token)]);
+  const [{ text }, ...errors] = await Promise.all([configure(), client.rejection("hello", { token }), statusOf(token)]);
   assert.match(text, /cannot fetch the keys of id: jwks_url: status 502/);
   assert.deepEqual(errors, ["unavailable", 503]);
   assert.equal(await statusOf(known), 200);

@@ -37,9 +37,9 @@ async function add(node, name, more = {}) {
   return { user: name, token: body.key };
 }
 
-async function isRefused(node, { token }, code = "bad_token") {
+async function isRejected(node, { token }, code = "bad_token") {
   const c = await Client.connect(node);
-  assert.equal(await c.refusal("hello", { token }), code);
+  assert.equal(await c.rejection("hello", { token }), code);
   assert.equal((await c.end()).code, 4101);
 }
 
@@ -93,7 +93,7 @@ describe("an API key on one node", () => {
     assert.equal((await c.end()).code, 4101);
     // Poll, because the timer that closes the connection may fire a few ms before the API key expires.
     await until("the key to expire", () =>
-      isRefused(node, account, "token_expired").then(
+      isRejected(node, account, "token_expired").then(
         () => true,
         () => false,
       ),
@@ -143,14 +143,14 @@ describe("an API key on one node", () => {
     assert.match(again.text, /there is already an API key named shop: rotate or remove it/);
     assert.match((await adminAt(node, "key", "list")).text, /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
     assert.equal((await adminAt(node, "key", "remove", "shop")).code, 0);
-    await isRefused(node, account);
+    await isRejected(node, account);
     const gone = await adminAt(node, "key", "remove", "shop");
     assert.match(gone.text, /there is no such API key/);
     const next = await adminAt(node, "key", "add", "shop");
     assert.equal(next.code, 0, next.text);
     const renewed = { user: "shop", token: next.text.split("\n")[0] };
     const c = await Client.open(node, renewed);
-    await isRefused(node, account);
+    await isRejected(node, account);
     await c.ask("conv.list");
     await c.close();
   });
@@ -182,7 +182,7 @@ describe("in a cluster of three nodes", () => {
       const begin = Date.now();
       for (const session of sessions) assert.equal((await session.end()).code, 4101);
       times.push(Date.now() - begin);
-      for (const node of nodes) await isRefused(node, account);
+      for (const node of nodes) await isRejected(node, account);
       await staying.ask("conv.list");
       await staying.close();
     }
@@ -197,7 +197,7 @@ describe("in a cluster of three nodes", () => {
       const sessions = await Promise.all(cluster.nodes.map(node => Client.open(node, who)));
       assert.equal((await logout(cluster.nodes[i], who)).status, 200);
       for (const c of sessions) assert.equal((await c.end()).code, 4101);
-      for (const node of cluster.nodes) await isRefused(node, who);
+      for (const node of cluster.nodes) await isRejected(node, who);
     }
   });
 

@@ -32,8 +32,8 @@ async function getToken(node, path, [address, agent], { token, ...fields }) {
 
 const list = async (node, { token }) => (await backEnd(node, token)("GET", "logins")).logins;
 const end = (node, { token }, id) => backEnd(node, token)("DELETE", `logins/${id}`);
-const isRefused = async (node, { token }) =>
-  assert.equal(await (await Client.connect(node)).refusal("hello", { token }), "bad_token");
+const isRejected = async (node, { token }) =>
+  assert.equal(await (await Client.connect(node)).rejection("hello", { token }), "bad_token");
 
 test("a session survives token renewal, and is revoked on all nodes with its tokens and push subscriptions", async () => {
   await nodes[0].register("ann");
@@ -71,10 +71,10 @@ test("a session survives token renewal, and is revoked on all nodes with its tok
   await end(nodes[0], own, logins[0].id);
   for (const session of sessions) assert.equal((await session.end()).code, 4101);
   for (const who of [stolen, refreshed]) {
-    for (const node of nodes) await isRefused(node, who);
+    for (const node of nodes) await isRejected(node, who);
     assert.equal((await call(nodes[1], who.token, "POST", "token", {})).status, 401);
   }
-  assert.equal(await staying.refusal("push.test", { device: "phone" }), "bad_request");
+  assert.equal(await staying.rejection("push.test", { device: "phone" }), "bad_request");
   assert.deepEqual(await list(nodes[2], own), [logins[1]]);
 
   // Start a new session after the revocation above. A second revocation must close its connections,
@@ -98,7 +98,7 @@ test("a token without a session gets a session record on demand, and a logout re
   const refreshed = await backEnd(nodes[2], old.token)("POST", "token", {});
   assert.equal((await list(nodes[0], refreshed)).length, 1);
   await backEnd(nodes[0], refreshed.token)("POST", "logout", {});
-  for (const who of [old, refreshed]) await isRefused(nodes[1], who);
+  for (const who of [old, refreshed]) await isRejected(nodes[1], who);
 });
 
 test("tokens issued by a backend are not sessions", async () => {

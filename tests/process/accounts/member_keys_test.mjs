@@ -63,7 +63,7 @@ async function compareCommands(kind, index) {
     const [result, expected] = await Promise.all([run(bot), isForbidden ? { error: "forbidden" } : run(user)]);
     assert.equal(result.error, expected.error, name);
     assert(!JSON.stringify(result).includes(SECRET), name);
-    assert.equal(await bot.refusal(op, { ...fields(scene), as: "ann" }), "forbidden", name);
+    assert.equal(await bot.rejection(op, { ...fields(scene), as: "ann" }), "forbidden", name);
   }
   assert.equal(await addressOf(node, bot.token, scene.file), undefined);
   await assert.rejects(upload(node, bot.token, "x", { conv: scene.conv }));
@@ -149,9 +149,9 @@ test("a bot cannot approve its own request, even as a group admin", async () => 
     ["conv.add", { conv, members: ["cat"] }],
     ["conv.update", { conv, open: true }],
   ])
-    assert.equal(await bot.refusal(op, fields), "forbidden", op);
+    assert.equal(await bot.rejection(op, fields), "forbidden", op);
   assert.equal(
-    await bot.refusal("msg.send", { ...request, decided: { by: "ann", action: "yes", ts: 1 } }),
+    await bot.rejection("msg.send", { ...request, decided: { by: "ann", action: "yes", ts: 1 } }),
     "bad_request",
   );
 });
@@ -188,7 +188,7 @@ test("an account never changes between a bot, a privileged key and a human", asy
   const user = "was-member";
   assert.equal((await node.post("/api/v1/register", { user, password })).status, 409);
   for (const [op, fields] of [["user.token"], ["user.reset"], ["user.put", { role: "admin" }], ["user.put", forgetful]])
-    assert.equal(await shop.refusal(op, { ...fields, user }), "forbidden", op);
+    assert.equal(await shop.rejection(op, { ...fields, user }), "forbidden", op);
   await connectKey(user);
 });
 
@@ -205,7 +205,7 @@ test("rotation keeps the role, and revocation covers what the bot created", asyn
   const { code } = await bot.ask("invite.create", { conv });
   await operate("POST", "admin/keys/stolen/revoke");
   assert.equal((await bot.end()).code, 4101);
-  assert.equal(await ann.refusal("invite.accept", { code }), "forbidden");
+  assert.equal(await ann.rejection("invite.accept", { code }), "forbidden");
 });
 
 test("an error about a conversation id names the prefix `a:`", async () => {

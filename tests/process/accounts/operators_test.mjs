@@ -63,7 +63,7 @@ test("a demotion or a logout holds from the next request on", async () => {
     await root.ask(op, { user: second.user, ...fields });
     assert.equal(await statusAt(second, "admin/keys"), status);
     if (status === 401) assert.equal((await second.end()).code, 4101);
-    else assert.equal(await second.refusal("user.logout", { user: "root" }), "forbidden");
+    else assert.equal(await second.rejection("user.logout", { user: "root" }), "forbidden");
   }
 });
 
@@ -83,19 +83,19 @@ test("no admin or API key can become, take over or lock out an operator", async 
       ["user.logout"],
     ])
       assert.equal(
-        await sender.refusal(op, { user: "root", as, ...fields }),
+        await sender.rejection(op, { user: "root", as, ...fields }),
         "forbidden",
         JSON.stringify([sender.user, op, fields]),
       );
   for (const change of [{ operator: false }, { role: "member" }, { disabled: true }])
-    assert.equal(await root.refusal("user.put", { user: "root", ...change }), "forbidden");
+    assert.equal(await root.rejection("user.put", { user: "root", ...change }), "forbidden");
 });
 
 test("neither an operator's password nor the role can come from an API key", async () => {
   const key = await newKey("importer");
   await key.ask("user.put", { user: "imported", password_hash, role: "admin" });
   for (const user of ["imported", "nobody", "shop"])
-    assert.equal(await root.refusal("user.put", { user, operator: true }), "forbidden");
+    assert.equal(await root.rejection("user.put", { user, operator: true }), "forbidden");
   const { body } = await use(await root.ask("user.reset", { user: "imported" }));
   await root.ask("user.put", { user: "imported", operator: true });
   await backEnd(node, root.token)("POST", "admin/keys/importer/revoke");
@@ -111,14 +111,14 @@ test("a reset link works once, logs out everywhere, and shows who created it", a
   assert.equal(Math.round((link.expires - Date.now()) / 3_600_000), 24);
   assert.deepEqual((await check(link)).body, { user, by: admin.user });
   assert.equal((await use(link, "short")).status, 400);
-  const answers = await Promise.all([use(link), use(link), use(link)]);
-  assert.deepEqual(answers.map(({ status }) => status).toSorted(), [200, 403, 403]);
+  const responses = await Promise.all([use(link), use(link), use(link)]);
+  assert.deepEqual(responses.map(({ status }) => status).toSorted(), [200, 403, 403]);
   assert.match((await check(link)).body.detail, /has been used/);
 
   assert.equal((await person.end()).code, 4101);
-  const refusal = (await call(node, person.token, "GET", "sync")).body;
+  const rejection = (await call(node, person.token, "GET", "sync")).body;
   assert.deepEqual(
-    [refusal.code, refusal.reason, refusal.detail],
+    [rejection.code, rejection.reason, rejection.detail],
     ["bad_token", "password_reset", `Your password was reset with a link from ${admin.user}.`],
   );
   assert.equal((await node.post("/api/v1/login", { user, password })).status, 401);
@@ -150,15 +150,15 @@ test("a link stops working when its creator loses permission, or the account cha
 });
 
 test("a token alone cannot replace its own password", async () => {
-  assert.equal(await root.refusal("user.reset", { user: root.user }), "forbidden");
+  assert.equal(await root.rejection("user.reset", { user: root.user }), "forbidden");
 });
 
 test("an admin cannot reset another admin, not even after demoting them", async () => {
   const admin = await newPerson({ role: "admin" });
   const { user } = await newPerson({ role: "admin" });
-  assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+  assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
   await admin.ask("user.put", { user, role: "member" });
-  assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+  assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
   assert.equal((await use(await root.ask("user.reset", { user }))).status, 200);
 });
 
@@ -168,7 +168,7 @@ test("after an admin's reset, a promotion needs an operator's reset", async () =
   const stolen = await backEnd(node, body.token)("POST", "password", { password, new_password: "covers the tracks" });
   for (const rights of [{ role: "admin" }, { operator: true }])
     for (const sender of [root, admin])
-      assert.equal(await sender.refusal("user.put", { user, ...rights }), "forbidden");
+      assert.equal(await sender.rejection("user.put", { user, ...rights }), "forbidden");
   await use(await root.ask("user.reset", { user }));
   await root.ask("user.put", { user, operator: true });
   assert.equal(await statusAt(stolen, "admin/keys"), 401);
@@ -203,7 +203,7 @@ test("only an operator's link opens an account without a login method", async ()
   const [admin, user] = [await newPerson({ role: "admin" }), "unclaimed"];
   for (const fields of [{}, { password_hash: "" }]) {
     await shop.ask("user.put", { user, ...fields });
-    assert.equal(await admin.refusal("user.reset", { user }), "forbidden");
+    assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
     const { session } = await connect((await use(await root.ask("user.reset", { user }))).body);
     assert.equal("password_reset" in session, "password_hash" in fields);
     assert.equal((await root.ask("user.info", { user })).claimed, true);
@@ -220,8 +220,8 @@ test("a link for an unclaimed account stops working once the account is claimed"
 test("an account with another kind of login gets no link", async () => {
   await shop.ask("user.put", { user: "customer" });
   await shop.ask("user.token", { user: "customer" });
-  for (const user of ["customer", "shop"]) assert.equal(await root.refusal("user.reset", { user }), "forbidden");
-  assert.equal(await root.refusal("user.logout", { user: "shop" }), "forbidden");
+  for (const user of ["customer", "shop"]) assert.equal(await root.rejection("user.reset", { user }), "forbidden");
+  assert.equal(await root.rejection("user.logout", { user: "shop" }), "forbidden");
 });
 
 test("the links of a stolen API key stop working with it, and revoking clears the passwords that they set", async () => {

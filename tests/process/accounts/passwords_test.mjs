@@ -103,14 +103,14 @@ test("wrong passwords throttle the IP address, not the user", async () => {
   for (let i = 0; i < 5; ++i) assert.deepEqual(await guess(), [401, "bad_credentials", null]);
   // The first lockout lasts one second, which a stalled machine may miss. Each later lockout is longer.
   const [status, code, wait] = await until("a refusal", async () => {
-    const answer = await guess();
-    return answer[0] !== 401 && answer;
+    const response = await guess();
+    return response[0] !== 401 && response;
   });
   assert.deepEqual([status, code], [429, "rate_limited"]);
   assert(Number(wait) >= 1);
   const socket = knock("dora", password, "127.0.0.3");
-  const [answer] = await once(socket, "data");
-  assert.match(String(answer), /^HTTP\/1.1 200 /);
+  const [response] = await once(socket, "data");
+  assert.match(String(response), /^HTTP\/1.1 200 /);
   socket.destroy();
   await until(
     "the pause to be over",

@@ -93,7 +93,7 @@ async function addFiles() {
     const id = await uploadWord(accounts[i], word(list, "file"), conv);
     await client.send(conv, "a file", { files: [{ id }] });
   }
-  await ann.refusal("file.begin", { conv: "a:none", size: 1, name: word(erased, "refused") });
+  await ann.rejection("file.begin", { conv: "a:none", size: 1, name: word(erased, "refused") });
   await uploadWord(accounts[0], word(erased, "unsent"), group);
   await cat.ask("profile.set", { avatar: await uploadWord(accounts[2], word(erased, "avatar")) });
 }
@@ -140,9 +140,9 @@ test("a user who deletes their account gets the response, and the id stays reser
     ["register", 409],
   ])
     assert.equal((await call(node, "", "POST", path, { user: "cat", password })).status, status);
-  assert.equal(await shop.refusal("user.put", { user: "cat", disabled: false }), "conflict");
-  assert.equal(await shop.refusal("user.token", { user: "cat" }), "forbidden");
-  assert.equal(await shop.refusal("conv.add", { conv: "a:left", members: ["cat"] }), "user_not_found");
+  assert.equal(await shop.rejection("user.put", { user: "cat", disabled: false }), "conflict");
+  assert.equal(await shop.rejection("user.token", { user: "cat" }), "forbidden");
+  assert.equal(await shop.rejection("conv.add", { conv: "a:left", members: ["cat"] }), "user_not_found");
   await assert.rejects(shop.send(group, "boo", { from: "cat" }), { code: "forbidden" });
 });
 

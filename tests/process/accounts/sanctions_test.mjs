@@ -120,11 +120,11 @@ async function beginUpload(token) {
   return reply.headers.get("location").split("/").at(-1);
 }
 
-async function checkAllRefuse(user, token, upload) {
+async function checkAllReject(user, token, upload) {
   const values = { user, conv: `d:${user}:${user}`, id: upload, period: "day" };
   const operations = readOperations();
   assert(operations.length > 30);
-  const answered = [];
+  const responded = [];
   for (const [method, path] of operations) {
     const reply = await fetch(
       node.http + path.replace("logins/{id}", "logins/others").replace(/{(\w+)}/g, (_, name) => values[name] ?? "1"),
@@ -141,9 +141,9 @@ async function checkAllRefuse(user, token, upload) {
       },
     );
     const text = await reply.text();
-    if (![401, 403].includes(reply.status)) answered.push(`${method} ${path}: ${text}`);
+    if (![401, 403].includes(reply.status)) responded.push(`${method} ${path}: ${text}`);
   }
-  assert.equal(answered.length, 0, `${user}: ${answered.join("\n")}`);
+  assert.equal(responded.length, 0, `${user}: ${responded.join("\n")}`);
 }
 
 for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
@@ -160,7 +160,7 @@ for (const [row, [sanction, staysOut, impose]] of sanctions.entries())
         assert.equal((await session.end()).code, 4101, user);
         await assert.rejects(Client.open(node, { user, token }), /hello/);
         assert(!(await works(token)), user);
-        if (upload) await checkAllRefuse(user, token, upload);
+        if (upload) await checkAllReject(user, token, upload);
         assert(!(await works(jwt(user, Date.now() / 1000 + 11 * 86400))), user);
         if (!staysOut) return assert(await works(await getToken(user)), user);
         // An SSO identity with the same name is a different user, and gets a separate account.

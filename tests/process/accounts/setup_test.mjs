@@ -74,11 +74,11 @@ test("only one of many concurrent setups on two nodes gets an account", async t 
   await cluster.balanced();
   const { nodes } = cluster;
   const codes = await Promise.all(nodes.map(setupCode));
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     ["ann", "ann", "bob", "bob", "cat", "dan"].map((user, i) => register(nodes[i % 2], user, codes[i % 2])),
   );
-  assert.deepEqual(answers.map(({ status }) => status).toSorted(), [201, 403, 403, 403, 403, 403]);
-  const { user, token } = await nodes[1].login(answers.find(({ body }) => body.user).body.user);
+  assert.deepEqual(responses.map(({ status }) => status).toSorted(), [201, 403, 403, 403, 403, 403]);
+  const { user, token } = await nodes[1].login(responses.find(({ body }) => body.user).body.user);
   const { users } = (await call(nodes[1], token, "GET", "users")).body;
   assert.deepEqual(
     users.map(row => [row.user, row.operator]),

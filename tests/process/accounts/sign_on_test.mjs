@@ -21,10 +21,10 @@ async function start(t, options, ...imported) {
   for (const user of imported) await shop.ask("user.put", { user, origin: "slack:1" });
   /// Attempts an SSO login. `wanted` is the expected user id, or a pattern for the rejection reason.
   async function expect(wanted, claims, fields) {
-    const answer = await signOn(node, claims, fields);
-    if (typeof wanted === "string") assert.equal(answer.user, wanted, answer.detail);
-    else assert.match(answer.detail ?? `got in as ${answer.user}`, wanted);
-    return answer;
+    const response = await signOn(node, claims, fields);
+    if (typeof wanted === "string") assert.equal(response.user, wanted, response.detail);
+    else assert.match(response.detail ?? `got in as ${response.user}`, wanted);
+    return response;
   }
   return { node, shop, expect };
 }

@@ -72,7 +72,7 @@ describe("account linking", () => {
     const web = await viaSso("ann", "id-ann");
     const app = await viaJwt("ann", "id-ann");
     await rejectsToken(jwt("ann"));
-    assert.equal(await app.refusal("token.renew", { token: jwt("id-bob") }), "forbidden");
+    assert.equal(await app.rejection("token.renew", { token: jwt("id-bob") }), "forbidden");
     const [first, second] = [jwt("id-ann"), jwt("id-ann")];
     await app.ask("token.renew", { token: first });
     assert.equal((await call(node, first, "POST", "token", {})).status, 403);

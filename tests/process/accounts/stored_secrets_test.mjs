@@ -79,7 +79,7 @@ test("the ids in the database do not work as credentials", async () => {
   for (const length of [0, 32]) assert.equal(await post(`/hooks/${hook.id.padEnd(length, "a")}`), 404);
   for (const code of [invite.id, invite.id.padEnd(20, "a")]) {
     assert.equal(await register("eve", { invite: code }), 403);
-    assert.equal(await root.refusal("invite.accept", { code }), "forbidden");
+    assert.equal(await root.rejection("invite.accept", { code }), "forbidden");
   }
 });
 

@@ -154,17 +154,17 @@ describe("on one node", () => {
     await node.kill();
     await node.up();
     const login = (user, secret) => node.post("/api/v1/login", { user, password: secret });
-    const refused = await login("dan", password);
-    assert.equal(refused.status, 401);
-    assert.deepEqual(refused, await login("nobody", password));
+    const rejected = await login("dan", password);
+    assert.equal(rejected.status, 401);
+    assert.deepEqual(rejected, await login("nobody", password));
     const again = await Client.connect(node);
-    assert.equal(await again.refusal("hello", { token: account.token }), "bad_token");
+    assert.equal(await again.rejection("hello", { token: account.token }), "bad_token");
     assert.equal((await shop.call("POST", "users/dan/token", {})).status, 403);
     await shop.put("dan", { disabled: false });
     const fresh = await node.login("dan");
     await (await Client.open(node, fresh)).close();
     const old = await Client.connect(node);
-    assert.equal(await old.refusal("hello", { token: account.token }), "bad_token");
+    assert.equal(await old.rejection("hello", { token: account.token }), "bad_token");
   });
 
   test("a deleted conversation is gone for its members, also after a crash", async () => {
@@ -177,8 +177,8 @@ describe("on one node", () => {
     await node.kill();
     await node.up();
     const back = await Client.open(node, await shop.token(mail));
-    assert.equal(await back.refusal("conv.info", { conv }), "conv_not_found");
-    assert.equal(await back.refusal("msg.history", { conv }), "conv_not_found");
+    assert.equal(await back.rejection("conv.info", { conv }), "conv_not_found");
+    assert.equal(await back.rejection("msg.history", { conv }), "conv_not_found");
     await until("the list without it", async () => {
       const { conversations } = await back.ask("conv.list");
       return !conversations.some(row => row.conv === conv);
@@ -289,7 +289,7 @@ describe("on three nodes", () => {
       await until(
         "no such conversation",
         async () => {
-          const code = await c.refusal("conv.info", { conv });
+          const code = await c.rejection("conv.info", { conv });
           assert(["conv_not_found", "unavailable", "timeout"].includes(code), code);
           return code === "conv_not_found";
         },

@@ -46,7 +46,7 @@ async function ask(method, path, body, headers) {
 }
 
 /// Sends a request that should be rejected, and returns the HTTP status and error code.
-async function refusal(method, path, body, headers) {
+async function rejection(method, path, body, headers) {
   const { status, body: problem } = await call(shop, method, `/api/v1/${path}`, body, headers);
   assert(status >= 400, `${method} ${path} was accepted`);
   assert.equal(problem.status, status);
@@ -85,8 +85,8 @@ describe("users", () => {
       assert.equal((await ask("GET", userPath(user))).user, user);
     }
     for (const bad of ["a%2Fb", "a%20b", "%C3%A9", "%00", "x".repeat(65)])
-      assert.equal(await refusal("PUT", `users/${bad}`), "400 bad_request", bad);
-    assert.equal(await refusal("GET", "users/nobody"), "404 user_not_found");
+      assert.equal(await rejection("PUT", `users/${bad}`), "400 bad_request", bad);
+    assert.equal(await rejection("GET", "users/nobody"), "404 user_not_found");
   });
 
   test("are listed in pages", async () => {
@@ -112,7 +112,7 @@ describe("users", () => {
     await client.end();
     assert.equal((await call(account.token, "GET", "/api/v1/sync")).status, 401);
     await ask("PUT", userPath(eva), { disabled: false });
-    assert.equal(await refusal("POST", "users/nobody/token"), "404 user_not_found");
+    assert.equal(await rejection("POST", "users/nobody/token"), "404 user_not_found");
   });
 
   test("keep the password that they had in another system", async () => {
@@ -122,7 +122,7 @@ describe("users", () => {
     assert.equal((await login("password")).status, 200);
     assert.equal((await login("passwort")).status, 401);
     assert.equal(
-      await refusal("PUT", "users/mia", { password_hash: password_hash.replace("m=256", "m=4000000") }),
+      await rejection("PUT", "users/mia", { password_hash: password_hash.replace("m=256", "m=4000000") }),
       "400 bad_request",
     );
   });
@@ -130,7 +130,7 @@ describe("users", () => {
   test("get their name back from a squatter", async () => {
     const [stranger] = await node.accounts("vip");
     const client = await Client.open(node, stranger);
-    assert.equal(await refusal("POST", "users/vip/token"), "403 forbidden");
+    assert.equal(await rejection("POST", "users/vip/token"), "403 forbidden");
     await ask("PUT", "users/vip", { password_hash: "" });
     await client.end();
     assert.equal((await call(stranger.token, "GET", "/api/v1/sync")).status, 401);
@@ -145,10 +145,10 @@ describe("users", () => {
 });
 
 test("a request with an empty on-behalf-of user does not run as the service", async () => {
-  assert.equal(await refusal("GET", "sync?as="), "400 bad_request");
-  assert.equal(await refusal("GET", "sync", undefined, { "caucus-user": "" }), "400 bad_request");
+  assert.equal(await rejection("GET", "sync?as="), "400 bad_request");
+  assert.equal(await rejection("GET", "sync", undefined, { "caucus-user": "" }), "400 bad_request");
   assert.equal(
-    await refusal("POST", "commands", { op: "conv.list", as: null }, { "caucus-user": "bob" }),
+    await rejection("POST", "commands", { op: "conv.list", as: null }, { "caucus-user": "bob" }),
     "400 bad_request",
   );
 });
@@ -168,8 +168,8 @@ describe("conversations", () => {
     assert.deepEqual(await ask("PUT", convPath(order), fields), { conv: order, created: false });
     const { head, members, title, data } = await ask("GET", convPath(order));
     assert.deepEqual({ head, members, title, data }, { head: 0, members: 2, title: "Order", data: { order: 1234 } });
-    assert.equal(await refusal("PUT", convPath(order), { data: [] }), "400 bad_request");
-    assert.equal(await refusal("PUT", convPath(order), { data: { x: "x".repeat(4096) } }), "413 too_large");
+    assert.equal(await rejection("PUT", convPath(order), { data: [] }), "400 bad_request");
+    assert.equal(await rejection("PUT", convPath(order), { data: { x: "x".repeat(4096) } }), "413 too_large");
   });
 
   test("get and lose members", async () => {
@@ -180,7 +180,7 @@ describe("conversations", () => {
     assert.equal((await ask("GET", convPath(order))).members, 3);
     assert.equal((await ask("DELETE", carl)).changed, true);
     assert.equal((await ask("GET", convPath(order))).members, 2);
-    assert.equal(await refusal("PUT", `${convPath(order)}/members/nobody`), "404 user_not_found");
+    assert.equal(await rejection("PUT", `${convPath(order)}/members/nobody`), "404 user_not_found");
   });
 
   test("get messages from the backend, and from users for whom it acts", async () => {
@@ -196,7 +196,7 @@ describe("conversations", () => {
     );
     await bob.event("the message", ({ ev, cid }) => ev === "message" && cid === "c1");
     for (const nobody of ["a b", ""])
-      assert.equal(await refusal("POST", path, message, { "caucus-user": nobody }), "400 bad_request", nobody);
+      assert.equal(await rejection("POST", path, message, { "caucus-user": nobody }), "400 bad_request", nobody);
   });
 
   test("can be put again if they are deleted meanwhile", async () => {
@@ -214,7 +214,7 @@ describe("conversations", () => {
   test("are deleted", async () => {
     await ask("PUT", convPath("a:short"), { members: ["bob"] });
     for (const _ of ["first try", "retry"]) assert.deepEqual(await ask("DELETE", convPath("a:short")), {});
-    assert.equal(await refusal("GET", convPath("a:short")), "404 conv_not_found");
+    assert.equal(await rejection("GET", convPath("a:short")), "404 conv_not_found");
   });
 });
 
@@ -227,9 +227,9 @@ describe("many commands in one request", () => {
         ? { op: "msg.send", conv: order, cid: `many-${i}`, body: { i }, rid: 7 }
         : { op: "msg.history", conv: order, limit: 1 },
     );
-    const answers = await commands(list);
-    assert.equal(answers.length, 64);
-    const seqs = answers
+    const responses = await commands(list);
+    assert.equal(responses.length, 64);
+    const seqs = responses
       .filter((_, i) => i % 2 === 0)
       .map(({ re, ok }) => {
         assert.equal(re, 7);
@@ -239,7 +239,7 @@ describe("many commands in one request", () => {
       seqs,
       seqs.map((_, i) => seqs[0] + i),
     );
-    for (const { re, ok } of answers.filter((_, i) => i % 2 === 1)) {
+    for (const { re, ok } of responses.filter((_, i) => i % 2 === 1)) {
       assert.equal(re, undefined);
       assert.equal(ok.messages.length, 1);
     }
@@ -261,21 +261,21 @@ describe("many commands in one request", () => {
       ]),
     });
     assert.equal(reply.status, 200);
-    const answers = await reply.json();
+    const responses = await reply.json();
     assert.deepEqual(
-      answers.map(({ ok, err }) => (ok ? "ok" : err.code)),
+      responses.map(({ ok, err }) => (ok ? "ok" : err.code)),
       ["bad_request", "ok", "unknown_op", "bad_request", "bad_request", "conv_not_found"],
     );
     assert.deepEqual(
-      answers.map(({ re }) => re),
+      responses.map(({ re }) => re),
       [undefined, undefined, 1, undefined, undefined, 2],
     );
   });
 
   test("may be a single one, with its status", async () => {
-    const answer = await commands({ op: "conv.info", conv: order, rid: 3 });
-    assert.equal(answer.re, 3);
-    assert.equal(answer.ok.conv, order);
+    const response = await commands({ op: "conv.info", conv: order, rid: 3 });
+    assert.equal(response.re, 3);
+    assert.equal(response.ok.conv, order);
     const { status, body } = await call(shop, "POST", "/api/v1/commands", {
       op: "conv.info",
       conv: "g:nothing",
@@ -290,7 +290,7 @@ describe("many commands in one request", () => {
   test("are rejected as a whole if the request is wrong", async () => {
     const one = { op: "conv.list" };
     for (const body of [[], "x", 7, Array(65).fill(one)])
-      assert.equal(await refusal("POST", "commands", body), "400 bad_request");
+      assert.equal(await rejection("POST", "commands", body), "400 bad_request");
     assert.equal((await call("x", "POST", "/api/v1/commands", [one])).status, 401);
     assert.equal((await call(shop, "GET", "/api/v1/commands")).status, 405);
   });
@@ -335,7 +335,7 @@ describe("the event feed", () => {
   });
 
   test("rejects a malformed cursor", async () => {
-    assert.equal(await refusal("GET", "events?after=nonsense"), "400 bad_request");
+    assert.equal(await rejection("GET", "events?after=nonsense"), "400 bad_request");
   });
 });
 

@@ -15,7 +15,7 @@ import { until } from "../lib/wait.mjs";
 import { WebhookReceiver } from "../lib/webhook.mjs";
 
 const allow = { action: "allow" };
-const refuse = { action: "refuse", reason: "No phone numbers." };
+const reject = { action: "refuse", reason: "No phone numbers." };
 const replace = text => ({ action: "replace", body: { text } });
 
 let node, key, accounts, shop, ann, bob, receiver;
@@ -58,7 +58,7 @@ test("a moderation webhook receives text reactions, titles, topics and group dat
   const { seq } = await shop.send(conv, "hi");
   const text = "call 555";
   for (const [verdict, expected] of [
-    [refuse, "refused"],
+    [reject, "refused"],
     [replace("***"), "refused"],
     [allow, "ok"],
   ]) {
@@ -68,7 +68,7 @@ test("a moderation webhook receives text reactions, titles, topics and group dat
       assert.equal(await outcomeOf(ann.ask("conv.update", { conv, ...fields })), expected);
     assert.equal(JSON.stringify(await bob.ask("msg.history", { conv })).includes(text), expected === "ok");
   }
-  receiver.decide = () => refuse;
+  receiver.decide = () => reject;
   await ann.ask("msg.react", { conv, seq, reaction: "👍" });
   await ann.ask("msg.react", { conv, seq, reaction: text, on: false });
 });
@@ -76,7 +76,7 @@ test("a moderation webhook receives text reactions, titles, topics and group dat
 test("a moderation webhook allows, rejects or replaces sends and edits", async () => {
   const conv = await makeGroup("verdicts");
   const asked = [];
-  const verdicts = [allow, refuse, replace("***"), refuse, replace("edited")];
+  const verdicts = [allow, reject, replace("***"), reject, replace("edited")];
   receiver.decide = request => verdicts[asked.push(request) - 1];
   const { seq, checked } = await ann.send(conv, "harmless-text");
   assert.equal(checked, true);
@@ -100,7 +100,7 @@ test("a moderation webhook allows, rejects or replaces sends and edits", async (
 
 test("a moderation webhook receives the name under which an incoming webhook posts", async () => {
   const { path } = await shop.ask("hook.create", { conv: await makeGroup("hooks"), name: "CI" });
-  receiver.decide = ({ hook }) => (hook === "Call 555" ? refuse : allow);
+  receiver.decide = ({ hook }) => (hook === "Call 555" ? reject : allow);
   const statusOf = async username =>
     (await fetch(node.http + path, { method: "POST", body: JSON.stringify({ text: "hi", username }) })).status;
   assert.deepEqual([await statusOf("Call 555"), await statusOf("Builds")], [403, 200]);
@@ -114,18 +114,18 @@ test("a moderation webhook receives the names of files, but not those of other c
     })),
   );
   const asked = [];
-  receiver.decide = request => asked.push(request) && refuse;
+  receiver.decide = request => asked.push(request) && reject;
   assert.equal(await outcomeOf(ann.send(convs[0], "hi", { files })), "refused");
   assert.deepEqual(asked[0].files, [{ ...files[0], name: "Call 555", type: "text/plain", size: 3 }, files[1]]);
 });
 
 test("the retry of a stored message gets the original response", async () => {
   const conv = await makeGroup("retries");
-  const answers = [];
-  for (const verdict of [replace("first"), replace("second"), refuse, allow]) {
+  const responses = [];
+  for (const verdict of [replace("first"), replace("second"), reject, allow]) {
     receiver.decide = () => verdict;
-    answers.push(await ann.send(conv, "one", { cid: "c" }));
-    assert.deepEqual(answers.at(-1), answers[0]);
+    responses.push(await ann.send(conv, "one", { cid: "c" }));
+    assert.deepEqual(responses.at(-1), responses[0]);
   }
   assert.equal(await outcomeOf(ann.send(conv, "first", { cid: "c" })), "conflict");
   assert.deepEqual(await textsOf(conv), ["first"]);
@@ -137,7 +137,7 @@ test("a slow moderation webhook keeps the sender's order, and delays nobody else
   const held = new Promise(resolve => {
     release = resolve;
   });
-  receiver.decide = ({ body: { text } }) => (text === "0" ? held : text % 2 ? refuse : allow);
+  receiver.decide = ({ body: { text } }) => (text === "0" ? held : text % 2 ? reject : allow);
   const texts = Array.from({ length: 30 }, (_, i) => String(i));
   const outcomes = Promise.all(texts.map(text => outcomeOf(ann.send(conv, text))));
   assert.equal((await ann.send(plain, "1")).checked, undefined);
@@ -156,7 +156,7 @@ test("only a service bypasses the moderation webhook", async () => {
   const { path } = await ann.ask("hook.create", { conv, name: "alerts" });
   const { seq } = await ann.send(conv, "a", { stream: true });
   await shop.ask("conv.put", { conv, check: "rules" });
-  receiver.decide = () => refuse;
+  receiver.decide = () => reject;
   await shop.send(conv, "own");
   assert.deepEqual(
     await Promise.all(
@@ -199,7 +199,7 @@ test("a moderation webhook survives a restart, and is listed without its secret"
   await node.kill();
   await node.up();
   ann = await Client.open(node, accounts[0]);
-  receiver.decide = () => refuse;
+  receiver.decide = () => reject;
   await assert.rejects(ann.send("a:order", "x"), /No phone numbers/);
   assert.deepEqual((await backEnd(node, key)("GET", "webhooks")).webhooks, [
     {

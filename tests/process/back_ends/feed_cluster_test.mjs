@@ -82,7 +82,7 @@ test("no event is lost through kill -9 of each node", async t => {
   receiver.secret = made.body.webhooks[0].secret;
   // The receiver fails during every other second. Failing every other request instead would stall
   // delivery with retry backoff.
-  receiver.answer = () => (Date.now() % 2000 < 1000 ? 500 : 204);
+  receiver.respond = () => (Date.now() % 2000 < 1000 ? 500 : 204);
   const reader = new FeedReader(() => cluster.alive, key, begin.next);
   const traffic = await Traffic.begin(cluster, { pause: 50 });
   try {
@@ -93,7 +93,7 @@ test("no event is lost through kill -9 of each node", async t => {
     const wanted = heads(traffic.history);
     assert(wanted.size > 0);
     assert(receiver.requests.some(({ status }) => status === 500));
-    receiver.answer = () => 204;
+    receiver.respond = () => 204;
     await readToEnd("feed", reader.events, wanted);
     await readToEnd("webhook", receiver.events, wanted);
     await reader.stop();
@@ -140,7 +140,7 @@ test("all nodes call the moderation webhook, also after the controller has died"
   await shop.ask("user.put", { user: "buyer" });
   const convs = Array.from({ length: 12 }, (_, i) => `a:order-${i}`);
   await Promise.all(convs.map(conv => shop.ask("conv.put", { conv, members: ["buyer"], check: "rules" })));
-  const expectRefusals = () =>
+  const expectRejections = () =>
     Promise.all(
       convs.map(async conv => {
         const { message } = await until("a final answer", () =>
@@ -149,8 +149,8 @@ test("all nodes call the moderation webhook, also after the controller has died"
         assert.match(message, /refused: Closed today/);
       }),
     );
-  await expectRefusals();
+  await expectRejections();
   await leader.kill();
-  await expectRefusals();
+  await expectRejections();
   assert.deepEqual(checker.faults, []);
 });

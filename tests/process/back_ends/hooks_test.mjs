@@ -86,7 +86,7 @@ test("the owner sees why a post was rejected, also through another node", async 
 test("only the creator learns the path, and a revoked one never works again", async () => {
   const { conv, id, name, path, admin } = await newHook();
   assert.equal((await admin.ask("hook.create", { conv, name })).path, path);
-  assert.equal(await ann.refusal("hook.create", { conv, name }), "conflict");
+  assert.equal(await ann.rejection("hook.create", { conv, name }), "conflict");
   for (const [by, shown] of [
     [admin, path],
     [ann, undefined],
@@ -154,7 +154,7 @@ test("long posts are split, and count against the creator's daily byte quota", a
   const { conv, path, admin } = await newHook();
   const text = "x".repeat(40_000);
   await until("the quota", async () => (await post(path, { text }, node)).headers.get("retry-after") > 1);
-  assert.equal(await admin.refusal("msg.send", { conv, cid: "c", body: {} }), "quota_exceeded");
+  assert.equal(await admin.rejection("msg.send", { conv, cid: "c", body: {} }), "quota_exceeded");
   await ann.hears(conv, 3);
   assert.equal(
     ann

@@ -70,7 +70,7 @@ test("a buyer can only talk, over a socket and over HTTP", async () => {
     ["msg.delete", { conv, seq }],
     ["account.remove", { messages: "erase" }],
   ]) {
-    assert.equal(await buyer.refusal(op, fields), "forbidden", op);
+    assert.equal(await buyer.rejection(op, fields), "forbidden", op);
     const { body } = await call(node, tokens.buyer, "POST", "commands", { op, ...fields });
     assert.equal(body.err.code, "forbidden", op);
   }
@@ -103,15 +103,15 @@ test("no response or event reveals whether an unrelated user exists", async () =
     ];
     // Use parallel connections: one connection would run the probes sequentially, and the server delays
     // each `conv_not_found` error.
-    const answers = await parallel(probes, 16, async ([op, fields]) => {
+    const responses = await parallel(probes, 16, async ([op, fields]) => {
       const client = await Client.open(node, { user: "buyer", token: tokens.buyer });
-      const answer = await client.ask(op, fields).catch(error => error.message);
+      const response = await client.ask(op, fields).catch(error => error.message);
       await client.close();
-      return [op, answer];
+      return [op, response];
     });
-    for (const path of ["register", "login"]) answers.push(await node.post(`/api/v1/${path}`, { user, password }));
+    for (const path of ["register", "login"]) responses.push(await node.post(`/api/v1/${path}`, { user, password }));
     // Ignore `incomplete`, which only reflects the progress of search indexing.
-    return JSON.parse(JSON.stringify(answers).replaceAll(user, "USER"), (name, value) =>
+    return JSON.parse(JSON.stringify(responses).replaceAll(user, "USER"), (name, value) =>
       name === "incomplete" ? undefined : value,
     );
   };
@@ -224,6 +224,6 @@ test("an open connection is notified of its restriction, and its subscriptions e
   assert.deepEqual((await spy.event("its rights", ({ ev }) => ev === "rights.changed")).rights, ["send"]);
   await buyer.ask("presence.set", { status: "busy" });
   await witness.event("the status", ({ status }) => status === "busy");
-  assert.equal(await spy.refusal("group.list"), "forbidden");
+  assert.equal(await spy.rejection("group.list"), "forbidden");
   assert(!spy.events.some(({ status }) => status === "busy"));
 });

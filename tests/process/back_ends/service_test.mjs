@@ -19,13 +19,13 @@ async function makeKey(name, role) {
   return until(
     () => `a key for ${name}: ${JSON.stringify(reply)}`,
     async () => {
-      const answer = await fetch(`${node.http}/api/v1/admin/keys`, {
+      const response = await fetch(`${node.http}/api/v1/admin/keys`, {
         method: "POST",
         headers: { authorization: `Bearer ${adminToken(node)}`, "content-type": "application/json" },
         body: JSON.stringify({ name, role }),
       });
-      reply = await answer.json();
-      return answer.ok && reply.key;
+      reply = await response.json();
+      return response.ok && reply.key;
     },
     { pause: 200 },
   );
@@ -60,7 +60,7 @@ test("a member cannot use the backend commands", async () => {
     "msg.send": { as: "bob", conv, cid: "c1", body: {} },
     "conv.info": { as: "ann", conv },
   };
-  for (const [op, fields] of Object.entries(commands)) assert.equal(await ann.refusal(op, fields), "forbidden", op);
+  for (const [op, fields] of Object.entries(commands)) assert.equal(await ann.rejection(op, fields), "forbidden", op);
   assert.equal((await ann.ask("conv.info", { conv })).title, "mine");
 });
 
@@ -75,11 +75,11 @@ describe("a service", () => {
     assert(expires_ms <= Date.now() + 600_000);
     const client = await Client.open(node, { user: eva, token });
     assert(client.session.token_s <= 600);
-    assert.equal(await client.refusal("user.info", { user: eva }), "forbidden");
+    assert.equal(await client.rejection("user.info", { user: eva }), "forbidden");
     await client.close();
-    assert.equal(await service.refusal("user.token", { user: "nobody" }), "user_not_found");
+    assert.equal(await service.rejection("user.token", { user: "nobody" }), "user_not_found");
     for (const user of ["shop", "ann"]) // an API key's own user, and a user with a password
-      assert.equal(await service.refusal("user.token", { user }), "forbidden");
+      assert.equal(await service.rejection("user.token", { user }), "forbidden");
   });
 
   test("creates a group with an id of its choice, idempotently", async () => {
@@ -104,12 +104,12 @@ describe("a service", () => {
 
   test("has sole control over who joins its group", async () => {
     for (const op of ["conv.join", "conv.info", "msg.history"])
-      assert.equal(await bob.refusal(op, { conv: order }), "conv_not_found", op);
+      assert.equal(await bob.rejection(op, { conv: order }), "conv_not_found", op);
     await service.ask("conv.put", { conv: order, members: ["bob"] });
     await bob.event("the group", has("conv.added", order));
     await bob.ask("conv.info", { conv: order });
     await service.ask("conv.remove", { conv: order, members: ["bob"] });
-    assert.equal(await bob.refusal("conv.info", { conv: order }), "conv_not_found");
+    assert.equal(await bob.rejection("conv.info", { conv: order }), "conv_not_found");
   });
 
   test("writes as itself, as a member, and on behalf of any user", async () => {
@@ -143,7 +143,7 @@ describe("a service", () => {
     await service.ask("msg.delete", { conv, seq });
     await service.ask("conv.update", { conv, title: "moderated" });
     await service.ask("conv.remove", { conv, members: ["ann"] });
-    assert.equal(await ann.refusal("conv.info", { conv }), "conv_not_found");
+    assert.equal(await ann.rejection("conv.info", { conv }), "conv_not_found");
     assert.equal((await bob.ask("conv.info", { conv })).title, "moderated");
   });
 
@@ -153,17 +153,17 @@ describe("a service", () => {
   });
 
   test("cannot use `as` for commands about its own connection", async () => {
-    assert.equal(await service.refusal("token.renew", { as: "ann", token: "x" }), "bad_request");
-    assert.equal(await service.refusal("presence.watch", { as: "ann", users: ["bob"] }), "bad_request");
+    assert.equal(await service.rejection("token.renew", { as: "ann", token: "x" }), "bad_request");
+    assert.equal(await service.rejection("presence.watch", { as: "ann", users: ["bob"] }), "bad_request");
   });
 
   test("deletes a conversation, whose id can be used again", async () => {
     await service.ask("conv.delete", { conv: order });
     await ann.event("the end", has("conv.removed", order));
     for (const client of [ann, service])
-      assert.equal(await client.refusal("msg.history", { conv: order }), "conv_not_found");
+      assert.equal(await client.rejection("msg.history", { conv: order }), "conv_not_found");
     await service.ask("conv.put", { conv: order, members: ["bob"] });
-    assert.equal(await ann.refusal("conv.info", { conv: order }), "conv_not_found");
+    assert.equal(await ann.rejection("conv.info", { conv: order }), "conv_not_found");
     const { messages } = await bob.ask("msg.history", { conv: order });
     assert.deepEqual(messages, []);
   });
@@ -174,7 +174,7 @@ describe("a service", () => {
     await service.ask("user.put", { user: eva, disabled: true });
     await client.end();
     await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" });
-    assert.equal(await service.refusal("user.token", { user: eva }), "forbidden");
+    assert.equal(await service.rejection("user.token", { user: eva }), "forbidden");
     await service.ask("user.put", { user: eva, disabled: false });
     await assert.rejects(Client.open(node, { user: eva, token }), { code: "bad_token" }); // needs a new token
     const again = await Client.open(node, await service.ask("user.token", { user: eva }));
@@ -207,8 +207,8 @@ test("an admin's key manages users and groups, but acts for nobody", async () =>
   const admin = await openWithKey("helpdesk", "admin");
   assert.equal((await admin.ask("user.info", { user: "ann" })).user, "ann");
   assert.equal((await admin.ask("conv.info", { conv: order })).members, 1);
-  assert.equal(await admin.refusal("conv.info", { as: "ann", conv: order }), "forbidden");
-  assert.equal(await admin.refusal("user.put", { user: "robot", role: "service" }), "forbidden");
+  assert.equal(await admin.rejection("conv.info", { as: "ann", conv: order }), "forbidden");
+  assert.equal(await admin.rejection("user.put", { user: "robot", role: "service" }), "forbidden");
   await admin.close();
 });
 

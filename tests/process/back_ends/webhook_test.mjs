@@ -135,7 +135,7 @@ test("a retry has no text that was deleted or replaced, and the operator sees " 
   const made = await ask("PUT", "/late", { url: receiver.url });
   receiver.secret = made.body.webhooks[0].secret;
   receiver.events.length = receiver.requests.length = 0;
-  receiver.answer = () => 500;
+  receiver.respond = () => 500;
   const deleted = await ann.send(conv, "secret one");
   const edited = await ann.send(conv, "secret two");
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "secret 3" } });
@@ -146,7 +146,7 @@ test("a retry has no text that was deleted or replaced, and the operator sees " 
   await ann.ask("msg.edit", { conv, seq: edited.seq, body: { text: "public" } });
   // Accept only later webhook requests, because one that is already in flight may contain the old text.
   const inFlight = receiver.requests.length;
-  receiver.answer = () => (receiver.requests.length > inFlight ? 204 : 500);
+  receiver.respond = () => (receiver.requests.length > inFlight ? 204 : 500);
   await until("all events", () => receiver.events.length >= 5);
   assert.deepEqual(
     receiver.events.map(({ ev, body }) => [ev, body?.text]),

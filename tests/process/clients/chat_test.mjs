@@ -218,9 +218,9 @@ describe("a script", () => {
     assert.match(chat.text, /^\* online as eve$/m);
     assert.match(chat.text, /^\* 1 fay \(direct/m);
     writeFileSync(file, `${token}x\n`);
-    const refused = open(node, null, "--token-file", file);
-    assert.equal(await refused.ends(), 1);
-    assert.match(refused.errors, /caucus chat: .*token/);
+    const rejected = open(node, null, "--token-file", file);
+    assert.equal(await rejected.ends(), 1);
+    assert.match(rejected.errors, /caucus chat: .*token/);
   });
 
   test("gets an error message and exit code 1 if it cannot log in", async () => {

@@ -58,8 +58,8 @@ test("exactly one click wins, and each vote counts once, although the leader die
   const click = (i, { seq }, action, cid) =>
     outcome(people[i].ask("msg.act", { conv, seq, action, cid }, { tried: () => ++attempts }));
   const decide = (i, approval) => click(i, approval, actions[i % 2].id, `click-${approval.seq}`);
-  const answers = approvals.map(() => []);
-  let answered = 0;
+  const responses = approvals.map(() => []);
+  let responded = 0;
   // Three users, one per node, race to click the same approval message. Four such teams start at
   // different messages, so four races are in progress when the leader is killed.
   await Promise.all(
@@ -71,30 +71,30 @@ test("exactly one click wins, and each vote counts once, although the leader die
           click(i, poll, actions[(step + (i % 3)) % 2].id, `vote-${step}`),
         ]);
         assert(vote.changed, JSON.stringify(vote));
-        answers[round][i] = decision;
-        if (++answered === names.length + 3) await leader.kill();
+        responses[round][i] = decision;
+        if (++responded === names.length + 3) await leader.kill();
       }
     }),
   );
-  assert(attempts > 2 * answered, "the kill has hit no click");
+  assert(attempts > 2 * responded, "the kill has hit no click");
 
   await leader.up();
   const winners = [];
   for (const [round, approval] of approvals.entries()) {
-    const winner = answers[round].findIndex(({ changed }) => changed);
+    const winner = responses[round].findIndex(({ changed }) => changed);
     assert.deepEqual(
-      answers[round].filter((_, i) => i !== winner),
+      responses[round].filter((_, i) => i !== winner),
       Array(names.length - 1).fill({ error: "conflict" }),
     );
     assert.deepEqual(
       await Promise.all(people.map((_, i) => decide(i, approval))),
-      answers[round],
+      responses[round],
       "a retry gets the first answer",
     );
     winners.push({
       by: names[winner],
       action: actions[winner % 2].id,
-      ts: answers[round][winner].ts,
+      ts: responses[round][winner].ts,
       credential: "token",
     });
   }

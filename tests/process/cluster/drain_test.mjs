@@ -70,8 +70,10 @@ test("a drain rejects no command and loses no client", async () => {
     );
     const took = Math.round(performance.now() - begin);
     await traffic.everyoneWrites();
-    await until("a goaway for each client", () => going.every(each => each.goaways.length + each.refusals.length > 0));
-    for (const each of going) assert.deepEqual(each.refusals, []);
+    await until("a goaway for each client", () =>
+      going.every(each => each.goaways.length + each.rejections.length > 0),
+    );
+    for (const each of going) assert.deepEqual(each.rejections, []);
 
     const told = [...(await Promise.all(listeners.map(({ left }) => left))), ...going.flatMap(each => each.goaways)];
     assert.equal(told.length, listenersCount + going.length);
@@ -86,7 +88,7 @@ test("a drain rejects no command and loses no client", async () => {
     for (const [i, ms] of times.slice(half).entries())
       assert(ms - times[i] + stalls.max / 1e6 >= tickMs, `half of the clients left at once: ${times} ms`);
     for (const each of traffic.roamers) {
-      assert.deepEqual(each.refusals, []);
+      assert.deepEqual(each.rejections, []);
       assert.notEqual(each.visited.at(-1), leaving);
       assert.equal(each.visited.length, going.includes(each) ? 2 : 1);
     }
@@ -96,7 +98,7 @@ test("a drain rejects no command and loses no client", async () => {
 
     // The drained node redirects new clients, so only the others are checked.
     console.log(`drain: ${await traffic.end({ alive: staying })}`);
-    for (const each of traffic.roamers) assert.deepEqual(each.refusals, []);
+    for (const each of traffic.roamers) assert.deepEqual(each.rejections, []);
     await cluster.operate(leaving.number, "undrain", staying[0]);
   } finally {
     await traffic.close();

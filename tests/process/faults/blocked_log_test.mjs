@@ -28,10 +28,10 @@ test("a node serves logins, and warns, while nobody reads its log", async t => {
     { code: "EAGAIN" },
   );
   // A second node refuses to start, and exits although it cannot print the reason.
-  const refusals = [["--no-such-option"], ["--data", node.data]].map(args =>
+  const rejections = [["--no-such-option"], ["--data", node.data]].map(args =>
     run(["-c", 'exec "$@" 2>"$0"', fifo, binary, ...args], { program: "sh" }),
   );
-  for (const { code } of await Promise.all(refusals)) assert.equal(code, 2);
+  for (const { code } of await Promise.all(rejections)) assert.equal(code, 2);
   await node.accounts("ann");
   assert.equal((await node.post("/api/v1/login", { user: "ann", password: "wrong" })).status, 401);
   const status = async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body;

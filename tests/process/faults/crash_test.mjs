@@ -2,7 +2,7 @@
 // stored exactly once, in order, and at the seq of its acknowledgement.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { Client, Gone, Refused } from "../lib/client.mjs";
+import { Client, Gone, Rejected } from "../lib/client.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Node } from "../lib/node.mjs";
 import { longMs, until } from "../lib/wait.mjs";
@@ -49,7 +49,7 @@ async function worker(client, queue) {
       acknowledge(message, ack);
     } catch (error) {
       if (error instanceof Gone) return;
-      if (!(error instanceof Refused) || !error.retry) throw error;
+      if (!(error instanceof Rejected) || !error.retry) throw error;
       queue.unshift(message); // either nothing was stored, or the idempotency key makes the retry safe
       await new Promise(resume => setTimeout(resume, error.retryAfterMs || 10));
     }

@@ -5,7 +5,7 @@ import { spawnSync } from "node:child_process";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { Client, Refused } from "../lib/client.mjs";
+import { Client, Rejected } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { readAll } from "../lib/log.mjs";
@@ -19,7 +19,7 @@ const fullMs = 8000; // how long the disk stays full under load
 // The time limit for writes to succeed again. Less than `fullMs`, which is how long messages would wait
 // if the full node stayed the leader.
 const writableMs = 7000;
-const refusalMs = 7000; // less than the 10 s for which a node looks for another leader
+const rejectionMs = 7000; // less than the 10 s for which a node looks for another leader
 
 let dir, mounted;
 
@@ -53,9 +53,9 @@ function leave(bytes) {
 const makeRoom = () => rmSync(filler(), { force: true });
 
 /// Waits until /metrics reports whether writes are rejected: 0 or 1.
-const reports = (node, refused) =>
-  until(`writes_refused ${refused}`, async () =>
-    new RegExp(`^caucus_writes_refused ${refused}$`, "m").test(await node.metrics()),
+const reports = (node, rejected) =>
+  until(`writes_refused ${rejected}`, async () =>
+    new RegExp(`^caucus_writes_refused ${rejected}$`, "m").test(await node.metrics()),
   );
 
 test("a single node rejects writes before its disk is full", async t => {
@@ -69,21 +69,21 @@ test("a single node rejects writes before its disk is full", async t => {
     leave(76 << 20);
     const text = "x".repeat(15000);
     const acked = [];
-    let refusal, took;
-    for (let i = 0; !refusal; ++i) {
+    let rejection, took;
+    for (let i = 0; !rejection; ++i) {
       assert(i < 10000, "it never refuses");
       const begin = performance.now();
       try {
         acked.push(await ann.ask("msg.send", { conv, cid: `${i}`, body: { text } }));
       } catch (error) {
-        if (!(error instanceof Refused)) throw error;
-        refusal = error;
+        if (!(error instanceof Rejected)) throw error;
+        rejection = error;
         took = performance.now() - begin;
       }
     }
     console.log(`full disk: refused after ${acked.length} messages, with ${free() >> 20} MiB free`);
-    assert.equal(refusal.code, "unavailable");
-    assert(took < refusalMs, `it took ${took} ms to refuse`);
+    assert.equal(rejection.code, "unavailable");
+    assert(took < rejectionMs, `it took ${took} ms to refuse`);
     assert(acked.length > 100);
     const ready = await fetch(`${node.http}/readyz`);
     assert.equal(ready.status, 200); // it still serves reads

@@ -28,11 +28,11 @@ test("a node that wakes from a hang runs none of the stale commands", async t =>
   await shop.ask("user.put", { user: "eve", disabled: true });
 
   process.kill(node.pid, "SIGSTOP");
-  let answer;
+  let response;
   try {
     await allThreadsStopped(node);
     shop.raw(JSON.stringify({ rid: 99, op: "user.put", user: "eve", disabled: false }));
-    answer = once(
+    response = once(
       request(`${node.http}/api/v1/users/eve`, {
         method: "PUT",
         headers: { authorization: `Bearer ${key}` },
@@ -48,7 +48,7 @@ test("a node that wakes from a hang runs none of the stale commands", async t =>
     process.kill(node.pid, "SIGCONT");
   }
 
-  assert.equal(await answer, "ECONNRESET");
+  assert.equal(await response, "ECONNRESET");
   await shop.end();
   await node.ready();
   assert.equal((await call(node, key, "GET", "users/eve")).body.disabled, true);

@@ -2,7 +2,7 @@
 // the node eventually stores, without a gap.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { Client, Refused } from "../lib/client.mjs";
+import { Client, Rejected } from "../lib/client.mjs";
 import { Log, readAll } from "../lib/log.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest } from "../lib/wait.mjs";
@@ -39,7 +39,7 @@ for (const pause of pauses)
             sent.set(cid, await ann.ask("msg.send", message, 60000));
             done = true;
           } catch (error) {
-            if (!(error instanceof Refused) || !error.retry) throw error;
+            if (!(error instanceof Rejected) || !error.retry) throw error;
             if (error.code === "timeout") ++timeouts;
             await rest(error.retryAfterMs || 10);
           }

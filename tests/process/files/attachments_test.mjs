@@ -107,7 +107,7 @@ test("a report keeps a deleted image available to admins until the report ends",
     const { seq } = await send(conv, { id });
     await bob.ask("msg.report", { conv, seq });
     await ann.ask("msg.delete", { conv, seq });
-    assert.equal(await ann.refusal("file.cancel", { id }), "conflict");
+    assert.equal(await ann.rejection("file.cancel", { id }), "conflict");
     assert.equal(await readersOf(id), "root shop");
     await end(conv, seq);
     await until("the collector", () => !isStored(id));
@@ -125,7 +125,7 @@ test("a former member can free a file, but only with permission to delete", asyn
     ["user.put", { user: "ann" }],
   ]) {
     await shop.ask(op, { ...target, rights: { delete: false } });
-    assert.equal(await shop.refusal("file.cancel", { as: "ann", id }), "conflict");
+    assert.equal(await shop.rejection("file.cancel", { as: "ann", id }), "conflict");
     await shop.ask(op, { ...target, rights: { delete: null } });
   }
   await shop.ask("file.cancel", { as: "ann", id });
@@ -154,10 +154,10 @@ test("deleting a file frees quota, and services have no quota", async () => {
   const size = 2 << 20;
   const { conv } = await eve.ask("conv.create", { kind: "group", members: ["eve"] });
   assert.deepEqual(eve.session.uploads, { max_file: size, quota: 3 << 20, thumbnails: true });
-  assert.equal(await eve.refusal("file.begin", { conv, size: size + 1 }), "too_large");
+  assert.equal(await eve.rejection("file.begin", { conv, size: size + 1 }), "too_large");
   const { id } = await eve.ask("file.begin", { conv, size, cid: "c" });
   assert.equal((await eve.ask("file.begin", { conv, size, cid: "c" })).id, id);
-  assert.equal(await eve.refusal("file.begin", { conv, size }), "quota_exceeded");
+  assert.equal(await eve.rejection("file.begin", { conv, size }), "quota_exceeded");
   await Promise.all([1, 2].map(() => shop.ask("file.begin", { conv, size })));
   await eve.ask("file.cancel", { id });
   await until("the refund", () => eve.ask("file.begin", { conv, size }).catch(() => false), { pause: 200 });
@@ -183,9 +183,9 @@ test("a purge fails while a file cannot be deleted, and the collector tries agai
 
 test("a group's avatar is a small image, and only a change creates a system message about it", async () => {
   const conv = await create("group");
-  const refusal = async id => ann.refusal("conv.update", { conv, avatar: await id });
-  assert.equal(await refusal(uploadCat({ conv, filetype: "image/svg+xml" })), "bad_request");
-  assert.equal(await refusal(uploadCat({ conv }, Buffer.alloc((1 << 20) + 1))), "too_large");
+  const rejection = async id => ann.rejection("conv.update", { conv, avatar: await id });
+  assert.equal(await rejection(uploadCat({ conv, filetype: "image/svg+xml" })), "bad_request");
+  assert.equal(await rejection(uploadCat({ conv }, Buffer.alloc((1 << 20) + 1))), "too_large");
   const avatar = await uploadCat({ conv });
   for (const change of [{ avatar }, { avatar }, { title: "Cats" }]) await ann.ask("conv.update", { conv, ...change });
   assert.equal((await bob.ask("conv.info", { conv })).avatar, avatar);

@@ -23,8 +23,8 @@ test("files stay readable while one node grows into a cluster, and after a resto
   await album.send(second, { body: { text: "messages go on" } });
   await album.check(first);
 
-  const refused = await adminAt(second, "files", "move", join(restored.data, "files"));
-  assert.match(refused.text, /belongs to another cluster/);
+  const rejected = await adminAt(second, "files", "move", join(restored.data, "files"));
+  assert.match(rejected.text, /belongs to another cluster/);
   assert.match(await succeeds(adminAt(second, "files", "move", cluster.filesDir)), /files are in/);
   await album.add(second);
   for (const node of cluster.nodes) await album.check(node);

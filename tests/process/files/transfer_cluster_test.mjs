@@ -77,5 +77,5 @@ test("an upload restarts automatically when the node with the partial upload die
   turn = 0;
   await checkOnAllNodes(await upload(front, ann.token, bytes, { conv }, { chunkSize, onAfterResponse }));
   assert.equal(ids.length, 2);
-  assert.equal(await client.refusal("file.info", { id: ids[0] }), "message_not_found");
+  assert.equal(await client.rejection("file.info", { id: ids[0] }), "message_not_found");
 });

@@ -36,7 +36,7 @@ const open = (method, url, headers) =>
   });
 
 /// Returns the response headers, plus `status` and `body`.
-async function answerTo(request) {
+async function responseTo(request) {
   const [reply] = await once(request, "response");
   const body = await buffer(reply);
   return { ...reply.headers, status: reply.statusCode, body };
@@ -44,7 +44,7 @@ async function answerTo(request) {
 
 /// Sends a request, and validates the response against openapi.yaml.
 async function ask(method, url, headers, content) {
-  const { status, body, ...told } = await answerTo(open(method, url, headers).end(content));
+  const { status, body, ...told } = await responseTo(open(method, url, headers).end(content));
   assert.equal(
     httpFault(method, new URL(url).pathname, undefined, { status, headers: new Headers(told), text: body.toString() }),
     null,
@@ -133,7 +133,7 @@ test("a client that expects 100 Continue gets it only for a valid request", asyn
       "content-length": 2,
       connection: "keep-alive",
     });
-    const reply = await answerTo(request.on("continue", () => request.end("ab")));
+    const reply = await responseTo(request.on("continue", () => request.end("ab")));
     assert.deepEqual([reply.status, reply.connection, request.writableEnded], [status, connection, status === 204]);
     request.destroy();
   }

@@ -139,12 +139,12 @@ after(async () => {
 /// Imports through a proxy that fails the video's first upload with 404 and its second with 403.
 async function importWithoutFilm(t) {
   const statuses = [404, 403];
-  const proxy = createServer((asked, answer) => {
+  const proxy = createServer((asked, response) => {
     const { url, method, headers } = asked;
-    if (headers["upload-offset"] > 0) return answer.writeHead(statuses.shift()).end();
+    if (headers["upload-offset"] > 0) return response.writeHead(statuses.shift()).end();
     asked.pipe(
       request(fresh.node.http + url, { method, headers }, reply =>
-        reply.pipe(answer.writeHead(reply.statusCode, reply.headers)),
+        reply.pipe(response.writeHead(reply.statusCode, reply.headers)),
       ),
     );
   }).listen(0, "127.0.0.1");
@@ -205,7 +205,7 @@ test("a ban from a group survives an import", async t => {
   assert.deepEqual(await importBans(), await importBans(), "a second run adds no notice");
   await expectRun(exportOf(target, "bans-again", "--all"), 0, /4 users/);
   assert.deepEqual(contentOf("bans-again"), contentOf("bans"));
-  for (const as of banned) assert.equal(await target.service.refusal("conv.join", { conv, as }), "forbidden");
+  for (const as of banned) assert.equal(await target.service.rejection("conv.join", { conv, as }), "forbidden");
   await target.service.ask("conv.join", { conv, as: "left" });
   await target.service.ask("conv.remove", { conv, members: ["left"] });
   await expectRun(target.run("caucus", join(dir, "bans")), 1, /a:pub: .* is in use/);
@@ -228,14 +228,14 @@ test("a ban from a group survives an import", async t => {
     1,
     /a:0: the ban of left: .*a:1: `bans`(.*a:\d: a ban needs){4}/s,
   );
-  assert.equal(await target.service.refusal("conv.info", { conv: "a:1" }), "conv_not_found");
+  assert.equal(await target.service.rejection("conv.info", { conv: "a:1" }), "conv_not_found");
 
   const isOpen = async () => (await target.service.ask("conv.info", { conv: "a:0" })).open;
   assert.equal(await isOpen(), false, "a ban is missing");
   writeFiles({ "bans/conversations.jsonl": { ...group, conv: "a:0", bans: [{ user, removed: true }] } });
   await expectRun(target.run("caucus", join(dir, "bans")), 0, /0 messages/);
   assert.equal(await isOpen(), true);
-  assert.equal(await target.service.refusal("conv.join", { conv: "a:0", as: user }), "forbidden");
+  assert.equal(await target.service.rejection("conv.join", { conv: "a:0", as: user }), "forbidden");
   await target.service.ask("conv.update", { conv: "a:0", open: false });
   await expectRun(target.run("caucus", join(dir, "bans")), 0, /a:0 stays private/);
   assert.equal(await isOpen(), false);
@@ -469,10 +469,10 @@ test("an import gives nothing to accounts and groups that it has not created", a
 
 test("only services list and restore everything, and a deleted message brings no text", async () => {
   const admin = await old.enter("bob");
-  assert.equal(await admin.refusal("group.list", { with_direct: true }), "forbidden");
-  assert.equal(await admin.refusal("conv.put", { conv: "g:1", restore: true }), "forbidden");
+  assert.equal(await admin.rejection("group.list", { with_direct: true }), "forbidden");
+  assert.equal(await admin.rejection("conv.put", { conv: "g:1", restore: true }), "forbidden");
   assert.equal(
-    await old.service.refusal("msg.import", {
+    await old.service.rejection("msg.import", {
       conv: tea,
       messages: [{ from: "ann", ts: 1, cid: "x", deleted: 2, body: { text: "x" } }],
     }),

@@ -88,12 +88,12 @@ test("slack-taken-name: an unrelated account stops the import", async t => {
   const { code, text } = await importer.run("slack", zip);
   assert.equal(code, 1);
   assert.match(text, /\n {2}ann\n.*--existing-user/s);
-  assert.equal(await importer.service.refusal("user.info", { user: "bob" }), "user_not_found");
+  assert.equal(await importer.service.rejection("user.info", { user: "bob" }), "user_not_found");
 
   succeeds(await importer.run("slack", zip, "--rename-user", "ann=ann.example"));
   const owner = await Client.open(importer.node, account);
   for (const conv of [general, "d:ann:bob", "d:ann.example:bob"])
-    assert.equal(await owner.refusal("msg.history", { conv }), "conv_not_found");
+    assert.equal(await owner.rejection("msg.history", { conv }), "conv_not_found");
   assert.deepEqual(await texts(await importer.enter("ann.example"), "d:ann.example:bob"), ["bob: only for ann"]);
 
   const summary = succeeds(await importer.run("slack", "--existing-user", "ann", "--existing-user", "typo", zip));
@@ -109,7 +109,7 @@ test("an import needs an API key with the role service, and joins no unrelated g
   assert.match((await importer.run("slack", zip)).text, /\n {2}a:slack-C1\n/);
   importer.key = await addKey(importer.node, "helpdesk", "admin");
   assert.match((await importer.run("slack", zip)).text, /role service/);
-  assert.equal(await importer.service.refusal("user.info", { user: "bob" }), "user_not_found");
+  assert.equal(await importer.service.rejection("user.info", { user: "bob" }), "user_not_found");
 });
 
 test("`root` of the old Redis chat does not become the admin", async t => {
@@ -137,7 +137,7 @@ test("slack-no-owner: the creator manages a channel", async t => {
   await ann.ask("conv.add", { conv, members: ["cyd"] });
   await ann.ask("conv.remove", { conv, members: ["bob"] });
   assert((await ann.ask("conv.update", { conv, title: "Board" })).changed);
-  assert.equal(await bob.refusal("conv.join", { conv }), "conv_not_found");
+  assert.equal(await bob.rejection("conv.join", { conv }), "conv_not_found");
   await cyd.ask("conv.join", { conv: general });
   assert.deepEqual(await texts(cyd, general), ["ann: hello"]);
 });
@@ -164,7 +164,7 @@ test("slack-outside-users: Ann keeps her direct conversations", async t => {
     ["d:ann:zzz", "user_not_found"],
     ["d:zoe:bob", "bad_request"],
   ])
-    assert.equal(await service.refusal("conv.put", { conv: wrong }), code, wrong);
+    assert.equal(await service.rejection("conv.put", { conv: wrong }), code, wrong);
 });
 
 test("redis-numbered-users: users and rooms get their names", async t => {

@@ -64,7 +64,7 @@ test("public channels do not go to a server at which anybody can register", asyn
   const { code, text } = await caucus("import", "slack", zip, "--url", node.http, "--key", key);
   assert.equal(code, 1);
   assert.match(text, /nothing was imported.*settings registration invite/s);
-  assert.equal(await service.refusal("user.info", { user: "ann" }), "user_not_found");
+  assert.equal(await service.rejection("user.info", { user: "ann" }), "user_not_found");
 });
 
 test("an export of Slack arrives with its authors and times", async () => {
@@ -118,7 +118,7 @@ test("a newcomer finds and joins the public channels, until they are made privat
   await service.ask("conv.put", { conv: "a:order", open: true, members: ["importer"] });
   assert.deepEqual(await listed(), []);
   for (const hidden of [conv, "a:slack-G01", "a:order"])
-    assert.equal(await newcomer.refusal("conv.join", { conv: hidden }), "conv_not_found");
+    assert.equal(await newcomer.rejection("conv.join", { conv: hidden }), "conv_not_found");
   await service.ask("conv.put", { conv, open: true });
   await newcomer.ask("conv.join", { conv });
   assert.equal((await newcomer.ask("conv.info", { conv })).public, true);

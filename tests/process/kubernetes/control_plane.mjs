@@ -83,9 +83,9 @@ export class ControlPlane {
       }).end(content),
       "response",
     );
-    const answer = JSON.parse(await text(reply));
-    if (reply.statusCode >= 300) throw new Error(`${method} ${path}: ${answer.message}`);
-    return answer;
+    const response = JSON.parse(await text(reply));
+    if (reply.statusCode >= 300) throw new Error(`${method} ${path}: ${response.message}`);
+    return response;
   }
 
   helm(...args) {

@@ -8,7 +8,7 @@ import { broken, closeFault, commandFault, serverFault } from "./contract/contra
 import { longMs, parallel, within } from "./wait.mjs";
 
 /// Thrown when the node rejects a command.
-export class Refused extends Error {
+export class Rejected extends Error {
   constructor(op, err) {
     super(`${op}: ${err.code}: ${err.text}`);
     this.code = err.code;
@@ -91,20 +91,20 @@ export class Client {
   /// asyncapi.yaml forbids the command, the node must reject it.
   ask(op, fields = {}, ms = longMs) {
     const command = { op, rid: this.#nextRid, ...fields };
-    const answer = this.#expectAnswer(command, ms);
+    const response = this.#expectResponse(command, ms);
     this.#write(command);
-    return answer;
+    return response;
   }
 
   /// Like `ask`, for several commands in one frame. Returns a promise for each.
   askTogether(commands) {
     const frame = commands.map((command, i) => ({ rid: this.#nextRid + i, ...command }));
-    const answers = frame.map(command => this.#expectAnswer(command, longMs));
+    const responses = frame.map(command => this.#expectResponse(command, longMs));
     this.#write(frame);
-    return answers;
+    return responses;
   }
 
-  #expectAnswer(command, ms) {
+  #expectResponse(command, ms) {
     const { op } = command;
     const rid = this.#nextRid++;
     return within(
@@ -123,12 +123,12 @@ export class Client {
   }
 
   /// Sends a command that the node must reject. Returns the error code.
-  async refusal(op, fields = {}) {
+  async rejection(op, fields = {}) {
     try {
       const ok = await this.ask(op, fields);
       assert.fail(`${op} was not refused: ${JSON.stringify(ok)}`);
     } catch (error) {
-      if (error instanceof Refused) return error.code;
+      if (error instanceof Rejected) return error.code;
       throw error;
     }
   }
@@ -228,7 +228,7 @@ export class Client {
         this.events.push(item);
       } else if (asked) {
         this.#asked.delete(item.re);
-        if (item.err) asked.reject(new Refused(asked.op, item.err));
+        if (item.err) asked.reject(new Rejected(asked.op, item.err));
         else asked.resolve(item.ok);
       } else {
         this.events.push(item); // the response to a command that was sent with `raw`

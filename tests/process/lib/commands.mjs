@@ -203,8 +203,8 @@ export const removals = all.filter(({ removes }) => removes);
 export const commandNamed = name => commands.find(one => one.name === name);
 
 /// Resolves to a command's response, or to { error: code }.
-export const outcome = answer =>
-  answer.catch(error => {
+export const outcome = response =>
+  response.catch(error => {
     if (!error.code || error.retry === undefined) throw error;
     return { error: error.code };
   });

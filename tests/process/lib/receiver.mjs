@@ -27,7 +27,7 @@ export class Receiver {
   /// All requests, oldest first: { path, status, notification }. `notification` is the content.
   got = [];
   /// Determines the response: (path) => an HTTP status, or a promise of one.
-  answer = () => 201;
+  respond = () => 201;
 
   static async start(port = 0) {
     const receiver = new Receiver();
@@ -92,7 +92,7 @@ export class Receiver {
     }
     const entry = { path: request.url, status: 0, notification };
     this.got.push(entry);
-    entry.status = notification.fault ? 400 : await this.answer(request.url);
+    entry.status = notification.fault ? 400 : await this.respond(request.url);
     response.writeHead(entry.status).end();
   }
 

@@ -31,9 +31,9 @@ export async function addressOf(node, token, id) {
     headers: { authorization: `Bearer ${token}` },
     body: JSON.stringify({ op: "file.link", ids: [id] }),
   });
-  const answer = await reply.json();
-  assert(answer.ok, JSON.stringify(answer));
-  return answer.ok.links.map(({ path }) => node.http + path)[0];
+  const response = await reply.json();
+  assert(response.ok, JSON.stringify(response));
+  return response.ok.links.map(({ path }) => node.http + path)[0];
 }
 
 /// The bytes of a file, as a Buffer.

@@ -34,7 +34,7 @@ export class WebhookReceiver {
   faults = [];
   signatures = []; // the signatures of the last request
   /// Returns the HTTP status for a request.
-  answer = () => 204;
+  respond = () => 204;
   /// For a moderation webhook: (request) => a verdict, an HTTP status, or a promise of either.
   decide;
 
@@ -63,7 +63,7 @@ export class WebhookReceiver {
       const verdict = await this.decide(JSON.parse(body));
       return response.writeHead(Number(verdict) || 200).end(JSON.stringify(verdict));
     }
-    const status = this.answer();
+    const status = this.respond();
     this.requests.push({ id: request.headers["webhook-id"], status });
     if (status < 300) this.events.push(...JSON.parse(body).events);
     response.writeHead(status).end();

@@ -26,8 +26,8 @@ const codeOf = asked =>
 const forged = { authorization: "Bearer forged" };
 
 async function expect(status, asked) {
-  const answer = await asked;
-  assert.equal(answer.status, status, answer.text);
+  const response = await asked;
+  assert.equal(response.status, status, response.text);
 }
 
 const register = who => expect(201, who.ask("POST", "/api/v1/register", { user: randomUUID(), password }));
@@ -200,7 +200,7 @@ export const attacks = {
     await askWebhooks(node, adminToken(node), "PUT", "/slow", { url: receiver.url, check: { timeout_ms: 5000 } });
     await shop.ask("conv.put", { conv, check: "slow" });
     let isShareUsed = false;
-    const onRefusal = ({ message }) => {
+    const onRejection = ({ message }) => {
       isShareUsed ||= /faster than they can be delivered/.test(message);
     };
     // In total, send more commands than a conversation can queue. The response to `conv.list`
@@ -208,7 +208,7 @@ export const attacks = {
     await each(attackers, who =>
       times(2, async () => {
         const client = await who.connect(who.token);
-        for (let i = 0; i < 200; ++i) client.send(conv, "x").catch(onRefusal);
+        for (let i = 0; i < 200; ++i) client.send(conv, "x").catch(onRejection);
         await client.ask("conv.list");
       }),
     );
@@ -239,8 +239,8 @@ export const attacks = {
     return {
       async flood(who) {
         const [count, bomb] = who === attackers[0] ? [40, makeHookBomb(62_000)] : [1, makeHookBomb(1000)];
-        const answers = await times(count, () => who.ask("POST", who.hook, bomb));
-        assert(answers.some(({ status }) => status === 200));
+        const responses = await times(count, () => who.ask("POST", who.hook, bomb));
+        assert(responses.some(({ status }) => status === 200));
       },
       probe: () => expect(200, bystander.ask("POST", bystander.hook, { text: "hi" })),
       verify() {
@@ -273,7 +273,7 @@ export const attacks = {
   async "push notifications"({ t, shop, attackers, bystander, conv }) {
     const receiver = await Receiver.start();
     t.after(() => receiver.stop());
-    receiver.answer = path => (path === "/hook" ? 201 : never());
+    receiver.respond = path => (path === "/hook" ? 201 : never());
     await each(attackers, async ({ client }) => {
       await times(20, i => client.ask("push.register", receiver.webhook(`dead-${i}`)));
       await client.close();

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Client, Refused } from "../lib/client.mjs";
+import { Client, Rejected } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
@@ -73,7 +73,7 @@ async function flood(client, goOn, width, op, fields) {
           await client.ask(op, fields(), 120000);
           ++tried.done;
         } catch (error) {
-          if (!(error instanceof Refused)) throw error;
+          if (!(error instanceof Rejected)) throw error;
           assert.match(error.code, /^(rate_limited|too_many_in_flight|unavailable|timeout)$/);
           if (error.code === "rate_limited") assert(error.retryAfterMs > 0);
           ++tried.refused;
@@ -94,10 +94,10 @@ async function create(client, goOn) {
     await sleep(50);
   }
   await client.when("a refusal", () => client.events.some(e => e.err?.code === "rate_limited"));
-  const answers = client.events.filter(e => e.re >= 1000);
-  const refused = answers.filter(e => e.err?.code === "rate_limited");
-  assert(refused.every(({ err }) => err.retry_after_ms > 0));
-  return { done: answers.filter(e => e.ok).length, refused: refused.length };
+  const responses = client.events.filter(e => e.re >= 1000);
+  const rejected = responses.filter(e => e.err?.code === "rate_limited");
+  assert(rejected.every(({ err }) => err.retry_after_ms > 0));
+  return { done: responses.filter(e => e.ok).length, refused: rejected.length };
 }
 
 test("creating groups of thousands does not delay others", async () => {
@@ -136,12 +136,12 @@ test("a user's daily byte quota spans all connections and survives restarts", as
         assert(count < 20, "no end");
       }
     };
-    const [count, refused] = await writeAll();
+    const [count, rejected] = await writeAll();
     assert(count >= 12 && count <= 15, `${count}`);
-    assert.equal(refused.code, "quota_exceeded");
-    assert.equal(refused.retry, false);
-    assert(refused.retryAfterMs > 0 && refused.retryAfterMs <= 86400000);
-    assert.match(refused.message, /daily write quota of 200 KiB/);
+    assert.equal(rejected.code, "quota_exceeded");
+    assert.equal(rejected.retry, false);
+    assert(rejected.retryAfterMs > 0 && rejected.retryAfterMs <= 86400000);
+    assert.match(rejected.message, /daily write quota of 200 KiB/);
     const posted = await fetch(`${small.http}/api/v1/conversations/${encodeURIComponent(conv)}/messages`, {
       method: "POST",
       headers,

@@ -223,11 +223,11 @@ test("invariant 2: unrelated users cannot fill a user's list of conversations", 
     4,
     user => Client.open(node, { user, token: tokens.shop }),
   );
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     range(1000, i => outcome(senders[i % 4].ask("conv.create", { as: "u4700", kind: "group", members: ["u4799"] }))),
   );
   senders.forEach(one => one.terminate());
-  const made = answers.filter(({ error }) => error !== "too_large").length;
+  const made = responses.filter(({ error }) => error !== "too_large").length;
   // One unrelated user may add this user to 556 conversations. The check is loose, because the node may
   // lose count of the in-flight additions once.
   assert(made >= 540 && made < 1000, `${made}`);
@@ -275,8 +275,8 @@ test("invariant 1: no response exceeds 1 MiB or breaks a cluster link", async ()
   await connect(other);
   const from = cluster.nodes.map(({ said }) => said.length);
   for (const command of commands) {
-    const answer = await run(command, await prepare(command), other);
-    const bytes = JSON.stringify(answer).length;
+    const response = await run(command, await prepare(command), other);
+    const bytes = JSON.stringify(response).length;
     assert(bytes <= (command.isPaged ? 1 << 20 : 8 << 10), `${command.name}: ${bytes} bytes`);
   }
   for (const op of ["sync", "conv.list"]) {

@@ -111,10 +111,10 @@ async function tryWays(steps, list) {
   const look = () => shop.ask("msg.history", { conv, entries: true });
   const earlier = await look();
   for (const { name, take, mustFail } of list) {
-    const answer = await outcome(take(scene));
+    const response = await outcome(take(scene));
     if (!mayChange.includes(name)) assert.deepEqual(await look(), earlier, name);
-    if (mustFail) assert.match(`${answer.error}`, /forbidden|conv_not_found|40[34]/, name);
-    if (steps.includes(remove)) assert.doesNotMatch(JSON.stringify([answer, client.events]), /"hush"/, name);
+    if (mustFail) assert.match(`${response.error}`, /forbidden|conv_not_found|40[34]/, name);
+    if (steps.includes(remove)) assert.doesNotMatch(JSON.stringify([response, client.events]), /"hush"/, name);
   }
   await client.close();
 }
@@ -151,8 +151,8 @@ test("neither its id nor a link leads into an emptied group", async () => {
   const { conv, user, host, client, link } = await createScene(false);
   await client.ask("conv.update", { conv, history: "joined" });
   for (const as of ["friend", host, user]) await shop.ask("conv.leave", { as, conv });
-  assert.equal(await shop.refusal("conv.join", { as: "guest", conv }), "conv_not_found");
-  assert.equal(await shop.refusal("invite.accept", { as: "guest", code: link.code }), "forbidden");
+  assert.equal(await shop.rejection("conv.join", { as: "guest", conv }), "conv_not_found");
+  assert.equal(await shop.rejection("invite.accept", { as: "guest", code: link.code }), "forbidden");
 });
 
 test("a report names the creator of an incoming webhook, also of a revoked one", async () => {

@@ -131,7 +131,7 @@ test("the table has every permission, and a wrong patch is rejected", async () =
     rights.map(({ name }) => name),
   );
   for (const wrong of [{ delet: false }, { edit: "no" }, { start: false }, ["edit"], null])
-    assert.equal(await shop.refusal("conv.put", { conv: "a:1", rights: wrong }), "bad_request");
+    assert.equal(await shop.rejection("conv.put", { conv: "a:1", rights: wrong }), "bad_request");
 });
 
 test("`invite: false` stops the links that exist", async () => {
@@ -139,7 +139,7 @@ test("`invite: false` stops the links that exist", async () => {
     const { user, conv, client } = await newScene("invite", "invite.create");
     const { code } = await client.ask("invite.create", { conv });
     await shop.ask(put, { ...(put === "user.put" ? { user } : { conv }), rights: { invite: false } });
-    assert.equal(await shop.refusal("invite.accept", { code }), "forbidden");
+    assert.equal(await shop.rejection("invite.accept", { code }), "forbidden");
   }
 });
 
@@ -150,7 +150,7 @@ test("invariants 5, 6 and 7: revoking a permission works on a full disk, is idem
   await node.up();
   await until("the node to see its disk", () => node.said.includes("msg=disk_low"));
   shop = await Client.open(node, { user: "shop", token: key });
-  assert.equal(await shop.refusal("user.put", { user, rights: { pin: true } }), "unavailable");
+  assert.equal(await shop.rejection("user.put", { user, rights: { pin: true } }), "unavailable");
   const { head } = await shop.ask("conv.info", { conv });
   for (let i = 0; i < 2; ++i) {
     await shop.ask("user.put", { user, restricted: true });

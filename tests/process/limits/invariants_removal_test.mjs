@@ -38,9 +38,9 @@ for (const command of removals)
     const counters = () => node.counters("work_units", "rows_written");
     const earlier = await counters();
     const rename = () => outcome(shop.ask("user.put", { user, name: "New" }));
-    const [first, answer, last] = await Promise.all([rename(), remove(command, user), rename()]);
-    assert.deepEqual([first.name, answer.name, last.error], ["New", "", "conflict"]);
-    assert(JSON.stringify(answer).length < 1024);
+    const [first, response, last] = await Promise.all([rename(), remove(command, user), rename()]);
+    assert.deepEqual([first.name, response.name, last.error], ["New", "", "conflict"]);
+    assert(JSON.stringify(response).length < 1024);
     const row = await removalEnds(shop, user);
     const [units, rows] = (await counters()).map((now, i) => now - earlier[i]);
     assert(rows <= 2 * units, `${rows} rows for ${units} units`);
@@ -71,7 +71,7 @@ test("invariants 3 and 7: members can delete only their own account, and every d
     expected,
   );
   for (const { op, fields } of removals) // the account behind an API key cannot be deleted this way
-    assert.equal(await shop.refusal(op, fields({ user: "shop" })), "forbidden");
+    assert.equal(await shop.rejection(op, fields({ user: "shop" })), "forbidden");
 });
 
 test("invariant 3: deleting one's own account needs a recent login", async () => {
@@ -82,8 +82,8 @@ test("invariant 3: deleting one's own account needs a recent login", async () =>
   const embedded = await shop.ask("user.token", { user: await newUser("admin") });
   for (const account of [old, refreshed, embedded]) {
     const thief = await Client.open(node, account);
-    assert.equal(await thief.refusal("account.remove", { messages }), "forbidden");
-    assert.equal(await thief.refusal("user.remove", { user: account.user, messages }), "forbidden");
+    assert.equal(await thief.rejection("account.remove", { messages }), "forbidden");
+    assert.equal(await thief.rejection("user.remove", { user: account.user, messages }), "forbidden");
   }
   const ann = await Client.open(node, old);
   await ann.ask("token.renew", { token: (await node.login("ann")).token });

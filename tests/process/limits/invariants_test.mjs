@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
-import { Client, Refused } from "../lib/client.mjs";
+import { Client, Rejected } from "../lib/client.mjs";
 import { commands, forgetful, outcome, poll } from "../lib/commands.mjs";
 import { exchange } from "../lib/contract/contract_http.mjs";
 import { Node } from "../lib/node.mjs";
@@ -106,7 +106,7 @@ const roleAllows = ({ sender }, who) =>
   sender === "all users" || who === "shop" || (who === "root" && sender === "admins, services");
 
 /// Returns the error code that the permissions table requires, or undefined if the command is allowed.
-function refusal(command, { as, who }, open) {
+function rejection(command, { as, who }, open) {
   if (as && command.site === "connection") return "bad_request";
   if (command.op === "hello") return "already_hello";
   if (!roleAllows(command, who)) return "forbidden";
@@ -177,7 +177,7 @@ for (const command of commands)
               as,
             }),
           );
-          assert.equal(error, refusal(command, senders[i], open), `${by} as ${as}`);
+          assert.equal(error, rejection(command, senders[i], open), `${by} as ${as}`);
         }),
       );
       for (const [i, { by, as }] of senders.entries()) {
@@ -205,7 +205,7 @@ test("invariant 3: an admin can do nothing in a direct conversation of others", 
       4,
       async ({ op, fields }) =>
         assert.match(
-          await clients[sender.by].refusal(op, { ...fields(scene), as: sender.as }),
+          await clients[sender.by].rejection(op, { ...fields(scene), as: sender.as }),
           /conv_not_found|forbidden|bad_request/,
           op,
         ),
@@ -223,13 +223,13 @@ test("invariant 3: only a service can act as another user", async () => {
   ];
   for (const [op, fields] of ways) {
     for (const { by, as } of senders.filter(({ who }) => who !== "shop"))
-      assert.equal(await clients[by].refusal(op, { ...fields, as }), "forbidden");
+      assert.equal(await clients[by].rejection(op, { ...fields, as }), "forbidden");
     assert.equal((await audited(() => shop.ask(op, fields))).length, 1);
   }
   const { messages } = await shop.ask("msg.history", { conv });
   assert.equal(messages.at(-1).from, "stranger");
   await shop.ask("user.put", { user, disabled: true });
-  assert.equal(await shop.refusal("conv.list", { as: user }), "forbidden");
+  assert.equal(await shop.rejection("conv.list", { as: user }), "forbidden");
 });
 
 test("invariants 3 and 7: API keys, webhooks and backups are closed to admins, and are audited", async () => {
@@ -302,13 +302,13 @@ async function play(list, { together }) {
     ...fields(scene),
     as: isAboutUser && sender === "all users" ? user : undefined,
   }));
-  const answers = [];
+  const responses = [];
   for (const frame of together ? [steps] : steps.map(step => [step]))
-    answers.push(
+    responses.push(
       ...(await Promise.all(
         clients[by]
           .askTogether(frame)
-          .map(answer => answer.catch(error => (error instanceof Refused ? error.code : Promise.reject(error)))),
+          .map(response => response.catch(error => (error instanceof Rejected ? error.code : Promise.reject(error)))),
       )),
     );
   // Use HTTP, because a WebSocket connection allows only four paginated reads in flight.
@@ -326,8 +326,8 @@ async function play(list, { together }) {
     ),
   });
   assert.equal(status, 200, text);
-  const idCount = new Set(answers.flatMap(({ id }) => id ?? [])).size;
-  return comparable({ answers, idCount, state: JSON.parse(text) }, scene);
+  const idCount = new Set(responses.flatMap(({ id }) => id ?? [])).size;
+  return comparable({ answers: responses, idCount, state: JSON.parse(text) }, scene);
 }
 
 const forgetEvents = () =>
@@ -357,14 +357,14 @@ for (const group of subjects)
     });
 
 test("invariant 4: a message may follow the command that creates its conversation", async () => {
-  const answers = await Promise.all([
+  const responses = await Promise.all([
     clients.admin.ask("conv.create", { kind: "direct", members: ["owner"] }),
     clients.admin.send("d:admin:owner", "hi"),
     shop.ask("conv.put", { conv: "a:new", members: ["owner"] }),
     shop.send("a:new", "hi", { as: "owner" }),
   ]);
   assert.deepEqual(
-    answers.map(({ seq }) => seq),
+    responses.map(({ seq }) => seq),
     [undefined, 1, undefined, 1],
   );
 });
@@ -375,7 +375,7 @@ test("invariants 3 and 4: `as` uses the permissions that result from earlier com
     [{ disabled: true }, { disabled: false }],
   ]) {
     const user = `user-${++count}`;
-    const answers = await Promise.all(
+    const responses = await Promise.all(
       [
         ["user.put", { user, role: "admin" }],
         ["contact.add", { as: user, user: "member" }],
@@ -384,7 +384,7 @@ test("invariants 3 and 4: `as` uses the permissions that result from earlier com
       ].map(([op, fields]) => outcome(shop.ask(op, fields))),
     );
     assert.deepEqual(
-      answers.map(({ error }) => error),
+      responses.map(({ error }) => error),
       [undefined, undefined, undefined, "forbidden"],
     );
   }
@@ -471,7 +471,7 @@ test("invariant 6: whatever takes access or data away works on a full disk", asy
   }
   // This command looks like a demotion, which a full disk allows. It must be rejected, because it would
   // create a user.
-  assert.equal(await shop.refusal("user.put", { user: "late", role: "member", data: {} }), "unavailable");
+  assert.equal(await shop.rejection("user.put", { user: "late", role: "member", data: {} }), "unavailable");
   // Two different commands can share an idempotency key (`cid`) here without a conflict, because the
   // key is not stored while the disk is full.
   const { conv, seq } = scenes[0];

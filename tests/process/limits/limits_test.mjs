@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { after, before, test } from "node:test";
-import { Client, Refused } from "../lib/client.mjs";
+import { Client, Rejected } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { Node, password, run } from "../lib/node.mjs";
 import { claims, keyOf, sign } from "../lib/token.mjs";
@@ -66,7 +66,7 @@ test("a user has a limited number of connections; a rejection says when to retry
   const third = await Client.connect(node);
   await assert.rejects(
     third.ask("hello", { token: ann.token }),
-    error => error instanceof Refused && error.code === "rate_limited" && error.retry && error.retryAfterMs === 5000,
+    error => error instanceof Rejected && error.code === "rate_limited" && error.retry && error.retryAfterMs === 5000,
   );
   assert.equal((await third.end()).code, 4003);
   const held = await fetch(`${node.http}/api/v1/sync`, { headers: { authorization: `Bearer ${ann.token}` } });
@@ -120,10 +120,10 @@ test("an IP address has a limited number of WebSockets, even behind a proxy", as
 test("an IP address has a limited number of password attempts", async () => {
   assert.equal((await login("192.0.2.4", { password: "wrong" })).status, 401);
   assert.equal((await login("192.0.2.4")).status, 200);
-  const refused = await login("192.0.2.4");
-  assert.equal(refused.status, 429);
-  assert(Number(refused.headers.get("retry-after")) >= 1);
-  assert.equal((await refused.json()).code, "rate_limited");
+  const rejected = await login("192.0.2.4");
+  assert.equal(rejected.status, 429);
+  assert(Number(rejected.headers.get("retry-after")) >= 1);
+  assert.equal((await rejected.json()).code, "rate_limited");
   const renewed = await fetch(`${node.http}/api/v1/token`, {
     method: "POST",
     headers: { authorization: `Bearer ${ann.token}`, ...from("192.0.2.4") },
@@ -158,8 +158,8 @@ async function letIn(...args) {
     for (const c of all) if (!open.includes(c)) assert.match(c.message, /429|ECONNRESET|EPIPE|hang up/);
     for (const c of open) await c.close();
     // Retry, because the per-address limit may reject the metrics request too.
-    const [refused] = await until("the counters", () => alone.counters("address_limited").catch(() => null));
-    assert(open.length === all.length || refused > 0);
+    const [rejected] = await until("the counters", () => alone.counters("address_limited").catch(() => null));
+    assert(open.length === all.length || rejected > 0);
     return open.length;
   } finally {
     await alone.remove();
@@ -196,7 +196,7 @@ test("a connection closes when its token expires", async () => {
   assert(c.session.token_s <= 3);
   assert.equal((await c.end()).code, 4101);
   const late = await Client.connect(node);
-  assert.equal(await late.refusal("hello", { token: token("ann", -1) }), "token_expired");
+  assert.equal(await late.rejection("hello", { token: token("ann", -1) }), "token_expired");
   await late.end();
 });
 
@@ -209,8 +209,8 @@ test("token.renew extends a connection without an interruption", async () => {
   const c = await openFor(5);
   const { token_s } = await c.ask("token.renew", { token: fresh });
   assert(token_s > 7 * 24 * 3600 - 60);
-  assert.equal(await c.refusal("token.renew", { token: bob.token }), "forbidden");
-  assert.equal(await c.refusal("token.renew", { token: "x" }), "bad_token");
+  assert.equal(await c.rejection("token.renew", { token: bob.token }), "forbidden");
+  assert.equal(await c.rejection("token.renew", { token: "x" }), "bad_token");
   const other = await openFor(6);
   // Without `token.renew`, a connection closes when its token expires.
   assert.equal((await other.end()).code, 4101);

@@ -93,10 +93,10 @@ describe("clients that do not read", () => {
     assert(grown < CLIENTS * BYTES_PER_CLIENT, `it took ${grown} bytes`);
     for (const c of clients) {
       c.resume();
-      const answers = () => c.events.filter(e => e.re > 1000);
-      await c.when("all answers", () => answers().length === FRAMES * PER_FRAME);
-      for (const { err } of answers()) assert(!err || (err.code === "too_many_in_flight" && err.retry));
-      assert(answers().filter(e => e.ok).length >= 4);
+      const responses = () => c.events.filter(e => e.re > 1000);
+      await c.when("all answers", () => responses().length === FRAMES * PER_FRAME);
+      for (const { err } of responses()) assert(!err || (err.code === "too_many_in_flight" && err.retry));
+      assert(responses().filter(e => e.ok).length >= 4);
       c.terminate();
     }
   });

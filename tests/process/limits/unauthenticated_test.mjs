@@ -57,11 +57,11 @@ test("a request that is not charged to a user is charged to its IP address", asy
 
 test("wrong passwords from one IPv6 /56 are throttled, and logged for fail2ban", async t => {
   const logIn = (address, typed) => visit(t, address).ask("POST", "/api/v1/login", { user: "ann", password: typed });
-  const answers = [await logIn("198.51.100.7", "wrong")];
-  for (let i = 1; i <= 20; ++i) answers.push(await logIn(`2001:db8:0:${i}::1`, "wrong"));
-  assert(answers.some(({ text }) => text.includes("Too many incorrect passwords")));
+  const responses = [await logIn("198.51.100.7", "wrong")];
+  for (let i = 1; i <= 20; ++i) responses.push(await logIn(`2001:db8:0:${i}::1`, "wrong"));
+  assert(responses.some(({ text }) => text.includes("Too many incorrect passwords")));
   assert.equal((await logIn("2001:db8:1::1", password)).status, 200);
-  const tried = answers.filter(({ status }) => status === 401).length;
+  const tried = responses.filter(({ status }) => status === 401).length;
   assert.deepEqual(await node.counters("wrong_passwords"), [tried]);
   const [, filter] = /^failregex = (.*)$/m.exec(readText("docs/guides/accounts.md"));
   const banned = () => [...node.said.matchAll(new RegExp(filter.replace("<SUBNET>", "(\\S+)"), "gm"))];
@@ -76,7 +76,7 @@ test("wrong passwords from one IPv6 /56 are throttled, and logged for fail2ban",
 
 test("an upload without a conversation is limited to avatar sizes and types", async () => {
   const client = await Client.open(node, ann);
-  assert.equal(await client.refusal("file.begin", { size: 20e6, type: "image/png" }), "too_large");
+  assert.equal(await client.rejection("file.begin", { size: 20e6, type: "image/png" }), "too_large");
   await assert.rejects(upload(node, ann.token, "x", { filetype: "application/zip" }), { status: 400 });
   await client.ask("profile.set", { avatar: await upload(node, ann.token, "x", { filetype: "image/png" }) });
 });

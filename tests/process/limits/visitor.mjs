@@ -105,7 +105,7 @@ export class Visitor {
     const headers = Object.entries(this.#headers).map(([name, value]) => `${name}: ${value}\r\n`);
     socket.write(`${line} HTTP/1.1\r\nHost: x\r\n${headers.join("")}${rest}`);
     return new Promise(resolve =>
-      socket.on("close", () => resolve(0)).once("data", answer => resolve(Number(String(answer).split(" ")[1]))),
+      socket.on("close", () => resolve(0)).once("data", response => resolve(Number(String(response).split(" ")[1]))),
     );
   }
 

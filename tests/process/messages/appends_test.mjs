@@ -82,25 +82,25 @@ test("pipelined appends keep their order, and are merged", async () => {
 
 test("a rejected writer learns the length, and that a reader has cancelled", async () => {
   const message = await begin("é");
-  const refusalAt = async offset => {
+  const rejectionAt = async offset => {
     const {
       status,
       body: { err },
     } = await call(node, key, "POST", "commands", { op: "msg.append", ...message, offset, text: "!" });
     return [status, err.code, err.length, err.status];
   };
-  assert.deepEqual(await refusalAt(3), [409, "gap", 2, undefined]);
+  assert.deepEqual(await rejectionAt(3), [409, "gap", 2, undefined]);
   await bot.ask("conv.put", { conv: message.conv, rights: { cancel: false } });
-  assert.equal(await ann.refusal("msg.close", message), "forbidden");
+  assert.equal(await ann.rejection("msg.close", message), "forbidden");
   await bot.ask("conv.put", { conv: message.conv, rights: { cancel: true } });
   await ann.ask("msg.close", message);
-  assert.deepEqual(await refusalAt(2), [409, "closed", 2, "cancelled"]);
+  assert.deepEqual(await rejectionAt(2), [409, "closed", 2, "cancelled"]);
 });
 
 test("an incomplete character is rejected, also in the initial text", async () => {
   const message = await begin();
   const text = "👍"[0];
-  assert.equal(await bot.refusal("msg.append", { ...message, offset: 0, text }), "bad_request");
+  assert.equal(await bot.rejection("msg.append", { ...message, offset: 0, text }), "bad_request");
   await assert.rejects(begin(text), { code: "bad_request" });
 });
 
@@ -156,7 +156,7 @@ test("with hidden history, a new member receives no appends to an older message"
   await ann.ask("conv.add", { conv, members: ["bob"] });
   await bot.ask("msg.append", { ...message, offset: 6, text: "secret" });
   const row = await until("Bob's list", async () => rowOf(await bob.ask("sync"), conv));
-  assert.equal(await bob.refusal("msg.close", message), "message_not_found");
+  assert.equal(await bob.rejection("msg.close", message), "message_not_found");
   await bot.ask("msg.close", message);
   await closeOf(bob, message);
   assert.doesNotMatch(JSON.stringify([row, bob.events]), /secret/);

@@ -58,7 +58,7 @@ test("the newest conversations come first, and the first page has a cursor", asy
     times,
     times.toSorted((a, b) => b - a),
   );
-  assert.equal(await bob.refusal("conv.list", { order: "recent", after: groups[0] }), "bad_request");
+  assert.equal(await bob.rejection("conv.list", { order: "recent", after: groups[0] }), "bad_request");
 });
 
 test("if nothing is new, sync is small and reads no conversation", async () => {
@@ -145,4 +145,4 @@ test("a cursor does not reveal whether anything has happened", async () => {
 });
 
 test("another user's cursor is rejected", async () =>
-  assert.equal(await ann.refusal("sync", { cursor }), "bad_request"));
+  assert.equal(await ann.rejection("sync", { cursor }), "bad_request"));

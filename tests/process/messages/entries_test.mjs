@@ -87,17 +87,17 @@ describe("on one node", () => {
 
     const newest = await ask({});
     assert.deepEqual(outline(newest), [[1, 2, 3], undefined, 1, 305, false]);
-    const [first, , answer] = newest.messages;
-    assert.deepEqual([first.pinned, first.reactions, answer.body], [true, { "👍": ["bob"] }, { text }]);
+    const [first, , response] = newest.messages;
+    assert.deepEqual([first.pinned, first.reactions, response.body], [true, { "👍": ["bob"] }, { text }]);
     assert(JSON.stringify(newest).length < 2 * text.length);
     assert.deepEqual(outline(await ask({ limit: 2 })), [[2, 3], undefined, 2, 305, true]);
 
     const missed = await ask({ after: 3 });
     assert.deepEqual(outline(missed), [[], [1, 3], 4, 305, false]);
-    assert.deepEqual(missed.changed, [first, answer]);
+    assert.deepEqual(missed.changed, [first, response]);
     const { conversations } = await bob.ask("sync", { since: { [conv]: 3 } });
     const row = conversations.find(one => one.conv === conv);
-    assert.deepEqual([row.changed, row.to_seq, row.complete], [[first, answer], 305, true]);
+    assert.deepEqual([row.changed, row.to_seq, row.complete], [[first, response], 305, true]);
 
     const overHttp = query =>
       fetch(`${node.http}/api/v1/conversations/${conv}/messages?${query}`, {
@@ -125,8 +125,8 @@ describe("on one node", () => {
     await react(bob, "\u2764", false);
     assert.equal(await reactions(), undefined);
     for (const nothing of [" ", "\u200B", "\uFE0F", "\u0301", "\u3164", "\u2066"]) {
-      assert.equal(await ann.refusal("msg.react", { conv, seq: 1, reaction: nothing }), "bad_request");
-      assert.equal(await ann.refusal("conv.update", { conv, title: nothing }), "bad_request");
+      assert.equal(await ann.rejection("msg.react", { conv, seq: 1, reaction: nothing }), "bad_request");
+      assert.equal(await ann.rejection("conv.update", { conv, title: nothing }), "bad_request");
     }
   });
 
@@ -136,10 +136,10 @@ describe("on one node", () => {
     const edit = { conv, seq: 1, body: { text: "two" } };
     assert.equal((await ann.ask("msg.edit", edit)).changed, true);
     assert.deepEqual(await ann.ask("msg.edit", edit), { conv, changed: false });
-    assert.equal(await bob.refusal("msg.edit", edit), "forbidden");
-    assert.equal(await bob.refusal("msg.delete", { conv, seq: 1 }), "forbidden");
-    assert.equal(await ann.refusal("msg.edit", { ...edit, seq: 9 }), "message_not_found");
-    assert.equal(await cat.refusal("msg.react", { conv, seq: 1, reaction: "x" }), "conv_not_found");
+    assert.equal(await bob.rejection("msg.edit", edit), "forbidden");
+    assert.equal(await bob.rejection("msg.delete", { conv, seq: 1 }), "forbidden");
+    assert.equal(await ann.rejection("msg.edit", { ...edit, seq: 9 }), "message_not_found");
+    assert.equal(await cat.rejection("msg.react", { conv, seq: 1, reaction: "x" }), "conv_not_found");
     assert.equal((await history(ann, conv)).length, 2);
   });
 
@@ -205,7 +205,7 @@ describe("on one node", () => {
   test("members can join, leave and be removed, and their lists follow", async () => {
     const conv = await group(ann, ["bob"]);
     await ann.send(conv, "before");
-    assert.equal(await cat.refusal("conv.join", { conv }), "conv_not_found");
+    assert.equal(await cat.rejection("conv.join", { conv }), "conv_not_found");
     await ann.ask("conv.update", { conv, open: true });
     await cat.ask("conv.join", { conv });
     await cat.event("conv.added", e => e.ev === "conv.added" && e.conv === conv && e.open === true);
@@ -222,7 +222,7 @@ describe("on one node", () => {
     await ann.ask("conv.update", { conv, members: ["bob"], role: "admin" });
     await bob.ask("conv.remove", { conv, members: ["cat"] });
     await cat.event("conv.removed", e => e.ev === "conv.removed" && e.conv === conv);
-    assert.equal(await cat.refusal("msg.history", { conv }), "conv_not_found");
+    assert.equal(await cat.rejection("msg.history", { conv }), "conv_not_found");
     const page = await cat.ask("sync", { since: { [conv]: 1 } });
     assert.deepEqual(page.gone, [conv]);
     const { conversations } = await cat.ask("conv.list");

@@ -35,13 +35,13 @@ test("a command with the id of another message changes nothing", async t => {
       ...(op === "msg.send" ? { reply_to: seq, reply_to_id: id } : { seq, id }),
     });
     const before = await state();
-    assert.equal(await shop.refusal(op, naming(other.id)), "message_not_found", op);
+    assert.equal(await shop.rejection(op, naming(other.id)), "message_not_found", op);
     assert.deepEqual(await state(), before, op);
     await shop.ask(op, naming(id));
     assert.notDeepEqual(await state(), before, op);
   }
   for (const wrong of ["", "0", "x", 7])
-    assert.equal(await shop.refusal("msg.delete", { conv, seq, id: wrong }), "bad_request");
+    assert.equal(await shop.rejection("msg.delete", { conv, seq, id: wrong }), "bad_request");
   await shop.ask("user.put", { user: "outsider" });
-  assert.equal(await shop.refusal("msg.report", { as: "outsider", conv, seq, id: other.id }), "conv_not_found");
+  assert.equal(await shop.rejection("msg.report", { as: "outsider", conv, seq, id: other.id }), "conv_not_found");
 });

@@ -45,7 +45,7 @@ const questions = conv => [
 ];
 
 /// Sends a command that must be rejected. Returns the error, and the ms that it took.
-async function refused(client, op, fields) {
+async function rejected(client, op, fields) {
   const begin = performance.now();
   try {
     assert.fail(`${op}: ${JSON.stringify(await client.ask(op, fields))}`);
@@ -67,10 +67,10 @@ describe("a non-member", () => {
     for (const conv of [closed, pair]) await a.send(conv, "secret");
     const none = `g:${"x".repeat(22)}`;
     for (const [i, [op, fields]] of questions(none).entries()) {
-      const right = await refused(e, op, fields);
+      const right = await rejected(e, op, fields);
       assert.equal(right.told.code, "conv_not_found", op);
       for (const conv of [closed, pair, "d:bob:nobody"]) {
-        const { told } = await refused(e, op, questions(conv)[i][1]);
+        const { told } = await rejected(e, op, questions(conv)[i][1]);
         assert.deepEqual(told, right.told);
       }
     }
@@ -93,7 +93,7 @@ describe("a non-member", () => {
     for (let i = 0; i < 4 * 12 || (spread() >= 20 && i < 4 * 100); ++i) {
       // Rotate the order of the conversations, so that it does not bias the times.
       const conv = convs[(i + Math.floor(i / 4)) % 4];
-      times[conv].push((await refused(e, "conv.join", { conv })).ms);
+      times[conv].push((await rejected(e, "conv.join", { conv })).ms);
     }
     console.log(
       `least: ${least()
@@ -124,12 +124,12 @@ describe("a non-member", () => {
 
   test("can join a public group by its id, until the group is made private", async () => {
     const conv = await group(true);
-    assert.equal(await e.refusal("conv.info", { conv }), "conv_not_found");
+    assert.equal(await e.rejection("conv.info", { conv }), "conv_not_found");
     assert.equal((await e.ask("conv.join", { conv })).changed, true);
     assert.equal((await e.ask("conv.info", { conv })).open, true);
     await e.ask("conv.leave", { conv });
     await a.ask("conv.update", { conv, open: false });
-    assert.equal(await e.refusal("conv.join", { conv }), "conv_not_found");
+    assert.equal(await e.rejection("conv.join", { conv }), "conv_not_found");
   });
 });
 
@@ -151,7 +151,7 @@ describe("a direct conversation", () => {
     const has = page => page.conversations.some(row => row.conv === conv);
     assert(!has(await e.ask("conv.list")));
     assert(!has(await e.ask("sync", { since: { [conv]: 0 } })));
-    assert.equal(await e.refusal("conv.info", { conv }), "conv_not_found");
+    assert.equal(await e.rejection("conv.info", { conv }), "conv_not_found");
     assert.deepEqual(about(e, conv), []);
     assert(!e.events.some(x => x.ev === "presence" && x.user === "ann"));
 

@@ -121,7 +121,7 @@ test("a member who leaves gets no more events of the group", async () => {
   await bob.ask("conv.leave", { conv });
   await bob.event("the end", e => e.ev === "conv.removed");
   bob.events.length = 0;
-  assert.equal(await bob.refusal("presence.watch", { conv }), "conv_not_found");
+  assert.equal(await bob.rejection("presence.watch", { conv }), "conv_not_found");
   await cat.ask("presence.set", { status: "away" });
   const { seq } = await ann.send(conv, "without Bob");
   await heard(seq, [ann, cat]);

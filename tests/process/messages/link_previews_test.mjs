@@ -150,7 +150,7 @@ test("neither previews nor pushes reach the address of the node's own host name"
     url: "https://changing.test/",
     secret: "s".repeat(16),
   });
-  assert.equal(await ann.refusal("push.test", {}), "refused");
+  assert.equal(await ann.rejection("push.test", {}), "refused");
   assert.equal(sites.requests.length, requestsBefore);
   assert.equal((await ann.ask("link.preview", { conv, url: "http://93.184.216.35/tea" })).card.title, "Tea & cake");
   assert.equal(sites.requests.at(-1).headers["caucus-untrusted-url"], "1");
@@ -273,7 +273,7 @@ test("bots and restricted users get no previews by default, and a setting contro
     "no picture without the right `upload`",
   );
   for (const as of [undefined, ann.user])
-    assert.equal(await shop.refusal("link.preview", { conv, url, as }), "forbidden");
+    assert.equal(await shop.rejection("link.preview", { conv, url, as }), "forbidden");
 
   await admin("PUT", "settings/link-previews", { value: "all" });
   await until(

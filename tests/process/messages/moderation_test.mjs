@@ -122,7 +122,7 @@ test("only an admin who can read the history, or a service, can share it", async
     };
     await late.ask("conv.join", { conv });
     await ann.ask("conv.update", { conv, members: ["late"], role: "owner" });
-    assert.equal(await late.refusal("conv.update", { conv, history: "shared" }), "forbidden");
+    assert.equal(await late.rejection("conv.update", { conv, history: "shared" }), "forbidden");
     assert.equal(await readAfterReturn(), 0);
     await sharer.ask("conv.update", { conv, history: "shared" });
     assert.equal(await readAfterReturn(), 1);
@@ -158,7 +158,7 @@ test("a timeout respects roles, is shown to the members, and ends by itself", as
     [later, undefined],
   );
   assert.equal((await ann.ask("conv.info", { conv })).muted_until, later);
-  assert.equal(await ann.refusal("conv.update", { conv, title: "I can still talk" }), "forbidden");
+  assert.equal(await ann.rejection("conv.update", { conv, title: "I can still talk" }), "forbidden");
   assert.equal(await mute(shop, "ann", Date.now() + 200), "ok");
   await until("the end of the mute", async () => (await outcomeOf(ann.send(conv, "x"))) === "ok");
   assert(await mayWrite(ann, conv));
@@ -181,8 +181,8 @@ test("a former member can be timed out, and the timeout can be lifted", async ()
 test("only a group's admins can list bans, and an ended sanction is not listed", async () => {
   const conv = await createGroup();
   await shop.ask("user.put", { user: "kim" });
-  assert.equal(await bob.refusal("conv.bans", { conv }), "forbidden");
-  assert.equal(await eve.refusal("conv.bans", { conv }), "conv_not_found");
+  assert.equal(await bob.rejection("conv.bans", { conv }), "forbidden");
+  assert.equal(await eve.rejection("conv.bans", { conv }), "conv_not_found");
   await bob.ask("conv.leave", { conv });
   await ann.ask("conv.mute", { conv, user: "kim", until: Date.now() - 60_000 });
   assert.deepEqual(await ann.ask("conv.bans", { conv }), { bans: [] });
@@ -191,7 +191,7 @@ test("only a group's admins can list bans, and an ended sanction is not listed",
   const { bans, next } = await ann.ask("conv.bans", { conv, limit: 1 });
   assert.deepEqual(bans, [{ user: "bob", muted_until: later }]);
   assert.deepEqual(await ann.ask("conv.bans", { conv, after: next }), { bans: [{ user: "kim", removed: true }] });
-  assert.equal(await eve.refusal("conv.unban", { conv, user: "bob" }), "conv_not_found");
+  assert.equal(await eve.rejection("conv.unban", { conv, user: "bob" }), "conv_not_found");
   assert.deepEqual(await ann.ask("conv.unban", { conv, user: "bob" }), {});
   assert.deepEqual(await ann.ask("conv.bans", { conv }), { bans: [{ user: "kim", removed: true }] });
   await ann.ask("conv.add", { conv, members: ["bob", "kim"] });
@@ -253,7 +253,7 @@ test("no read and no event shows a new member what came before", async () => {
     "msg.delete": { seq },
     "msg.close": { seq: stream },
   }))
-    assert.equal(await eve.refusal(op, { conv, ...fields }), "message_not_found", op);
+    assert.equal(await eve.rejection(op, { conv, ...fields }), "message_not_found", op);
   await ann.ask("msg.close", { conv, seq: stream });
   await ann.send(conv, "welcome", { reply_to: seq });
   await Promise.all([eve.hears(conv, 1), bob.hears(conv, 3)]);

@@ -52,7 +52,7 @@ test("a report shows one message as it was, whatever its author does, until it e
       reports.map(one => [one.seq, one.reporter, one.reason, one.message.body]),
       [[seq, "bob", "an insult", { text: "rude" }]],
     );
-    assert.equal(await root.refusal("msg.history", { conv }), "conv_not_found");
+    assert.equal(await root.rejection("msg.history", { conv }), "conv_not_found");
     await end(seq);
     assert.deepEqual(await root.ask("report.list"), { reports: [] });
   }

@@ -27,7 +27,7 @@ test("a retry with the same cid and body gets the original response", async () =
 });
 
 test("the same cid with another body is a conflict", async () => {
-  assert.equal(await a.refusal("msg.send", message("x", "twice")), "conflict");
+  assert.equal(await a.rejection("msg.send", message("x", "twice")), "conflict");
 });
 
 test("many retries at the same time store one message", async () => {
@@ -48,7 +48,7 @@ test("a cid is remembered after a restart and after a kill", async () => {
     await node.up();
     a = await Client.open(node, accounts[0]);
     assert.deepEqual(await a.ask("msg.send", message("z", "kept")), first);
-    assert.equal(await a.refusal("msg.send", message("z", "new")), "conflict");
+    assert.equal(await a.rejection("msg.send", message("z", "new")), "conflict");
   }
 });
 

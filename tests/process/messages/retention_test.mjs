@@ -36,8 +36,8 @@ test("the shorter retention period applies, and members see where the history st
       kept,
     );
     assert.equal((await ann.ask("conv.info", { conv })).keep_messages_s, days * dayS);
-    assert.equal(await ann.refusal("conv.update", { conv, keep_messages_s: 0 }), "forbidden");
-    assert.equal(await shop.refusal("conv.update", { conv, keep_messages_s: 1 }), "bad_request");
+    assert.equal(await ann.rejection("conv.update", { conv, keep_messages_s: 0 }), "forbidden");
+    assert.equal(await shop.rejection("conv.update", { conv, keep_messages_s: 1 }), "bad_request");
   }
 });
 

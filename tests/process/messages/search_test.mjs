@@ -58,7 +58,7 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   await node.up();
   ann = await Client.open(node, account);
   assert.equal(ann.session.search, undefined);
-  assert.equal(await ann.refusal("msg.search", { text: "kraft" }), "forbidden");
+  assert.equal(await ann.rejection("msg.search", { text: "kraft" }), "forbidden");
   assert.equal(existsSync(folder), false);
 });
 

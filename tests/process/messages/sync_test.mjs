@@ -209,7 +209,7 @@ describe("with more conversations than `since` can name", () => {
       convs.slice(-2),
     );
     assert.equal(page.more, false);
-    assert.equal(await z.refusal("sync", { after: 7 }), "bad_request");
+    assert.equal(await z.rejection("sync", { after: 7 }), "bad_request");
   });
 });
 

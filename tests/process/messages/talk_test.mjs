@@ -36,7 +36,7 @@ describe("hello", () => {
   });
 
   test("is rejected if it is repeated", async () => {
-    assert.equal(await a.refusal("hello", { token: ann.token }), "already_hello");
+    assert.equal(await a.rejection("hello", { token: ann.token }), "already_hello");
   });
 });
 
@@ -60,7 +60,7 @@ describe("a direct conversation", () => {
   });
 
   test("needs another user that exists", async () => {
-    assert.equal(await a.refusal("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
+    assert.equal(await a.rejection("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
   });
 });
 

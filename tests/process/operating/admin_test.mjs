@@ -74,9 +74,9 @@ describe("an operator", () => {
     assert.match(text, /^0 +active +up +65 +65\/65 /m);
     const json = await admin("status", "--json");
     assert.equal(JSON.parse(json.text).nodes.length, 1);
-    const refused = await admin("drain", "0");
-    assert.equal(refused.code, 1);
-    assert.equal(refused.text, "caucus: node 0 is the last active node: add another node first (conflict)\n");
+    const rejected = await admin("drain", "0");
+    assert.equal(rejected.code, 1);
+    assert.equal(rejected.text, "caucus: node 0 is the last active node: add another node first (conflict)\n");
   });
 
   test("can use a token on a machine without the data directory", async () => {
@@ -158,7 +158,7 @@ describe("a backup", () => {
     const other = await Node.start({ data });
     try {
       const again = await Client.open(other, await other.login("ann"));
-      assert.equal(await again.refusal("sync", { cursor }), "cursor_expired");
+      assert.equal(await again.rejection("sync", { cursor }), "cursor_expired");
       const { messages } = await again.ask("msg.history", { conv });
       assert.deepEqual(
         messages.map(one => one.cid),

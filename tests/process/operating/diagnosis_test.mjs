@@ -41,7 +41,7 @@ before(async () => {
   cluster = await Cluster.start(3, { args: ["--push-private"] });
   [node] = cluster.nodes;
   receiver = await Receiver.start();
-  receiver.answer = path => (path === "/refused" ? 403 : 503);
+  receiver.respond = path => (path === "/refused" ? 403 : 503);
   key = await addKey(node, "crm");
   for (const user of [...members, "late"]) await command(null, "user.put", { user });
   await command(null, "conv.put", { conv, members });
@@ -157,9 +157,9 @@ async function askStatusOf(handler) {
 }
 
 test("a moment without a leader is not critical", async () => {
-  const answers = ["critical", "warning"];
-  const run = await askStatusOf((_, response) => response.end(JSON.stringify({ health: answers.shift() })));
-  assert.deepEqual([run.code, answers], [1, []], run.text);
+  const responses = ["critical", "warning"];
+  const run = await askStatusOf((_, response) => response.end(JSON.stringify({ health: responses.shift() })));
+  assert.deepEqual([run.code, responses], [1, []], run.text);
 });
 
 test("the status does not wait for a node that rejects and then hangs", async () => {

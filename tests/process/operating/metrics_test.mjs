@@ -98,7 +98,7 @@ describe("one node", () => {
     await client.send(conv, "hi", { cid: "1" });
     await assert.rejects(client.send(conv, "other", { cid: "1" }), /conflict/);
     await client.ask("msg.edit", { conv, seq, body: { text: "ho" } });
-    assert.equal(await client.refusal("made.up"), "unknown_op");
+    assert.equal(await client.rejection("made.up"), "unknown_op");
     const { path } = await client.ask("hook.create", { conv, name: "CI" });
     await node.post(path, { text: "green" });
     await node.post(path, {});
@@ -203,7 +203,7 @@ test("delivery latency is measured from the sender's node", async t => {
     process.kill(nodes[to].pid, "SIGSTOP");
     const begin = Date.now();
     const sent = clients[from].send(conv, "hi");
-    await clients[from].refusal("made.up"); // this response proves that the node has read the message above
+    await clients[from].rejection("made.up"); // this response proves that the node has read the message above
     const arrived = Date.now();
     await until("a delay to measure", () => Date.now() > arrived + 105);
     process.kill(nodes[to].pid, "SIGCONT");

@@ -111,7 +111,7 @@ describe("a monitored cluster", () => {
     const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
     for (let i = 0; i < messages / 2; ++i) await ann.send(conv, "Hello");
     await bob.hears(conv, messages / 2);
-    await ann.refusal("conv.create", { kind: "direct", members: ["nobody"] });
+    await ann.rejection("conv.create", { kind: "direct", members: ["nobody"] });
     await Promise.all([ann.close(), bob.close()]);
   }
 

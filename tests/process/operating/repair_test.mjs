@@ -56,9 +56,9 @@ async function withMessages(work) {
 }
 
 async function repair(node) {
-  const refused = await run(["--data", node.data, "--listen", "127.0.0.1:0"]);
-  assert.equal(refused.code, 2, refused.stderr);
-  assert.match(refused.stderr, /caucusd --repair/);
+  const rejected = await run(["--data", node.data, "--listen", "127.0.0.1:0"]);
+  assert.equal(rejected.code, 2, rejected.stderr);
+  assert.match(rejected.stderr, /caucusd --repair/);
   const done = await run(["--repair", "--data", node.data]);
   assert.equal(done.code, 0, done.stderr);
   assert.match(done.stdout, /Repaired\. Start the node as usual/);

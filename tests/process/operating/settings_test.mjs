@@ -102,12 +102,12 @@ describe("a cluster whose third node has other options", () => {
 
   test("changes the permissions of an open connection on another node", async () => {
     const edit = cid => ({ conv: convs[0], seq: 1, cid, body: { text: "hello" } });
-    assert.equal(await ann.refusal("msg.edit", edit("a")), "forbidden");
+    assert.equal(await ann.rejection("msg.edit", edit("a")), "forbidden");
     await set(first, "deny", "none");
     await obeys(third, "deny", "none");
     await ann.ask("msg.edit", edit("b"));
     await set(third, "deny", "edit");
-    assert.equal(await ann.refusal("msg.edit", edit("c")), "forbidden");
+    assert.equal(await ann.rejection("msg.edit", edit("c")), "forbidden");
     assert.match(first.said, /msg=audit role=operator op=setting.put name=deny value="none" before="edit"/);
   });
 
@@ -130,7 +130,7 @@ describe("a cluster whose third node has other options", () => {
   test("turns search off and on", async () => {
     await set(third, "keep-messages", "forever");
     await set(third, "search", "off");
-    assert.equal(await ann.refusal("msg.search", { text: "kettle" }), "forbidden");
+    assert.equal(await ann.rejection("msg.search", { text: "kettle" }), "forbidden");
     await ann.send(convs[0], "kettle");
     await set(third, "search", "on");
     await until(

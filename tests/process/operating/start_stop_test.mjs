@@ -13,7 +13,7 @@ import { addColumnFamily } from "../lib/faults/newer_schema.mjs";
 import { Node, freePort, promptMs, run, tempDir } from "../lib/node.mjs";
 
 /// Checks that the process exited with code 2 and one line of output, and returns that line.
-function refusal({ code, stdout, stderr }) {
+function rejection({ code, stdout, stderr }) {
   const lines = stderr.trim().split("\n");
   assert.equal(code, 2, stderr);
   assert.equal(lines.length, 1, `more than one line:\n${stderr}`);
@@ -38,7 +38,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     const { port } = other.address();
     const args = await flags(t);
     args[3] = `127.0.0.1:${port}`;
-    assert.match(refusal(await run(args)), new RegExp(`${port}`));
+    assert.match(rejection(await run(args)), new RegExp(`${port}`));
   });
 
   test("on a cluster port in use", async t => {
@@ -64,7 +64,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
   test("on an address that this machine does not have", async t => {
     const args = await flags(t);
     args[3] = "192.0.2.1:8080";
-    refusal(await run(args));
+    rejection(await run(args));
   });
 
   test("in a folder that it may not write to", async t => {
@@ -73,7 +73,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     const own = args[1];
     chmodSync(own, 0o555);
     const dir = process.getuid() === 0 ? "/proc" : own;
-    const line = refusal(await run(["--data", dir, ...args.slice(2)]));
+    const line = rejection(await run(["--data", dir, ...args.slice(2)]));
     assert(line.includes(dir), line);
     assert.deepEqual(readdirSync(own), []);
   });
@@ -84,13 +84,13 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     writeFileSync(file, "mine");
     const args = await flags(t, dir);
     args[1] = file;
-    refusal(await run(args));
+    rejection(await run(args));
   });
 
   test("in the folder of a running node", async () => {
     const node = await Node.start();
     try {
-      const line = refusal(await run(["--data", node.data, "--listen", `127.0.0.1:${await freePort()}`]));
+      const line = rejection(await run(["--data", node.data, "--listen", `127.0.0.1:${await freePort()}`]));
       assert(line.includes(node.data), line);
       const reply = await fetch(`${node.http}/readyz`);
       assert.equal(reply.status, 200, "the first node is disturbed");
@@ -108,7 +108,7 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
         existsSync(join(dir, "CURRENT")),
       );
       addColumnFamily(rocks, "future");
-      const line = refusal(await run(["--data", node.data, "--listen", `127.0.0.1:${node.port}`]));
+      const line = rejection(await run(["--data", node.data, "--listen", `127.0.0.1:${node.port}`]));
       assert.match(line, /newer/);
     } finally {
       await node.remove();
@@ -125,11 +125,12 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
       ["--log-level", "loud"],
       ["stray"],
     ];
-    for (const row of rows) await t.test(row.join(" "), async t2 => refusal(await run([...(await flags(t2)), ...row])));
+    for (const row of rows)
+      await t.test(row.join(" "), async t2 => rejection(await run([...(await flags(t2)), ...row])));
   });
 
   test("with an account for push services that it cannot read", async t => {
-    const line = refusal(await run([...(await flags(t)), "--push-fcm", "key=/no/such/file.json"]));
+    const line = rejection(await run([...(await flags(t)), "--push-fcm", "key=/no/such/file.json"]));
     assert.match(line, /file\.json/);
   });
 
@@ -138,9 +139,9 @@ describe("a node refuses to start, with exit code 2 and one line,", () => {
     mkdirSync(args[1], { recursive: true });
     const file = join(args[1], "caucus.conf");
     writeFileSync(file, 'log-level = "info"\nno-such-key = 1\n');
-    const line = refusal(await run([...args, "--config", file]));
+    const line = rejection(await run([...args, "--config", file]));
     assert(line.includes(`${file}: unknown option no-such-key`), line);
-    refusal(await run([...args, "--config", join(args[1], "missing.conf")]));
+    rejection(await run([...args, "--config", join(args[1], "missing.conf")]));
   });
 });
 

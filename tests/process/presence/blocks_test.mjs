@@ -50,7 +50,7 @@ test("a block closes the direct conversation for both, until it ends", async () 
     ["msg.edit", { seq, body: {} }],
     ["msg.react", { seq, reaction: "x" }],
   ])
-    for (const person of [bob, ann]) assert.equal(await person.refusal(op, { conv, ...fields }), "forbidden", op);
+    for (const person of [bob, ann]) assert.equal(await person.rejection(op, { conv, ...fields }), "forbidden", op);
   assert.equal((await bob.send(conv, "hi", { cid: "early" })).seq, seq, "a retry");
   await bob.ask("msg.delete", { conv, seq });
   await ann.event("the deletion", ({ ev }) => ev === "message.deleted");
@@ -72,17 +72,17 @@ test("a blocked user cannot initiate contact with the blocker", async () => {
   for (const { user } of [bob, cat]) await ann.ask("block.add", { user });
   await assert.rejects(cat.send(empty.conv, "hi"), { code: "forbidden" });
   for (const fields of [direct(ann), group(ann, cat)])
-    assert.equal(await bob.refusal("conv.create", fields), "forbidden");
+    assert.equal(await bob.rejection("conv.create", fields), "forbidden");
   const { conv } = await bob.ask("conv.create", { ...group(cat), open: true });
-  assert.equal(await bob.refusal("conv.add", { conv, members: [ann.user] }), "forbidden");
+  assert.equal(await bob.rejection("conv.add", { conv, members: [ann.user] }), "forbidden");
   assert.deepEqual((await ann.ask("conv.list")).conversations, []);
   await ann.ask("conv.join", { conv });
 
   assert.deepEqual(await ann.ask("block.list", { limit: 1 }), { users: [bob.user], next: bob.user });
   assert.deepEqual(await ann.ask("block.list", { after: bob.user }), { users: [cat.user] });
   assert.deepEqual(await bob.ask("block.list"), { users: [] });
-  assert.equal(await ann.refusal("block.add", { user: ann.user }), "bad_request");
-  assert.equal(await ann.refusal("block.add", { user: "nobody" }), "user_not_found");
+  assert.equal(await ann.rejection("block.add", { user: ann.user }), "bad_request");
+  assert.equal(await ann.rejection("block.add", { user: "nobody" }), "user_not_found");
 });
 
 test("no path shows presence across a block, in either direction", async () => {

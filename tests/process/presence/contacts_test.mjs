@@ -126,15 +126,15 @@ describe("on one node", () => {
 
   test("invalid users and too many watched users are rejected", async () => {
     for (const op of ["contact.add", "contact.remove"]) {
-      assert.equal(await ann.refusal(op, { user: "nobody" }), "user_not_found");
-      assert.equal(await ann.refusal(op, { user: "ann" }), "bad_request");
-      assert.equal(await ann.refusal(op, { user: "No!" }), "bad_request");
-      assert.equal(await ann.refusal(op), "bad_request");
+      assert.equal(await ann.rejection(op, { user: "nobody" }), "user_not_found");
+      assert.equal(await ann.rejection(op, { user: "ann" }), "bad_request");
+      assert.equal(await ann.rejection(op, { user: "No!" }), "bad_request");
+      assert.equal(await ann.rejection(op), "bad_request");
     }
-    assert.equal(await ann.refusal("presence.watch"), "bad_request");
+    assert.equal(await ann.rejection("presence.watch"), "bad_request");
     const many = Array.from({ length: ann.session.limits.watches }, (_, i) => `user${i}`);
     await ann.ask("presence.watch", { users: many });
-    assert.equal(await ann.refusal("presence.watch", { users: ["bob"] }), "too_large");
+    assert.equal(await ann.rejection("presence.watch", { users: ["bob"] }), "too_large");
     // Users who are already watched do not count twice towards the limit.
     await ann.ask("presence.watch", { users: many.slice(0, 3) });
     await ann.ask("presence.unwatch");

@@ -89,7 +89,7 @@ test("an unread mark is private, and lasts until the user reads or writes", asyn
   await changes("mark.read", { conv, seq: 3 }, { unread: 1 });
   await changes("mark.unread", { conv, seq: 1 }, { unread_from: 1, unread: 4 });
   await changes("msg.send", { conv, cid: "c", body: {} }, { unread: 1 });
-  assert.equal(await ann.refusal("mark.unread", { conv, seq: 6 }), "message_not_found");
+  assert.equal(await ann.rejection("mark.unread", { conv, seq: 6 }), "message_not_found");
   assert(!bob.events.some(({ ev }) => ev === "conv.preferences"));
 });
 

@@ -133,7 +133,7 @@ test("a failed notification is repeated, and a slow service delays nobody", asyn
   const slow = new Promise(resume => {
     release = resume;
   });
-  receiver.answer = path => (path === "/failing" && down ? 503 : path === "/slow" ? slow : 201);
+  receiver.respond = path => (path === "/failing" && down ? 503 : path === "/slow" ? slow : 201);
   const first = await away(receiver.webhook("slow"));
   const second = await away(receiver.webhook("failing"));
   await ann.send(first.conv, "hi");
@@ -145,16 +145,16 @@ test("a failed notification is repeated, and a slow service delays nobody", asyn
   await receiver.hears("both messages", one => one.unread === 2, "failing");
   release(200);
   await receiver.hears("the slow one's", () => true, "slow");
-  receiver.answer = () => 201;
+  receiver.respond = () => 201;
 });
 
 test("a device that its service no longer knows is removed", async () => {
-  receiver.answer = path => (path === "/gone" ? 410 : 201);
+  receiver.respond = path => (path === "/gone" ? 410 : 201);
   const { conv } = await away(receiver.webhook("gone"));
   const asked = () => receiver.got.filter(one => one.path === "/gone").length;
   await ann.send(conv, "hi");
   await until("it to be unregistered", async () => (await node.counters("push_devices_gone"))[0] === 1);
-  receiver.answer = () => 201;
+  receiver.respond = () => 201;
   await ann.send(conv, "again");
   const other = await away(receiver.webhook("other"));
   await ann.send(other.conv, "hi");

@@ -99,8 +99,8 @@ test("half an emoji arrives as U+FFFD over JSON, CBOR and HTTP", async () => {
 describe("before hello", () => {
   test("every op is rejected", async () => {
     const c = await Client.connect(node);
-    assert.equal(await c.refusal("conv.list"), "hello_required");
-    assert.equal(await c.refusal("msg.send", { conv, cid: "c", body: {} }), "hello_required");
+    assert.equal(await c.rejection("conv.list"), "hello_required");
+    assert.equal(await c.rejection("msg.send", { conv, cid: "c", body: {} }), "hello_required");
     const ok = await c.ask("hello", { token: ann.token });
     assert.equal(ok.user, "ann");
     c.terminate();
@@ -137,7 +137,7 @@ describe("before hello", () => {
     good.terminate();
     const c = await Client.connect(node);
     const late = sign(claims("ann", -1), keyOf(node));
-    assert.equal(await c.refusal("hello", { token: late }), "token_expired");
+    assert.equal(await c.rejection("hello", { token: late }), "token_expired");
     assert.equal((await c.end()).code, 4101);
   });
 
@@ -183,17 +183,17 @@ describe("a flood", () => {
     const c = await Client.open(node, eve);
     const { conv } = await c.ask("conv.create", { kind: "direct", members: ["eve"] });
     const list = JSON.stringify(Array.from({ length: 64 }, (_, i) => ({ op: "typing", rid: i + 1, conv, on: true })));
-    const refused = () => c.events.filter(e => e.err);
+    const rejected = () => c.events.filter(e => e.err);
     // A slow node needs a larger burst to reach the rate limit.
     await until(
       "a refusal",
       () => {
         for (let i = 0; i < 150; ++i) c.raw(list);
-        return refused().length > 0;
+        return rejected().length > 0;
       },
       { pause: 500 },
     );
-    for (const { err } of refused()) {
+    for (const { err } of rejected()) {
       assert(["rate_limited", "too_many_in_flight"].includes(err.code));
       assert.equal(err.retry, true);
     }

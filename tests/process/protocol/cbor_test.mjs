@@ -82,7 +82,7 @@ describe("a connection with CBOR", () => {
   test("learns why a command is rejected", async () => {
     const c = await open(ann);
     for (const x of [NaN, Buffer.from("bytes")])
-      assert.equal(await c.refusal("msg.send", { conv, cid: "c", body: { x } }), "bad_request");
+      assert.equal(await c.rejection("msg.send", { conv, cid: "c", body: { x } }), "bad_request");
     await c.close();
   });
 

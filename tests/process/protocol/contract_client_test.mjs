@@ -9,11 +9,11 @@ import { WebSocketServer } from "ws";
 const library = new URL("../lib/client.mjs", import.meta.url);
 
 /// Runs a program that sends `op` to a fake node, which answers every command
-/// with `answer`. Returns the program's output and exit code.
-async function told(answer, op, fields = {}) {
+/// with `response`. Returns the program's output and exit code.
+async function told(response, op, fields = {}) {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });
   await once(server, "listening");
-  server.on("connection", socket => socket.on("message", () => socket.send(JSON.stringify(answer))));
+  server.on("connection", socket => socket.on("message", () => socket.send(JSON.stringify(response))));
   const script = `
     import { Client } from ${JSON.stringify(library)};
     const client = await Client.connect(

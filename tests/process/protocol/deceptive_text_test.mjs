@@ -60,7 +60,7 @@ test("a stream gets no `text` beside a `TEXT`", () =>
 test("a direct conversation takes no settings", async () => {
   for (const setting of [{ title: "Your bank" }, { data: { paid: true } }, { open: true }])
     assert.equal(
-      await shop.refusal("conv.create", { as: "ann", kind: "direct", members: ["bob"], ...setting }),
+      await shop.rejection("conv.create", { as: "ann", kind: "direct", members: ["bob"], ...setting }),
       "bad_request",
     );
 });
@@ -113,8 +113,8 @@ test("labels lose invisible characters or are rejected, but keep the joiners tha
 
 test("a message must show something, unless it is streamed or imported", async () => {
   const message = { cid: "unseen", body: { text: "\u200b\u200b" } };
-  assert.equal(await shop.refusal("msg.send", { conv, ...message }), "bad_request");
-  assert.equal(await shop.refusal("msg.edit", { conv, seq, ...message }), "bad_request");
+  assert.equal(await shop.rejection("msg.send", { conv, ...message }), "bad_request");
+  assert.equal(await shop.rejection("msg.edit", { conv, seq, ...message }), "bad_request");
   await shop.ask("msg.send", { conv, ...message, stream: true });
   await shop.ask("msg.import", { conv, messages: [{ from: "ann", ts: 1, ...message }] });
 });

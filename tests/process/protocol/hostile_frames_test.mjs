@@ -115,11 +115,11 @@ class Attack {
     frames.push(wsFrame(Buffer.from(`{"op":"presence.unwatch","users":["h1"],"rid":${rid}}`)));
     const from = socket.items.length;
     socket.write(Buffer.concat(frames));
-    let answered = false;
+    let responded = false;
     let seen = from;
     await socket.when("an answer to a good command", () => {
-      for (; seen < socket.items.length; ++seen) answered ||= [socket.items[seen]].flat().some(x => x.re === rid);
-      return answered;
+      for (; seen < socket.items.length; ++seen) responded ||= [socket.items[seen]].flat().some(x => x.re === rid);
+      return responded;
     });
     const items = socket.items.splice(0).flat();
     let errors = 0;
@@ -132,7 +132,7 @@ class Attack {
       assert.notEqual(code, "internal", JSON.stringify(item));
       this.#count(code);
     }
-    this.handled += answered ? CHUNK : Math.min(errors, CHUNK);
+    this.handled += responded ? CHUNK : Math.min(errors, CHUNK);
   }
 
   report(names) {
@@ -244,7 +244,7 @@ test("the node survives hostile HTTP requests", async () => {
       "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n" +
       "Sec-WebSocket-Version: 13\r\n\r\n",
   ];
-  let answered = 0;
+  let responded = 0;
   let left = 300;
   await Promise.all(
     Array.from({ length: WORKERS }, async () => {
@@ -255,7 +255,7 @@ test("the node survives hostile HTTP requests", async () => {
         const over = new Promise(resolve => {
           socket.on("close", resolve);
           socket.on("data", () => {
-            ++answered;
+            ++responded;
             socket.destroy();
           });
         });
@@ -265,8 +265,8 @@ test("the node survives hostile HTTP requests", async () => {
       }
     }),
   );
-  console.log(`300 hostile requests: ${answered} answered`);
-  assert(answered > 150);
+  console.log(`300 hostile requests: ${responded} answered`);
+  assert(responded > 150);
   assert(node.alive, node.said);
 });
 

@@ -19,7 +19,7 @@ after(() => node?.remove());
 const register = body => node.post("/api/v1/register", body);
 const login = body => node.post("/api/v1/login", body);
 
-function refused(reply, status, code) {
+function rejected(reply, status, code) {
   assert.equal(reply.status, status, JSON.stringify(reply.body));
   const { type, title, detail } = reply.body;
   assert.equal(reply.body.status, status);
@@ -33,7 +33,7 @@ describe("accounts", () => {
     const made = await register({ user: "ann", password, name: "Ann" });
     assert.equal(made.status, 201);
     assert.equal(made.body.user, "ann");
-    refused(await register({ user: "ann", password }), 409, "user_exists");
+    rejected(await register({ user: "ann", password }), 409, "user_exists");
     const { status, body } = await login({ user: "ann", password });
     assert.equal(status, 200);
     assert.equal(body.user, "ann");
@@ -50,8 +50,8 @@ describe("accounts", () => {
   test("give the same error for an unknown user and a wrong password", async () => {
     const wrong = await login({ user: "ann", password: "not the password" });
     const unknown = await login({ user: "nobody", password });
-    refused(wrong, 401, "bad_credentials");
-    refused(unknown, 401, "bad_credentials");
+    rejected(wrong, 401, "bad_credentials");
+    rejected(unknown, 401, "bad_credentials");
     assert.deepEqual(wrong.body, unknown.body);
   });
 
@@ -78,7 +78,7 @@ describe("accounts", () => {
       "an empty body": "",
     };
     for (const [what, body] of Object.entries(rows))
-      await t.test(what, async () => refused(await register(body), 400, "bad_request"));
+      await t.test(what, async () => rejected(await register(body), 400, "bad_request"));
   });
 
   test("with too large a body are rejected", async () => {
@@ -144,7 +144,7 @@ test("a rejected origin leaves a line in the log, also for a frame", async t => 
     // Use a fresh node, because a node rate-limits this log line after the first rejection.
     const own = await Node.start();
     t.after(() => own.remove());
-    get(own.http + path, { headers }, answer => answer.resume());
+    get(own.http + path, { headers }, response => response.resume());
     await until("the line", () =>
       own.said.includes('msg=origin_refused reason="https://shop.example is not in --allow-origin'),
     );

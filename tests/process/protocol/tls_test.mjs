@@ -95,7 +95,7 @@ describe("a client port with TLS", () => {
 describe("a node refuses to start with TLS for clients", () => {
   const dir = tempDir();
   after(() => rmSync(dir, { recursive: true, force: true }));
-  const refused = async (...args) => {
+  const rejected = async (...args) => {
     const { code, stderr } = await run([
       "--data",
       join(dir, "data"),
@@ -109,15 +109,15 @@ describe("a node refuses to start with TLS for clients", () => {
   };
 
   test("without a key", async () => {
-    assert.match(await refused("--client-tls-cert", "x.pem"), /--client-tls-key/);
+    assert.match(await rejected("--client-tls-cert", "x.pem"), /--client-tls-key/);
   });
 
   test("with an invalid certificate, or with the key of another one", async () => {
     const { args } = makeCertificate(join(dir, "certs"), "n");
     const file = join(dir, "none.pem");
     writeFileSync(file, "none");
-    assert((await refused("--client-tls-cert", file, "--client-tls-key", args[3])).includes(file));
+    assert((await rejected("--client-tls-cert", file, "--client-tls-key", args[3])).includes(file));
     writeFileSync(file, readFileSync(args[1]));
-    assert((await refused("--client-tls-cert", args[1], "--client-tls-key", file)).includes(file));
+    assert((await rejected("--client-tls-cert", args[1], "--client-tls-key", file)).includes(file));
   });
 });

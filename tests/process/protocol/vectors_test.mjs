@@ -18,8 +18,8 @@ describe("the examples in tests/vectors", () => {
     const meant = commands.flatMap(({ means }) => means.map(({ op }) => op));
     assert.deepEqual([...new Set(meant.filter(Boolean))].toSorted(), ops);
     assert.deepEqual([...new Set(events.map(({ value }) => value.ev))].toSorted(), named("event"));
-    const answered = replies.map(({ op }) => op).filter(Boolean);
-    assert.deepEqual([...new Set(answered)].toSorted(), ops);
+    const responded = replies.map(({ op }) => op).filter(Boolean);
+    assert.deepEqual([...new Set(responded)].toSorted(), ops);
   });
 
   test("are commands that the schemas accept or reject as the node does", () => {
@@ -145,14 +145,14 @@ describe("the examples in tests/vectors", () => {
           Object.assign(node, had);
           return { found, where: `${name}: ${path}/${key}` };
         };
-        const refused = ({ found, where }) => assert(found, where);
-        refused(
+        const rejected = ({ found, where }) => assert(found, where);
+        rejected(
           fault("more", () => {
             node.of_a_later_version = 1;
           }),
         );
         for (const key of Object.keys(had)) {
-          refused(
+          rejected(
             fault(key, () => {
               node[key] = typeof had[key] === "boolean" ? 1 : true;
             }),
@@ -163,7 +163,7 @@ describe("the examples in tests/vectors", () => {
           // `seq`, `id` and `ts` are optional even with `changed: true`, because joining a large group
           // adds no event to the conversation.
           const isOfEntry = had.changed === true && ["seq", "id", "ts"].includes(key);
-          if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) refused(less);
+          if (!optional.has(key) && !optionalIn[op]?.includes(key) && !isOfEntry) rejected(less);
           else if (!less.found) ++lacking;
         }
       }

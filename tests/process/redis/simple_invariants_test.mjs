@@ -15,7 +15,7 @@ import { Redis, startSimple } from "../lib/redis.mjs";
 import { parallel } from "../lib/wait.mjs";
 
 /// The response size limit: up to 256 KiB of messages, plus the other fields of up to 100 list items.
-const answerBytesMax = 512 * 1024;
+const responseBytesMax = 512 * 1024;
 const unitsPerSecond = 200;
 /// Usernames of the maximum length.
 const [eve, ...crowd] = Array.from({ length: 5000 }, (_, i) => `${i}`.padStart(64, "u"));
@@ -83,10 +83,10 @@ async function withProcess(options, check) {
 async function sendFrame(node, commands) {
   const socket = await RawSocket.open(node);
   socket.write(wsFrame(Buffer.from(JSON.stringify(commands.map(([op, fields], rid) => ({ op, rid, ...fields }))))));
-  const answers = () => socket.items.flat().filter(({ re }) => re !== undefined);
-  await socket.when("the answers", () => answers().length === commands.length);
+  const responses = () => socket.items.flat().filter(({ re }) => re !== undefined);
+  await socket.when("the answers", () => responses().length === commands.length);
   socket.destroy();
-  return answers().sort((a, b) => a.re - b.re);
+  return responses().sort((a, b) => a.re - b.re);
 }
 
 test("the invariant tests cover all commands", () => {
@@ -95,8 +95,8 @@ test("the invariant tests cover all commands", () => {
 
 test("a response is bounded, and pages lose nothing", async () => {
   for (const [op, fields] of Object.entries(worst)) {
-    const answer = op === "hello" ? client.session : await client.ask(op, fields());
-    assert(JSON.stringify(answer).length <= answerBytesMax, op);
+    const response = op === "hello" ? client.session : await client.ask(op, fields());
+    assert(JSON.stringify(response).length <= responseBytesMax, op);
   }
   const rooms = new Set();
   for (let page = { next: "" }; page.next !== undefined; ) {
@@ -155,24 +155,24 @@ test("a command is charged for the work that it causes", async () => {
 
 test("a connection has at most four paginated reads in flight", async () => {
   const pages = ["conv.list", "conv.members", "msg.history", "sync"];
-  const [, ...answers] = await sendFrame(
+  const [, ...responses] = await sendFrame(
     free,
     ["hello", ...pages, ...pages].map(op => [op, worst[op]()]),
   );
   assert.deepEqual(
-    answers.map(({ err }) => err?.code),
+    responses.map(({ err }) => err?.code),
     [...Array(4).fill(undefined), ...Array(4).fill("too_many_in_flight")],
   );
 });
 
 test("with little memory, a user's buffer quota fits only one page", () =>
   withProcess({ wrap: ["env", "TEST_MEMORY_MIB=16", `LD_PRELOAD=${preload("small_memory")}`] }, async node => {
-    const answers = await sendFrame(
+    const responses = await sendFrame(
       node,
       ["hello", "conv.members", "conv.members"].map(op => [op, worst[op]()]),
     );
     assert.deepEqual(
-      answers.map(({ err }) => err?.code),
+      responses.map(({ err }) => err?.code),
       [undefined, undefined, "rate_limited"],
     );
   }));
@@ -184,8 +184,8 @@ test("a user has limits of bytes and of connections", () =>
     await assert.rejects(Client.open(node, dora), { code: "rate_limited" });
     const { conv: notes } = await own.ask("conv.create", group());
     await own.ask("msg.send", { conv: notes, cid: "1", body });
-    assert.equal(await own.refusal("msg.send", { conv: notes, cid: "2", body }), "quota_exceeded");
-    assert.equal(await own.refusal("conv.create", group(crowd.slice(0, 50))), "quota_exceeded");
+    assert.equal(await own.rejection("msg.send", { conv: notes, cid: "2", body }), "quota_exceeded");
+    assert.equal(await own.rejection("conv.create", group(crowd.slice(0, 50))), "quota_exceeded");
   }));
 
 test("unrelated users cannot use up a user's room quota", async () => {
@@ -239,12 +239,12 @@ test("commands of one frame take effect in their order", async () => {
     ["conv.members", ours],
   ];
   assert.deepEqual(new Set(commands.map(([op]) => op)), new Set(Object.keys(worst)));
-  const answers = await sendFrame(free, commands);
+  const responses = await sendFrame(free, commands);
   assert.deepEqual(
-    answers.filter(({ err }) => err).map(({ re }) => re),
+    responses.filter(({ err }) => err).map(({ re }) => re),
     [2],
   );
-  const ok = op => answers[commands.findIndex(([name]) => name === op)].ok;
+  const ok = op => responses[commands.findIndex(([name]) => name === op)].ok;
   assert.equal(ok("msg.history").messages.length, 1);
   assert.equal(ok("conv.list").conversations[0].head, 2);
   assert.equal(ok("sync").conversations[0].head, 3);

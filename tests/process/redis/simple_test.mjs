@@ -36,7 +36,7 @@ describe("two users on two processes", () => {
   test("learn which commands exist, and get unknown_op for others", async () => {
     assert(a.session.commands.includes("msg.send"));
     assert(!a.session.commands.includes("msg.edit"));
-    assert.equal(await a.refusal("msg.edit", { conv, seq: 1, body: {} }), "unknown_op");
+    assert.equal(await a.rejection("msg.edit", { conv, seq: 1, body: {} }), "unknown_op");
   });
 
   test("talk", async () => {
@@ -162,7 +162,7 @@ describe("a group", () => {
   });
 
   test("needs users who exist", async () => {
-    assert.equal(await a.refusal("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
+    assert.equal(await a.rejection("conv.create", { kind: "direct", members: ["nobody"] }), "user_not_found");
   });
 });
 
@@ -177,7 +177,7 @@ describe("non-members and invalid input", () => {
       ["mark.read", { seq: 1 }],
     ])
       for (const target of [conv, `a:${conv}`, `a:${conv}:members`, "a:no", "d:ann:members"])
-        assert.equal(await e.refusal(op, { conv: target, ...fields }), "conv_not_found", `${op} ${target}`);
+        assert.equal(await e.rejection(op, { conv: target, ...fields }), "conv_not_found", `${op} ${target}`);
     assert.deepEqual((await e.ask("conv.list")).conversations, []);
     assert.equal((await a.ask("conv.info", { conv })).head, 4);
   });
@@ -225,8 +225,8 @@ describe("non-members and invalid input", () => {
     const { status } = await here.post("/api/v1/login", { user: "ann", password: "wrong horse" });
     assert.equal(status, 401);
     const c = await Client.connect(here);
-    assert.equal(await c.refusal("conv.list"), "hello_required");
-    assert.equal(await c.refusal("hello", { token: "x" }), "bad_token");
+    assert.equal(await c.rejection("conv.list"), "hello_required");
+    assert.equal(await c.rejection("hello", { token: "x" }), "bad_token");
     assert.equal((await c.end()).code, 4101);
   });
 });
@@ -255,7 +255,7 @@ test("Redis is killed, and clients lose nothing that was acknowledged", async ()
   const sent = Array.from({ length: 30 }, (_, i) => `m${i}`);
   for (const text of sent.slice(0, 10)) await sender.client.send(conv, { text });
   await redis.kill();
-  await until("unavailable", async () => (await a.refusal("msg.history", { conv })) === "unavailable");
+  await until("unavailable", async () => (await a.rejection("msg.history", { conv })) === "unavailable");
   assert.equal(await here.isReady(), false);
   const later = sent.slice(10).map(text => sender.client.send(conv, { text }));
   await redis.up();

@@ -44,13 +44,13 @@ async function start(t, session, folder) {
   return node;
 }
 
-async function expectAnswers(node, { version, nowMs, operator, exchanges }, more = []) {
-  const operate = (method, route, answer) => ({
+async function expectResponses(node, { version, nowMs, operator, exchanges }, more = []) {
+  const operate = (method, route, response) => ({
     token: operator,
     method,
     path: `/api/v1/admin/${route}`,
     status: 200,
-    answer,
+    answer: response,
   });
   for (const exchange of [...exchanges, ...more]) await replay(node, exchange);
   assert.equal((await signOn(node, nowMs)).user, "sam");
@@ -98,7 +98,7 @@ for (const release of releases) {
       [],
     );
     // A restore must not raise the cluster version. That is left to `caucus admin upgrade finish`.
-    await expectAnswers(await start(t, session, restored), session, [
+    await expectResponses(await start(t, session, restored), session, [
       {
         token: session.operator,
         method: "GET",
@@ -111,7 +111,7 @@ for (const release of releases) {
 
   if (clusterVersion === previousVersion - 1)
     test(`a backup whose chain began with ${version} is restored`, async t => {
-      await expectAnswers(await start(t, session, await restore(session, "chain")), session, session.chain);
+      await expectResponses(await start(t, session, await restore(session, "chain")), session, session.chain);
       // Prove that the restore needed the release's own backup, which has the number 1.
       for (const name of readdirSync(path("chain"), { recursive: true }))
         if (/shard-\d+\/0+1-/.test(name)) rmSync(path(`chain/${name}`));
@@ -120,12 +120,12 @@ for (const release of releases) {
 
   for (const name of crashes)
     test(`the folder ${name} of ${version} opens, and its interrupted work is finished`, async t =>
-      expectAnswers(await start(t, session, name), session, session.crashes[name]));
+      expectResponses(await start(t, session, name), session, session.crashes[name]));
 
   test(`the log entries of ${version} are applied with the same result`, async t => {
     const logs = unpackServed(release, "logs.tar.xz");
     dropTables(logs.path("data"));
-    await expectAnswers(await start(t, logs, "data"), logs);
+    await expectResponses(await start(t, logs, "data"), logs);
   });
 
   // The new node replays the control group's log, which passes through versions that it does not serve.
@@ -152,13 +152,13 @@ for (const release of releases) {
       const exchanges = logs.exchanges.filter(
         ({ path, body }) => !path.startsWith("/api/v1/files/") && body?.op !== "file.begin",
       );
-      await expectAnswers(joiner, { ...logs, exchanges });
+      await expectResponses(joiner, { ...logs, exchanges });
     });
 
   if (version === rc1.version) {
     test(`a purge removes the plaintext secrets of ${version}`, async t => {
       const logs = unpackServed(release, "logs.tar.xz");
-      await expectAnswers(await rc1.hideSecrets(logs.path("data"), logs, () => start(t, logs, "data")), logs);
+      await expectResponses(await rc1.hideSecrets(logs.path("data"), logs, () => start(t, logs, "data")), logs);
     });
     continue; // rc.1's archives have no export
   }

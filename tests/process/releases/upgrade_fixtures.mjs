@@ -53,8 +53,8 @@ async function continueChain(session, crash) {
     const conv = "a:chain";
     async function addBackup(text) {
       const { seq } = await ask("msg.send", { conv, cid: text, body: { text } });
-      const answer = { ok: { messages: [{ body: { text } }] } };
-      session.chain.push({ ...command(key, "msg.get", { conv, seqs: [seq] }), status: 200, answer });
+      const response = { ok: { messages: [{ body: { text } }] } };
+      session.chain.push({ ...command(key, "msg.get", { conv, seqs: [seq] }), status: 200, answer: response });
       await admin(node, session, "backup", "--dir", path("chain"));
     }
     await ask("conv.put", { conv });

@@ -10,7 +10,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { after, before, test } from "node:test";
-import { Client, Gone, Refused } from "../lib/client.mjs";
+import { Client, Gone, Rejected } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Node, binary } from "../lib/node.mjs";
 import { mint } from "../lib/token.mjs";
@@ -71,7 +71,7 @@ function startLoad(node, ...options) {
 /// A heavy sender that, unlike `caucus load`, records its errors and the delay between
 /// acknowledgement and delivery.
 class HeavySender {
-  refusals = [];
+  rejections = [];
   #longest = 0;
   #waiting = []; // [{ seq, confirmed }]: messages whose event has not arrived
 
@@ -98,17 +98,17 @@ class HeavySender {
         cid: randomUUID(),
         body: { text: "more" },
       }));
-      await Promise.all(session.askTogether(frame).map(answer => this.#record(answer)));
+      await Promise.all(session.askTogether(frame).map(response => this.#record(response)));
     }
   }
 
-  async #record(answer) {
+  async #record(response) {
     try {
-      const { seq } = await answer;
+      const { seq } = await response;
       this.#waiting.push({ seq, confirmed: performance.now() });
     } catch (error) {
-      if (!(error instanceof Refused)) throw error;
-      this.refusals.push(error);
+      if (!(error instanceof Rejected)) throw error;
+      this.rejections.push(error);
       await rest(error.retryAfterMs);
     }
   }
@@ -161,9 +161,9 @@ async function overload(from, to, { users, senders }) {
     const memory = [from, to].map(node => node.rss());
     await rest(halfMs);
     const growth = Math.max(...[from, to].map((node, i) => node.rss() - memory[i]));
-    const { backlogMs, refusals } = heavy;
+    const { backlogMs, rejections } = heavy;
     await Promise.all(parts.splice(0).map(part => part.stop()));
-    return { quiet: await pair.end(), backlogMs, growth, refusals };
+    return { quiet: await pair.end(), backlogMs, growth, rejections };
   } finally {
     await Promise.all(parts.map(part => part.stop()));
   }
@@ -180,16 +180,16 @@ async function sumOf(name, nodes) {
 }
 
 async function expectFairness(t, from, to, shape) {
-  const { quiet, backlogMs, growth, refusals } = await overload(from, to, shape);
+  const { quiet, backlogMs, growth, rejections } = await overload(from, to, shape);
   t.diagnostic(
     `quiet pair, ms: ${JSON.stringify(quiet)}; backlog: ${
       backlogMs
-    } ms; memory: ${growth >> 20} MiB more; ${refusals.length} refusals`,
+    } ms; memory: ${growth >> 20} MiB more; ${rejections.length} refusals`,
   );
   assert(quiet.max < slowness(to) * QUIET_MS, `the quiet pair waited ${quiet.max} ms`);
   assert(growth < GROWTH, `memory grew by ${growth >> 20} MiB`);
-  assert(refusals.length > 0, "the heavy sender was never refused");
-  for (const { code, retry, retryAfterMs } of refusals)
+  assert(rejections.length > 0, "the heavy sender was never refused");
+  for (const { code, retry, retryAfterMs } of rejections)
     assert.deepEqual([code, retry, retryAfterMs > 0], ["rate_limited", true, true]);
   for (const name of ["sends_delayed_total", "sends_refused_total", "fan_out_delay_seconds_count"])
     assert((await sumOf(name, [from, to])) > 0, `caucus_${name} shows nothing`);

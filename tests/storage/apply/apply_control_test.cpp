@@ -189,17 +189,17 @@ TEST_CASE_FIXTURE(of_control,
   admit("b:1");
   run(set_node_state{node_id{1}, node_state::removed});
   auto before = rows.committed;
-  auto refused = [&](placement_row wrong) {
+  auto rejected = [&](placement_row wrong) {
     return run(place_shards{{{shard_id{1}, just_zero}, std::move(wrong)}})
       .error;
   };
-  CHECK(refused({shard_id{2}, {}}) == errc::bad_request);
-  CHECK(refused({shard_id{2}, {node_id{0}, node_id{0}}}) == errc::bad_request);
-  CHECK(refused({shard_id{limits::raft_group_count}, just_zero})
+  CHECK(rejected({shard_id{2}, {}}) == errc::bad_request);
+  CHECK(rejected({shard_id{2}, {node_id{0}, node_id{0}}}) == errc::bad_request);
+  CHECK(rejected({shard_id{limits::raft_group_count}, just_zero})
         == errc::bad_request);
-  CHECK(refused({shard_id{2}, {node_id{0}, node_id{1}}})
+  CHECK(rejected({shard_id{2}, {node_id{0}, node_id{1}}})
         == errc::node_not_found);
-  CHECK(refused({shard_id{2}, {node_id{5}}}) == errc::node_not_found);
+  CHECK(rejected({shard_id{2}, {node_id{5}}}) == errc::node_not_found);
   CHECK(rows.committed == before);
 }
 

@@ -299,7 +299,7 @@ TEST_CASE_FIXTURE(talk, "a conversation has a limited number of pins") {
   for (std::size_t i = 1; i <= limits::pins_max; ++i)
     CHECK(pin(ann, i).fresh);
   CHECK(pin(ann, limits::pins_max + 1)
-        == refused(errc::too_large, "the limit is 50 pins per conversation"));
+        == rejected(errc::too_large, "the limit is 50 pins per conversation"));
   CHECK(pin(ann, 7, false).fresh);
   CHECK(pin(ann, limits::pins_max + 1).fresh);
 }

@@ -95,8 +95,8 @@ TEST_CASE_FIXTURE(chat, "a duplicate in the same batch is detected, too") {
 TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
   run(said(ann, "c1", R"({"a":1})"));
   CHECK(run(said(ann, "c1", R"({"a":2})"))
-        == refused(errc::conflict,
-                   "this `cid` was already used for a different request"));
+        == rejected(errc::conflict,
+                    "this `cid` was already used for a different request"));
   auto mentions = said(ann, "c1", R"({"a":1})");
   mentions.mentions = {bob};
   CHECK(run(mentions).error == errc::conflict);

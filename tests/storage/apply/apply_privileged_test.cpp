@@ -126,17 +126,17 @@ TEST_CASE_FIXTURE(owned, "a service may do what an owner may do") {
 TEST_CASE_FIXTURE(
   owned, "without its privilege, a service is treated as a non-member") {
   write(bob, "c1");
-  const auto refused = [this](auto command) {
+  const auto rejected = [this](auto command) {
     return act(std::move(command), false).error == errc::conv_not_found;
   };
   const message_seq first{1};
-  CHECK(refused(react_message{.target = first, .text = "+1"}));
-  CHECK(refused(pin_message{.target = first}));
-  CHECK(refused(delete_message{.target = first}));
-  CHECK(refused(update_conversation{.title = "new"}));
-  CHECK(refused(set_roles{.users = {bob}, .role = member_role::admin}));
-  CHECK(refused(add_people{.users = {cat}}));
-  CHECK(refused(remove_people{.users = {bob}}));
+  CHECK(rejected(react_message{.target = first, .text = "+1"}));
+  CHECK(rejected(pin_message{.target = first}));
+  CHECK(rejected(delete_message{.target = first}));
+  CHECK(rejected(update_conversation{.title = "new"}));
+  CHECK(rejected(set_roles{.users = {bob}, .role = member_role::admin}));
+  CHECK(rejected(add_people{.users = {cat}}));
+  CHECK(rejected(remove_people{.users = {bob}}));
   CHECK(row_now().head == message_seq{1});
 }
 

@@ -23,8 +23,8 @@ std::string body_with(const std::string& text) {
 }
 
 /// Bob has started a streamed message with "Hi".
-struct answer : test::machine_fixture {
-  answer() : machine_fixture(shard_of(group)) {
+struct stream_fixture : test::machine_fixture {
+  stream_fixture() : machine_fixture(shard_of(group)) {
     run(create_conversation{group, conv_kind::group, ann, "", {ann, bob}, 7});
     run(note_reach{group, ann, 1, true});
     REQUIRE(begin(bob, "c").fresh);
@@ -61,7 +61,8 @@ struct answer : test::machine_fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(answer, "an append adds only what is new at its offset") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "an append adds only what is new at its offset") {
   CHECK(append(2, " é").state.length == 5);
   CHECK(append(2, " é") == stream_outcome{.state = {.length = 5}});
   CHECK(append(0, "Hi é\"\n").added == 2);
@@ -76,7 +77,8 @@ TEST_CASE_FIXTURE(answer, "an append adds only what is new at its offset") {
   CHECK_FALSE(message().edited_ms);
 }
 
-TEST_CASE_FIXTURE(answer, "a close with `length` spares a longer text") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "a close with `length` spares a longer text") {
   append(2, "!");
   close_message command{
     .conv = group, .from = bob, .target = first, .id = next(), .length = 2};
@@ -86,7 +88,8 @@ TEST_CASE_FIXTURE(answer, "a close with `length` spares a longer text") {
   CHECK(run(command).fresh);
 }
 
-TEST_CASE_FIXTURE(answer, "a repeated append is compared across chunks") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "a repeated append is compared across chunks") {
   std::string text = "Hi";
   for (int i = 0; i < 700; ++i)
     text += std::to_string(i);
@@ -97,13 +100,15 @@ TEST_CASE_FIXTURE(answer, "a repeated append is compared across chunks") {
   CHECK(message().body == body_with(text + "!"));
 }
 
-TEST_CASE_FIXTURE(answer, "the first text of a stream belongs to its cid") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "the first text of a stream belongs to its cid") {
   append(2, "!");
   CHECK(begin(bob, "c").as<duplicate_result>() != nullptr);
   CHECK(begin(bob, "c", "Ho").error == errc::conflict);
 }
 
-TEST_CASE_FIXTURE(answer, "the limit of a streamed body counts its JSON") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "the limit of a streamed body counts its JSON") {
   const auto room = limits::stream_body_bytes_max - body_with("Hi").size();
   const auto length = append(2, std::string(room - 1, 'x')).state.length;
   CHECK(append(length, "\n").error == errc::too_large);
@@ -112,7 +117,7 @@ TEST_CASE_FIXTURE(answer, "the limit of a streamed body counts its JSON") {
   CHECK(message().body.size() == limits::stream_body_bytes_max);
 }
 
-TEST_CASE_FIXTURE(answer,
+TEST_CASE_FIXTURE(stream_fixture,
                   "a reader may only cancel, and the first close wins") {
   CHECK(close(ann, stream_status::done).error == errc::forbidden);
   CHECK(close(ann).fresh);
@@ -122,7 +127,7 @@ TEST_CASE_FIXTURE(answer,
                           .state = {stream_status::cancelled, 2}});
 }
 
-TEST_CASE_FIXTURE(answer,
+TEST_CASE_FIXTURE(stream_fixture,
                   "a stream is pushed and edited only after its close") {
   const edit_message edit{group, bob, first, "{}", next()};
   CHECK(run(edit).error == errc::conflict);
@@ -133,14 +138,15 @@ TEST_CASE_FIXTURE(answer,
   CHECK(run(edit).fresh);
 }
 
-TEST_CASE_FIXTURE(answer,
+TEST_CASE_FIXTURE(stream_fixture,
                   "a timed-out writer can close a stream, but not append") {
   run(mute_member{group, ann, bob, INT64_MAX, next()});
   CHECK(append(2, "!").error == errc::muted);
   CHECK(close(bob).fresh);
 }
 
-TEST_CASE_FIXTURE(answer, "nodes of 1.0 never receive the error `muted`") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "nodes of 1.0 never receive the error `muted`") {
   cluster_version = version_1_0;
   run(mute_member{group, ann, bob, INT64_MAX, next()});
   CHECK(append(2, "!").error == errc::forbidden);
@@ -150,7 +156,8 @@ TEST_CASE_FIXTURE(answer, "nodes of 1.0 never receive the error `muted`") {
   CHECK(result.reason == caucus::describe(errc::muted));
 }
 
-TEST_CASE_FIXTURE(answer, "each author has a quota of open streamed messages") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "each author has a quota of open streamed messages") {
   std::size_t count = 1;
   while (begin(bob, std::to_string(count)).fresh)
     ++count;
@@ -162,7 +169,8 @@ TEST_CASE_FIXTURE(answer, "each author has a quota of open streamed messages") {
   CHECK(begin(bob, "again").fresh);
 }
 
-TEST_CASE_FIXTURE(answer, "whatever ends an open message deletes its rows") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "whatever ends an open message deletes its rows") {
   append(2, std::string(2000, 'x'));
   REQUIRE(has_rows_in(data_table::stream_chunk));
   SUBCASE("a close") {
@@ -182,19 +190,21 @@ TEST_CASE_FIXTURE(answer, "whatever ends an open message deletes its rows") {
   CHECK_FALSE(has_rows_in(data_table::stream_chunk));
 }
 
-TEST_CASE_FIXTURE(answer, "a late append to a deleted message needs a purge") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "a late append to a deleted message needs a purge") {
   run(delete_message{group, bob, first, next()});
   CHECK(append(0, "Hi").error == errc::message_not_found);
   CHECK(row<job_queue>(keys.job_queue())->removed == log_index{index});
 }
 
-TEST_CASE_FIXTURE(answer, "a report of an open message has its text so far") {
+TEST_CASE_FIXTURE(stream_fixture,
+                  "a report of an open message has its text so far") {
   run(report_message{group, ann, first});
   const auto report = row<report_row>(keys.report(group, first, ann)).value();
   CHECK(get<message_entry>(report.message.content).body == body_with("Hi"));
 }
 
-TEST_CASE_FIXTURE(answer,
+TEST_CASE_FIXTURE(stream_fixture,
                   "a chunk that a repair has lost splits no character") {
   const std::string kept(limits::stream_chunk_bytes - 4, 'x');
   append(2, kept + "👍" + kept + kept);

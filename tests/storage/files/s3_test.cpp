@@ -32,10 +32,11 @@ TEST_CASE("a malformed URL is not treated as a directory") {
 }
 
 TEST_CASE("only NoSuchKey says that an object is missing") {
-  CHECK(read_s3_answer(404, "<Code>NoSuchKey</Code>").code == outcome::missing);
-  CHECK(read_s3_answer(404, "<Code>NoSuchBucket</Code>").code
+  CHECK(read_s3_response(404, "<Code>NoSuchKey</Code>").code
+        == outcome::missing);
+  CHECK(read_s3_response(404, "<Code>NoSuchBucket</Code>").code
         == outcome::failed);
-  CHECK(read_s3_answer(404, "<h1>nginx</h1>").code == outcome::failed);
+  CHECK(read_s3_response(404, "<h1>nginx</h1>").code == outcome::failed);
 }
 
 TEST_CASE("a malformed object listing is not treated as complete") {

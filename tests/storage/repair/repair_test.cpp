@@ -150,9 +150,9 @@ bool says(const std::vector<std::string>& lines, const std::string& text) {
 
 TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   damage(newest(".log"), 4);
-  const auto refused = open();
-  CHECK(refused.error().find("is damaged") != std::string::npos);
-  CHECK(refused.error().find("caucusd --repair") != std::string::npos);
+  const auto rejected = open();
+  CHECK(rejected.error().find("is damaged") != std::string::npos);
+  CHECK(rejected.error().find("caucusd --repair") != std::string::npos);
   repair_report report;
   const auto db = repaired(report);
   const auto found = messages(*db);
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(damaged_node, "a few damaged bytes in the log lose nothing") {
   // intact.
   CHECK(intact(found) == count);
   CHECK(says(report.recovered, "damaged in the middle"));
-  refuses("is damaged"); // the original directory is unchanged
+  rejects("is damaged"); // the original directory is unchanged
 }
 
 TEST_CASE_FIXTURE(damaged_node,
@@ -272,7 +272,7 @@ TEST_CASE_FIXTURE(damaged_node, "a complete log replaces a damaged table") {
 TEST_CASE_FIXTURE(damaged_node,
                   "a store without its list of tables can be read") {
   std::filesystem::remove(dir.path() / "db" / "CURRENT");
-  refuses("is damaged");
+  rejects("is damaged");
   repair_report report;
   const auto db = repaired(report);
   CAPTURE(told);
@@ -284,7 +284,7 @@ TEST_CASE_FIXTURE(damaged_node,
                   "a missing table loses only the data that nothing else has") {
   open_good(); // flushes the WAL to SST files
   std::filesystem::remove(newest(".sst"));
-  refuses("is damaged");
+  rejects("is damaged");
   repair_report report;
   const auto made = repair(dir.path(), dir.path() / "new").value();
   CHECK_FALSE(made.gone.empty());
@@ -457,7 +457,7 @@ TEST_CASE_FIXTURE(damaged_node, "a lost schema version is written again") {
     const auto& handles = handles_of(*db);
     REQUIRE(handles.db->Delete({}, handles.node, schema_key()).ok());
   }
-  refuses("is damaged");
+  rejects("is damaged");
   repair_report report;
   const auto db = repaired(report);
   CHECK(intact(messages(*db)) == count);

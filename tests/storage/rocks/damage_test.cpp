@@ -54,9 +54,9 @@ TEST_CASE_FIXTURE(
   folder, "a store with a damaged CURRENT file is corrupt and not replaced") {
   open_good();
   damage(dir.path() / "db" / "CURRENT");
-  refuses("is damaged");
+  rejects("is damaged");
   std::filesystem::remove(dir.path() / "db" / "CURRENT");
-  refuses("is damaged");
+  rejects("is damaged");
 }
 
 TEST_CASE_FIXTURE(folder, "data without a schema version is corrupt") {
@@ -67,7 +67,7 @@ TEST_CASE_FIXTURE(folder, "data without a schema version is corrupt") {
     REQUIRE(db->log().create(shard_id{0}, replica_id{1}, &first));
     REQUIRE(handles.db->Delete({}, handles.node, schema_key()).ok());
   }
-  refuses("is damaged");
+  rejects("is damaged");
 }
 
 TEST_CASE_FIXTURE(folder, "a damaged applied index is corrupt") {
@@ -77,7 +77,7 @@ TEST_CASE_FIXTURE(folder, "a damaged applied index is corrupt") {
     REQUIRE(handles.db->Put({}, handles.data, shard_state_key(shard_id{3}), "x")
               .ok());
   }
-  refuses("is damaged");
+  rejects("is damaged");
 }
 
 TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
@@ -89,8 +89,8 @@ TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
   }
   const auto log = newest(dir, ".log");
   flip_bit(log, std::filesystem::file_size(log) / 2);
-  refuses("is damaged");
-  refuses("is damaged"); // a second try does not help
+  rejects("is damaged");
+  rejects("is damaged"); // a second try does not help
   std::filesystem::remove(dir.path() / "db" / "caucus.synced");
   auto db = open_good(); // the operator accepts the loss
   CHECK(db->node().get("1"));

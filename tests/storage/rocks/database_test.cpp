@@ -69,7 +69,7 @@ TEST_CASE_FIXTURE(folder, "a missing folder is created") {
 
 TEST_CASE_FIXTURE(folder, "two nodes cannot use the same folder") {
   auto db = open_good();
-  refuses("in use by another node");
+  rejects("in use by another node");
   db.reset();
   CHECK(open_good());
 }
@@ -92,7 +92,7 @@ TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
     REQUIRE(
       handles.db->Put({}, handles.node, schema_key(), encode_fact("5")).ok());
   }
-  refuses("written by an older Caucus");
+  rejects("written by an older Caucus");
 }
 
 TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
@@ -102,18 +102,18 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
     REQUIRE(
       handles.db->Put({}, handles.node, schema_key(), encode_fact("999")).ok());
   }
-  refuses("written by a newer Caucus");
+  rejects("written by a newer Caucus");
 }
 
 TEST_CASE_FIXTURE(folder,
                   "the data directory of an incompatible cluster is rejected") {
   SUBCASE("a newer version") {
     REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}));
-    refuses("but the cluster is at version 99");
+    rejects("but the cluster is at version 99");
   }
   SUBCASE("other shards") {
     REQUIRE(save_format(open_good()->node(), {newest_version, 7}));
-    refuses("shards, but the cluster has 7");
+    rejects("shards, but the cluster has 7");
   }
 }
 
@@ -130,9 +130,9 @@ TEST_CASE_FIXTURE(
   constexpr version_number too_old = oldest_served_version - 1;
   REQUIRE(save_format(open_good()->node(), {too_old, limits::shard_count}));
   const auto before = read_files();
-  refuses("cluster version " + std::to_string(too_old));
-  refuses(previous_release);
-  refuses("caucus admin upgrade finish");
+  rejects("cluster version " + std::to_string(too_old));
+  rejects(previous_release);
+  rejects("caucus admin upgrade finish");
   CHECK(read_files() == before);
 }
 
@@ -176,7 +176,7 @@ TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
     REQUIRE(rocks->CreateColumnFamily({}, "search", &made).ok());
     REQUIRE(rocks->DestroyColumnFamilyHandle(made).ok());
   }
-  refuses("written by a newer Caucus");
+  rejects("written by a newer Caucus");
 }
 
 TEST_CASE("an in-memory database leaves nothing behind") {

@@ -44,11 +44,11 @@ function formOf(settings, { client, operate }) {
   const sections = new Map();
 
   async function save(name, change) {
-    const answer = await putSetting(name, change, operate);
-    if (!answer) return;
-    for (const setting of answer.settings) rows.get(setting.name)?.update(setting);
-    noteDefaultGroups(client, answer.settings);
-    return answer.settings.find(setting => setting.name === name);
+    const response = await putSetting(name, change, operate);
+    if (!response) return;
+    for (const setting of response.settings) rows.get(setting.name)?.update(setting);
+    noteDefaultGroups(client, response.settings);
+    return response.settings.find(setting => setting.name === name);
   }
 
   for (const setting of settings) {

@@ -87,7 +87,7 @@ void busy_day::count_losses() {
   totals.delivered = totals.expected;
   for (std::size_t i = 0; i < pages_.size(); ++i) {
     totals.delivered -= std::min(totals.delivered, pages_[i].count_missing());
-    totals.unanswered += run_.client_pool[i].unanswered();
+    totals.pending += run_.client_pool[i].pending();
   }
 }
 

@@ -78,11 +78,11 @@ public:
     const auto marker = R"(,"user":")" + firm.name + '"';
     bool exists = false;
     ++pending_;
-    session_[0].ask("user.info", marker, [&](const frame_item& answer) {
+    session_[0].ask("user.info", marker, [&](const frame_item& response) {
       --pending_;
-      exists = answer.type == frame_item::kind::reply;
+      exists = response.type == frame_item::kind::reply;
     });
-    await_answers();
+    await_responses();
     if (exists)
       return;
     for (std::size_t person = 0; person < firm.size; ++person)
@@ -90,31 +90,31 @@ public:
         "user.put",
         fmt::format(R"(,"user":"{}","name":"Person {}","restricted":false)",
                     firm.user_of(person), person));
-    await_answers();
+    await_responses();
     for (const auto& room : firm.rooms)
       insist("conv.put", fields_of(firm, room),
              [this, &firm, &room](const frame_item&) { fill(firm, room, 0); });
-    await_answers();
+    await_responses();
     if (!run_.options.push_url.empty())
       add_push_devices(firm);
     insist("user.put", marker);
-    await_answers();
+    await_responses();
   }
 
   void create_users(const std::vector<account>& accounts) {
     for (const auto& each : accounts)
       insist("user.put",
              fmt::format(R"(,"user":"{}","restricted":false)", each.user));
-    await_answers();
+    await_responses();
   }
 
   void add_tokens(std::vector<account>& accounts) {
     for (auto& each : accounts)
       insist("user.token", R"(,"user":")" + each.user + '"',
-             [&each](const frame_item& answer) {
-               each.token = string_after(answer.text, R"("token")");
+             [&each](const frame_item& response) {
+               each.token = string_after(response.text, R"("token")");
              });
-    await_answers();
+    await_responses();
   }
 
 private:
@@ -135,7 +135,7 @@ private:
                          R"("url":"{1}/{0}",{2})",
                          firm.user_of(person), run_.options.push_url,
                          web_push_keys));
-    await_answers();
+    await_responses();
   }
 
   /// Imports the history from the message `first` on.
@@ -161,24 +161,24 @@ private:
 
   /// Sends a command, and retries it while the error is retryable.
   void insist(const std::string& op, const std::string& fields,
-              const client::answer& then = {}) {
+              const client::response_handler& then = {}) {
     ++pending_;
     auto& connection = session_[sent_++ % session_.size()];
-    connection.ask(op, fields, [=, this](const frame_item& answer) {
+    connection.ask(op, fields, [=, this](const frame_item& response) {
       --pending_;
-      if (answer.type == frame_item::kind::reply)
-        return then ? then(answer) : void();
-      if (answer.text.find(R"("retry":true)") == std::string_view::npos)
-        throw std::runtime_error{op + " failed: " + std::string{answer.text}};
+      if (response.type == frame_item::kind::reply)
+        return then ? then(response) : void();
+      if (response.text.find(R"("retry":true)") == std::string_view::npos)
+        throw std::runtime_error{op + " failed: " + std::string{response.text}};
       ++pending_;
-      run_.loop.at(loop::clock::now() + pause_after_refusal, [=, this] {
+      run_.loop.at(loop::clock::now() + pause_after_rejection, [=, this] {
         --pending_;
         insist(op, fields, then);
       });
     });
   }
 
-  void await_answers() {
+  void await_responses() {
     const auto in_time
       = run_.loop.run_until(loop::clock::now() + setup_max, [this] {
           return pending_ == 0 || session_.lost() > 0;

@@ -86,11 +86,11 @@ bool web_page::is_idle() const {
   std::size_t marks = 0;
   for (const auto& each : chats_)
     marks += each.delivered.in_flight + each.read.in_flight;
-  return is_online_ && session_.unanswered() == marks;
+  return is_online_ && session_.pending() == marks;
 }
 
 bool web_page::is_settled() const {
-  return is_online_ && session_.unanswered() == 0 && count_missing() == 0
+  return is_online_ && session_.pending() == 0 && count_missing() == 0
          && std::ranges::none_of(chats_, [](const chat& each) {
               return each.delivered.is_owed || each.read.is_owed;
             });
@@ -107,13 +107,13 @@ void web_page::ask(std::string_view op, const std::string& fields,
                    reader then) {
   session_.ask(op, fields,
                [this, asked = loop::clock::now(),
-                then = std::move(then)](const frame_item& answer) {
-                 if (answer.type == frame_item::kind::failure)
-                   return run_.count_error(answer);
+                then = std::move(then)](const frame_item& response) {
+                 if (response.type == frame_item::kind::failure)
+                   return run_.count_error(response);
                  if (run_.measures(asked))
                    run_.report.errand.record_span(loop::clock::now() - asked);
                  if (then)
-                   then(answer.text);
+                   then(response.text);
                  draw();
                });
 }
@@ -187,16 +187,16 @@ void web_page::send(const std::string& text, loop::clock::time_point due) {
     "msg.send",
     fmt::format(R"({},"cid":"{}","body":{{"text":"{}"}})", conv_field_of(shown),
                 due.time_since_epoch().count(), text),
-    [this, &shown, due](const frame_item& answer) {
-      if (answer.type == frame_item::kind::failure)
-        return run_.count_error(answer);
+    [this, &shown, due](const frame_item& response) {
+      if (response.type == frame_item::kind::failure)
+        return run_.count_error(response);
       run_.count_ack(due, loop::clock::now(), shown.room->online - 1);
-      const auto seq = number_after(answer.text, R"("seq")");
+      const auto seq = number_after(response.text, R"("seq")");
       shown.room->acked = std::max(shown.room->acked, seq);
       sent_chat_ = &shown;
       sent_seq_ = seq;
-      sent_id_ = string_after(answer.text, R"("id")");
-      note_newest(shown, answer.text);
+      sent_id_ = string_after(response.text, R"("id")");
+      note_newest(shown, response.text);
       take_entry(shown, seq, me_);
       confirm(shown);
     });
@@ -209,8 +209,8 @@ void web_page::edit(const std::string& text) {
       fmt::format(R"({},"seq":{},"id":"{}","cid":"e{}","body":{{"text":"{}"}})",
                   conv_field_of(*sent_chat_), sent_seq_, sent_id_, random_(),
                   text),
-      [room = sent_chat_->room](std::string_view answer) {
-        room->acked = std::max(room->acked, number_after(answer, R"("seq")"));
+      [room = sent_chat_->room](std::string_view response) {
+        room->acked = std::max(room->acked, number_after(response, R"("seq")"));
       });
 }
 
@@ -508,10 +508,10 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
   // deliberately.
   session_.ask(is_read ? "mark.read" : "mark.delivered",
                fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
-               [this, &shown, &mark](const frame_item& answer) {
+               [this, &shown, &mark](const frame_item& response) {
                  --mark.in_flight;
-                 if (answer.type == frame_item::kind::failure)
-                   run_.count_error(answer);
+                 if (response.type == frame_item::kind::failure)
+                   run_.count_error(response);
                  touch(shown);
                });
 }
@@ -545,7 +545,7 @@ void web_page::watch_current(const std::string& fields) {
   if (!current_ || current_->room->is_direct())
     return;
   ask("presence.watch", conv_field_of(*current_) + fields,
-      [this, shown = current_](std::string_view answer) {
+      [this, shown = current_](std::string_view response) {
         if (shown != current_)
           return;
         is_watching_ = true;
@@ -555,7 +555,7 @@ void web_page::watch_current(const std::string& fields) {
           return;
         names_.mark_unverified(std::exchange(shown->hinted, {}) & others);
         const std::chrono::milliseconds unchanged{
-          number_after(answer, R"("profiles_unchanged_ms")")};
+          number_after(response, R"("profiles_unchanged_ms")")};
         if (const auto now = loop::clock::now();
             names_since_ <= now - unchanged) {
           names_.mark_unverified(others);
@@ -636,9 +636,9 @@ void web_page::load_people() {
     ask("profile.get", fields,
         [this](std::string_view) { names_.end_request(); });
   if (const auto fields = presence_.begin_request(firm_); !fields.empty())
-    ask("presence.get", fields, [this](std::string_view answer) {
+    ask("presence.get", fields, [this](std::string_view response) {
       presence_.end_request();
-      take_presence(answer);
+      take_presence(response);
     });
 }
 

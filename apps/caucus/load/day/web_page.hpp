@@ -100,7 +100,7 @@ public:
   [[nodiscard]] std::uint64_t count_missing() const;
 
 private:
-  using reader = std::function<void(std::string_view answer)>;
+  using reader = std::function<void(std::string_view response)>;
 
   void ask(std::string_view op, const std::string& fields, reader then = {});
   [[nodiscard]] chat* find_chat(std::string_view object);

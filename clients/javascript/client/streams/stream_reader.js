@@ -144,15 +144,15 @@ export class StreamReader {
 
   #takePage(conversation, load, seqs, { messages, more }) {
     const found = new Map(messages.map(message => [message.seq, message]));
-    const answered = seqs.filter(seq => found.has(seq) || !more);
+    const responded = seqs.filter(seq => found.has(seq) || !more);
     for (const seq of seqs)
-      if (!answered.includes(seq)) load.seqs.add(seq);
+      if (!responded.includes(seq)) load.seqs.add(seq);
       else if (!found.has(seq)) conversation.unfinished.delete(seq);
     const waiting = load.waiting.splice(0);
     this.follow(conversation, messages);
     for (const event of waiting)
       if (event.ev !== "msg.appended") this.follow(conversation, [event]);
-      else if (conversation.unfinished.has(event.seq) || !answered.includes(event.seq))
+      else if (conversation.unfinished.has(event.seq) || !responded.includes(event.seq))
         this.takeAppend(conversation, event);
   }
 }

@@ -123,9 +123,9 @@ async function writeAll(message, seq, source, { offset = 0, isShared = false } =
   source.readAll();
   try {
     for (let text; (text = await source.take()) !== null; ) {
-      const answer = await message.append(seq, { offset, text });
+      const response = await message.append(seq, { offset, text });
       offset += bytesOf(text);
-      if (isShared && answer.length > offset) throw otherWriterError();
+      if (isShared && response.length > offset) throw otherWriterError();
     }
     if (source.failure) throw source.failure.error;
     isComplete = true;

@@ -37,7 +37,7 @@ _STEADY_S = 15.0
 _FRAME_BYTES_MAX = 16 * 1024 * 1024
 _TOKEN_S = 30.0
 """The timeout for the `token` callback."""
-_REFUSALS_MAX = 3
+_REJECTIONS_MAX = 3
 """The client gives up after the server has rejected this many tokens in a row."""
 
 _log = logging.getLogger("caucus_chat")
@@ -364,7 +364,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             return bool(self.me) or not self._useless.issuperset(self._urls)
         if error.code in ("bad_token", "token_expired") and callable(self._token):
             self._refusals += error.code == "bad_token"
-            return self._refusals < _REFUSALS_MAX
+            return self._refusals < _REJECTIONS_MAX
         return error.retry
 
     async def _hold_session(self, url: str) -> None:
@@ -423,8 +423,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             return self._token
         try:
             async with asyncio.timeout(_TOKEN_S):
-                answer = self._token()
-                token = await answer if inspect.isawaitable(answer) else answer
+                response = self._token()
+                token = await response if inspect.isawaitable(response) else response
             return checked_token(token)
         except Exception as error:
             if isinstance(error, CaucusError) and not error.retry:

@@ -16,7 +16,7 @@ from .errors import CaucusError
 
 _FRAME_BYTES_MAX = 60 * 1024
 """Stays below 64 KiB: the server closes the connection after a larger WebSocket frame."""
-_ANSWER_S = 20.0
+_RESPONSE_S = 20.0
 _PAGES_IN_FLIGHT_MAX = 4
 
 
@@ -44,7 +44,7 @@ class Connection:
         self._waiting[rid] = reply
         try:
             await self._socket.send(frame.decode())
-            async with asyncio.timeout(_ANSWER_S):
+            async with asyncio.timeout(_RESPONSE_S):
                 return await reply
         except TimeoutError:
             await self._socket.close()  # assume that the connection is dead

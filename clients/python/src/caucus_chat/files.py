@@ -36,22 +36,22 @@ class _Upload:
         if self._id:
             offset = int((await self._send(access, "HEAD", {}))["Upload-Offset"])
         else:
-            answer = await self._send(
+            response = await self._send(
                 access, "POST", {"Upload-Length": str(self._size), "Upload-Metadata": self._metadata}
             )
-            self._id, offset = answer["Location"].rpartition("/")[2], 0
+            self._id, offset = response["Location"].rpartition("/")[2], 0
         while offset < self._size:
             self._content.seek(offset)
             chunk = await asyncio.to_thread(self._content.read, min(_CHUNK_BYTES, self._size - offset))
             if not chunk:
                 raise ValueError("the file was truncated during the upload")
-            answer = await self._send(
+            response = await self._send(
                 access,
                 "PATCH",
                 {"Upload-Offset": str(offset), "Content-Type": "application/offset+octet-stream"},
                 chunk,
             )
-            offset = int(answer["Upload-Offset"])
+            offset = int(response["Upload-Offset"])
         return self._id
 
     async def _send(self, access: Access, method: str, headers: dict[str, str], chunk: bytes = b"") -> httpx.Headers:

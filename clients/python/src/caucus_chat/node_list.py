@@ -13,7 +13,7 @@ from .urls import Urls, http_url, url_list
 
 WAIT_S = 30
 """The long-poll duration of the event feed. This is the server's maximum."""
-_ANSWER_S = WAIT_S + 15.0
+_RESPONSE_S = WAIT_S + 15.0
 """The request timeout, which exceeds the longest time that the server takes to respond."""
 _PROBE_TIMEOUT_S = 2.0
 """A node that does not respond to /readyz within this time is considered down."""
@@ -38,7 +38,7 @@ class NodeList:
     def __init__(self, urls: Urls, headers: dict[str, str], transport: httpx.AsyncBaseTransport | None = None) -> None:
         # In failover order: requests try the first URL first.
         self._urls = [http_url(url) for url in url_list(urls)]
-        self._http = httpx.AsyncClient(timeout=_ANSWER_S, transport=transport, headers=headers)
+        self._http = httpx.AsyncClient(timeout=_RESPONSE_S, transport=transport, headers=headers)
         # Health probes use a separate connection pool, because hung requests can exhaust the main one.
         self._probes = self._http if len(self._urls) == 1 else httpx.AsyncClient(transport=transport)
 

@@ -94,8 +94,8 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             raise ValueError("the `as` field differs from the user passed to as_user()")
         checked_fields(fields)
         send = self._ask if repeat else self._try
-        answer = await send("POST", "commands", {"op": op, "rid": 1, **fields})
-        return cast(dict[str, Any], answer["ok"])
+        response = await send("POST", "commands", {"op": op, "rid": 1, **fields})
+        return cast(dict[str, Any], response["ok"])
 
     # -- events ----------------------------------------------------------------
 
@@ -152,7 +152,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         Returns the secret for `verify_webhook`, or None if the webhook already existed. The request is never
         retried, because only the first response contains the secret.
         """
-        answer = await self._try(
+        response = await self._try(
             "PUT",
             path_of("webhooks", name),
             given(
@@ -162,7 +162,7 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 conversations=checked_list(conversations, "conversations") or None,
             ),
         )
-        [webhook] = [row for row in answer["webhooks"] if row["name"] == name]
+        [webhook] = [row for row in response["webhooks"] if row["name"] == name]
         return cast(str | None, webhook.get("secret"))
 
     async def webhooks(self) -> list[Webhook]:

@@ -252,13 +252,13 @@ class StreamCommands(Commands):
             async with contextlib.aclosing(_join_pieces(source)) as pieces:
                 async for piece in pieces:
                     try:
-                        answer = await message.call(self.append, length, piece)
+                        response = await message.call(self.append, length, piece)
                     except CaucusError as error:
                         if error.code == "closed":
                             return False
                         raise
                     length += len(piece.encode())
-                    if is_shared and answer["length"] > length:
+                    if is_shared and response["length"] > length:
                         raise CaucusError("conflict", _OTHER_WRITER)
             return True
 

@@ -17,9 +17,9 @@ log_index written_by(controller_node& node) {
   return seen->last;
 }
 
-errc answer_to(controller_node& node, const join_request& request) {
-  const auto answer = node.ask<join_answer>(node.controller, request);
-  return answer ? errc::none : to_errc(answer.error());
+errc response_to(controller_node& node, const join_request& request) {
+  const auto response = node.ask<join_response>(node.controller, request);
+  return response ? errc::none : to_errc(response.error());
 }
 
 TEST_CASE_FIXTURE(controller_node,
@@ -30,17 +30,17 @@ TEST_CASE_FIXTURE(controller_node,
   known.wanted = node_id{1};
   auto stranger = wish(12); // requests a node id that is already taken
   stranger.wanted = node_id{1};
-  REQUIRE(answer_to(*this, stranger) == errc::node_taken);
+  REQUIRE(response_to(*this, stranger) == errc::node_taken);
   const auto before = written_by(*this);
   for (int i = 0; i < 5; ++i) {
-    CHECK(answer_to(*this, known) == errc::none);
-    CHECK(answer_to(*this, wish(11)) == errc::none);
-    CHECK(answer_to(*this, stranger) == errc::node_taken);
+    CHECK(response_to(*this, known) == errc::none);
+    CHECK(response_to(*this, wish(11)) == errc::none);
+    CHECK(response_to(*this, stranger) == errc::node_taken);
     advance(limits::control_interval);
   }
   CHECK(written_by(*this) == before);
   known.cluster_address = "c:1";
-  CHECK(answer_to(*this, known) == errc::none);
+  CHECK(response_to(*this, known) == errc::none);
   CHECK(written_by(*this).value() == before.value() + 1);
   CHECK(written().nodes[1].cluster_address == "c:1");
 }
@@ -52,7 +52,7 @@ TEST_CASE_FIXTURE(
   auto member = wish(11);
   member.wanted = node_id{1};
   member.is_member = true;
-  CHECK(answer_to(*this, member) == errc::node_taken);
+  CHECK(response_to(*this, member) == errc::node_taken);
   CHECK(written().nodes.size() == 1);
   CHECK(fatal.lines->size() == 1);
 }
@@ -63,7 +63,7 @@ TEST_CASE_FIXTURE(
   tell(controller, map_of({"a:1", "b:1"}, 5));
   auto moved = wish(11);
   moved.wanted = node_id{1};
-  CHECK(answer_to(*this, moved) == errc::unavailable); // there is no leader
+  CHECK(response_to(*this, moved) == errc::unavailable); // there is no leader
   REQUIRE_FALSE(got->all<cluster_map>().empty());
   CHECK(got->all<cluster_map>().back().nodes[1].cluster_address == "b:11");
   advance(limits::link_retry_max + limits::link_connect_timeout);
@@ -91,8 +91,8 @@ TEST_CASE_FIXTURE(
   outer_node,
   "a node that cannot be reached at its address is searched for by discovery") {
   link(node_id{1});
-  addresses = {"c:1", "b:1"};             // discovery finds these addresses
-  got->answer = [](const caf::message&) { // every connection attempt fails
+  addresses = {"c:1", "b:1"};              // discovery finds these addresses
+  got->respond = [](const caf::message&) { // every connection attempt fails
     return caf::make_message(caf::make_error(errc::unavailable));
   };
   tell(controller, map_of({"a:1", "b:1", "b:2"}, 5));

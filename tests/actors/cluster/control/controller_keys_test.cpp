@@ -26,10 +26,10 @@ public:
     admin_call call;
     call.op = op;
     call.key = key;
-    const auto answer = ask<admin_answer>(controller, call);
-    if (answer)
-      CHECK(answer->keys == written().keys);
-    return answer ? errc::none : to_errc(answer.error());
+    const auto response = ask<admin_response>(controller, call);
+    if (response)
+      CHECK(response->keys == written().keys);
+    return response ? errc::none : to_errc(response.error());
   }
 
   errc find(const std::string& text) {
@@ -100,9 +100,9 @@ TEST_CASE_FIXTURE(controller_node,
   admin_call call;
   call.op = admin_op::add_key;
   call.key = key_of("text");
-  const auto answer = ask<admin_answer>(controller, call);
-  REQUIRE_FALSE(answer);
-  CHECK(to_errc(answer.error()) == errc::unavailable);
+  const auto response = ask<admin_response>(controller, call);
+  REQUIRE_FALSE(response);
+  CHECK(to_errc(response.error()) == errc::unavailable);
   CHECK(written().keys.empty());
 }
 

@@ -32,7 +32,7 @@ TEST_CASE_FIXTURE(
   link(node_id{1});
   REQUIRE(admit(11) == node_id{1});
   const auto ask_for = [this](admin_op op) {
-    return ask<admin_answer>(controller, admin_call{op, node_id{1}, false});
+    return ask<admin_response>(controller, admin_call{op, node_id{1}, false});
   };
   REQUIRE(ask_for(admin_op::drain));
   node_report empty;
@@ -43,23 +43,23 @@ TEST_CASE_FIXTURE(
   tell(controller, empty);
   advance(2 * limits::control_interval);
   REQUIRE(ask_for(admin_op::remove));
-  const auto answer_to = [this](std::uint64_t attempt) {
+  const auto response_to = [this](std::uint64_t attempt) {
     auto request = wish(attempt);
     request.wanted = node_id{1};
-    const auto answer = ask<join_answer>(controller, request);
-    return answer ? errc::none : to_errc(answer.error());
+    const auto response = ask<join_response>(controller, request);
+    return response ? errc::none : to_errc(response.error());
   };
-  CHECK(answer_to(11) == errc::node_removed);
+  CHECK(response_to(11) == errc::node_removed);
   // A join request with another attempt id is not from the removed node. It
   // only asks for the same node id.
-  CHECK(answer_to(12) == errc::node_taken);
+  CHECK(response_to(12) == errc::node_taken);
 }
 
 TEST_CASE_FIXTURE(outer_node,
                   "a node stops only when a peer says that it was removed") {
   const auto gate = spawn<recorder>("gate", got);
   auto verdict = errc::node_taken;
-  got->answer = [gate, &verdict](const caf::message& message) {
+  got->respond = [gate, &verdict](const caf::message& message) {
     if (message.match_elements<std::string>()) // a request to the dialer
       return caf::make_message(as_actor<gate_actor>(gate));
     return caf::make_message(caf::make_error(verdict));
@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(outer_node,
   advance(4 * limits::control_interval);
   CHECK(removals == 1);
   // Break the reference cycle between `got` and `gate`.
-  got->answer = nullptr;
+  got->respond = nullptr;
 }
 
 } // namespace

@@ -75,28 +75,28 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(controller_node,
                   "repeated attempts to join admit a node only once") {
   advance(4 * limits::control_interval);
-  const auto first = ask<join_answer>(controller, wish(11));
+  const auto first = ask<join_response>(controller, wish(11));
   REQUIRE(first);
   CHECK(first->node == node_id{1});
   CHECK(first->cluster == cluster);
   CHECK(first->token_secret == std::string(32, 'k'));
   CHECK(first->map.nodes.size() == 2);
   CHECK(first->horizon_ms == 1234);
-  const auto again = ask<join_answer>(controller, wish(11));
+  const auto again = ask<join_response>(controller, wish(11));
   REQUIRE(again);
   CHECK(again->node == node_id{1});
   auto forwarded = wish(12);
   forwarded.forwarded = true;
-  const auto other = ask<join_answer>(controller, forwarded);
+  const auto other = ask<join_response>(controller, forwarded);
   REQUIRE(other);
   CHECK(other->horizon_ms == 0); // the forwarding node adds its own
   CHECK(other->node == node_id{2});
   auto taken = wish(13);
   taken.wanted = node_id{1};
-  CHECK(error_of(ask<join_answer>(controller, taken)) == errc::node_taken);
+  CHECK(error_of(ask<join_response>(controller, taken)) == errc::node_taken);
   auto foreign = wish(14);
   foreign.cluster_name = "other";
-  CHECK(error_of(ask<join_answer>(controller, foreign)) == errc::forbidden);
+  CHECK(error_of(ask<join_response>(controller, foreign)) == errc::forbidden);
 }
 
 TEST_CASE_FIXTURE(
@@ -104,10 +104,10 @@ TEST_CASE_FIXTURE(
   "an early join request does not get the first node's number") {
   std::optional<node_id> number;
   for (int i = 0; i < 20 && !number; ++i) {
-    if (const auto answer = ask<join_answer>(controller, wish(11)))
-      number = answer->node;
+    if (const auto response = ask<join_response>(controller, wish(11)))
+      number = response->node;
     else
-      CHECK(to_errc(answer.error()) == errc::unavailable);
+      CHECK(to_errc(response.error()) == errc::unavailable);
     advance(limits::control_tick);
   }
   CHECK(number == node_id{1});
@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(controller_node,
   REQUIRE(admit(11) == node_id{1});
   auto moved = wish(11);
   moved.cluster_address = "c:1";
-  const auto again = ask<join_answer>(controller, moved);
+  const auto again = ask<join_response>(controller, moved);
   REQUIRE(again);
   CHECK(again->node == node_id{1});
   CHECK(written().nodes[1].cluster_address == "c:1");
@@ -158,7 +158,7 @@ TEST_CASE_FIXTURE(outer_node, "a node dials a peer's new address") {
   tell(controller, heard(cluster, 5));
   auto moved = wish(11);
   moved.wanted = node_id{1};
-  CHECK(error_of(ask<join_answer>(controller, moved)) == errc::unavailable);
+  CHECK(error_of(ask<join_response>(controller, moved)) == errc::unavailable);
   const auto told = got->all<cluster_map>();
   REQUIRE_FALSE(told.empty());
   CHECK(told.back().nodes[1].cluster_address == "b:11");
@@ -170,7 +170,8 @@ TEST_CASE_FIXTURE(
   "operators can drain a node, and remove it when it is empty") {
   advance(4 * limits::control_interval);
   const auto ask_for = [this](admin_op op, std::uint16_t node) {
-    return ask<admin_answer>(controller, admin_call{op, node_id{node}, false});
+    return ask<admin_response>(controller,
+                               admin_call{op, node_id{node}, false});
   };
   CHECK(error_of(ask_for(admin_op::drain, 0)) == errc::conflict);
   CHECK(error_of(ask_for(admin_op::drain, 7)) == errc::node_not_found);
@@ -211,7 +212,7 @@ TEST_CASE_FIXTURE(controller_node,
     = {{shard_id{3}, own_id, true, true, log_index{9}, log_index{7}}};
   connections = 5;
   advance(2 * limits::control_interval);
-  const auto found = ask<admin_answer>(controller, admin_call{});
+  const auto found = ask<admin_response>(controller, admin_call{});
   REQUIRE(found);
   REQUIRE(found->nodes.size() == 1);
   CHECK(found->nodes[0].connections == 5);
@@ -231,7 +232,7 @@ TEST_CASE_FIXTURE(controller_node,
   }
   advance(4 * limits::control_interval);
   const auto unsettled = [this] {
-    const auto found = ask<admin_answer>(controller, admin_call{});
+    const auto found = ask<admin_response>(controller, admin_call{});
     return found ? found->unsettled : limits::raft_group_count;
   };
   CHECK(unsettled() == 0);
@@ -261,23 +262,24 @@ TEST_CASE_FIXTURE(outer_node,
 
 TEST_CASE_FIXTURE(
   outer_node, "a controller that does not lead forwards a request only once") {
-  CHECK(error_of(ask<join_answer>(controller, wish(11))) == errc::unavailable);
+  CHECK(error_of(ask<join_response>(controller, wish(11)))
+        == errc::unavailable);
   tell(controller, heard(cluster, 5));
   link(node_id{1});
-  got->answer = [](const caf::message& message) {
+  got->respond = [](const caf::message& message) {
     return message.match_elements<join_request>()
-             ? caf::make_message(join_answer{node_id{9}, {}, {}, {}})
-             : caf::make_message(admin_answer{});
+             ? caf::make_message(join_response{node_id{9}, {}, {}, {}})
+             : caf::make_message(admin_response{});
   };
-  const auto passed = ask<join_answer>(controller, wish(11));
+  const auto passed = ask<join_response>(controller, wish(11));
   REQUIRE(passed);
   CHECK(passed->node == node_id{9});
   CHECK(passed->horizon_ms == 1234);
   CHECK(got->all<join_request>().at(0).forwarded);
-  CHECK(ask<admin_answer>(controller, admin_call{}));
+  CHECK(ask<admin_response>(controller, admin_call{}));
   auto again = wish(11);
   again.forwarded = true;
-  CHECK(error_of(ask<join_answer>(controller, again)) == errc::unavailable);
+  CHECK(error_of(ask<join_response>(controller, again)) == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(outer_node,
@@ -285,15 +287,15 @@ TEST_CASE_FIXTURE(outer_node,
   tell(controller, heard(cluster, 5));
   link(node_id{1});
   const auto leader = std::make_shared<caucus::test::record>();
-  leader->answer
-    = [](const caf::message&) { return caf::make_message(admin_answer{}); };
+  leader->respond
+    = [](const caf::message&) { return caf::make_message(admin_response{}); };
   services->actors.links.put(node_id{2}, caucus::test::as_actor<link_actor>(
                                            spawn<caucus::test::recorder>(
                                              std::string{"leader"}, leader)));
   services->actors.leaders.learn(
     {control_shard, log_term{1}, node_id{2}, true});
   for (int i = 0; i < 3; ++i)
-    CHECK(ask<admin_answer>(controller, admin_call{}));
+    CHECK(ask<admin_response>(controller, admin_call{}));
   CHECK(leader->all<admin_call>().size() == 3);
   CHECK(got->all<admin_call>().empty());
 }

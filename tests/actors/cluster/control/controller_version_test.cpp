@@ -34,12 +34,12 @@ struct older_node : controller_node {
   }
 
   /// The other nodes reply to the controller's request with `response`.
-  caf::expected<admin_answer> finish(const caf::message& response
-                                     = caf::make_message(replica_status{})) {
-    got->answer = [response](const caf::message&) { return response; };
-    auto result
-      = ask<admin_answer>(controller, admin_call{admin_op::finish_upgrade, {}});
-    got->answer = nullptr;
+  caf::expected<admin_response> finish(const caf::message& response
+                                       = caf::make_message(replica_status{})) {
+    got->respond = [response](const caf::message&) { return response; };
+    auto result = ask<admin_response>(controller,
+                                      admin_call{admin_op::finish_upgrade, {}});
+    got->respond = nullptr;
     return result;
   }
 };
@@ -62,10 +62,10 @@ TEST_CASE_FIXTURE(older_node,
   CHECK(services->settings.cluster_version() == oldest_served_version);
   report_from(other, newer);
   advance(2 * limits::control_interval);
-  const auto answer = finish();
-  REQUIRE(answer);
-  CHECK(answer->format.version == newest_version);
-  CHECK(answer->nodes.at(1).program == newer);
+  const auto response = finish();
+  REQUIRE(response);
+  CHECK(response->format.version == newest_version);
+  CHECK(response->nodes.at(1).program == newer);
   CHECK(services->settings.cluster_version() == newest_version);
   CHECK(maps.back().format.version == newest_version);
 }
@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(older_node, "an incompatible node gets no node id") {
   for (const auto program :
        {older, program_format{newer.lowest, newer.highest, 32}}) {
     request.program = program;
-    CHECK(error_in(ask<join_answer>(controller, request))
+    CHECK(error_in(ask<join_response>(controller, request))
           == errc::incompatible);
   }
   CHECK(written() == before);

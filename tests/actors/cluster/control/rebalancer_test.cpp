@@ -26,9 +26,9 @@ constexpr node_id there{1};
 class rebalancer_node : public test::deterministic {
 public:
   rebalancer_node() {
-    ours->answer
+    ours->respond
       = [this](const caf::message& message) { return lead(message); };
-    theirs->answer
+    theirs->respond
       = [this](const caf::message& message) { return follow(message); };
     services->actors.node = here;
     const auto replica = spawn<recorder>("replica", ours);
@@ -243,7 +243,7 @@ TEST_CASE_FIXTURE(
   rebalancer_node,
   "leadership is transferred even if a membership change hangs") {
   place({here, there});
-  ours->unanswered = caf::type_id_v<change_members>;
+  ours->pending = caf::type_id_v<change_members>;
   place({here});
   place({here, there});
   tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
@@ -255,7 +255,7 @@ TEST_CASE_FIXTURE(
   rebalancer_node,
   "an unresponsive node does not block other rebalancing steps") {
   led.members.push_back({make_replica_id(there, 77), false, {}});
-  theirs->unanswered = caf::type_id_v<open_replica>;
+  theirs->pending = caf::type_id_v<open_replica>;
   place({here, there});
   CHECK(theirs->all<open_replica>().size() == 1);
   place({here});

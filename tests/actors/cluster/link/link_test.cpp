@@ -29,7 +29,7 @@ TEST_CASE_FIXTURE(two_nodes, "both sides connect and notify their routers") {
 
 TEST_CASE_FIXTURE(two_nodes, "a request is answered by the peer's actor") {
   connect();
-  b.got->answer = [](const caf::message&) { return sent_reply(7); };
+  b.got->respond = [](const caf::message&) { return sent_reply(7); };
   const auto reply = ask<frame::reply>(to_b(), call("g:1"));
   REQUIRE(reply);
   CHECK(get<frame::msg_sent>(*reply).seq == message_seq{7});
@@ -38,7 +38,7 @@ TEST_CASE_FIXTURE(two_nodes, "a request is answered by the peer's actor") {
 
 TEST_CASE_FIXTURE(two_nodes, "a request with an empty answer completes") {
   connect();
-  b.got->answer = [](const caf::message&) { return caf::message{}; };
+  b.got->respond = [](const caf::message&) { return caf::message{}; };
   const auto heard = request_from(
     to_b(), close_replica{shard_id{1}, replica_id{2}, log_term{3}});
   run();
@@ -47,7 +47,7 @@ TEST_CASE_FIXTURE(two_nodes, "a request with an empty answer completes") {
 
 TEST_CASE_FIXTURE(two_nodes, "a peer's error keeps its code and text") {
   connect();
-  b.got->answer = [](const caf::message&) {
+  b.got->respond = [](const caf::message&) {
     return caf::make_message(
       caf::make_error(errc::conflict, std::string{"another body"}));
   };
@@ -65,11 +65,11 @@ TEST_CASE_FIXTURE(two_nodes,
   auto request = call("g:1");
   get<frame::msg_send>(request.op).body = huge;
   CHECK(ask<frame::reply>(to_b(), request).error() == errc::too_large);
-  b.got->answer = [&](const caf::message&) {
+  b.got->respond = [&](const caf::message&) {
     return caf::make_message(frame::reply{frame::conv_page{{}, huge}});
   };
   CHECK(ask<frame::reply>(to_b(), call("g:1")).error() == errc::too_large);
-  b.got->answer = [](const caf::message&) {
+  b.got->respond = [](const caf::message&) {
     return caf::make_message(frame::with_units(frame::done{}, 7));
   };
   CHECK(ask<frame::reply>(to_b(), call("g:1"))->units == 7);
@@ -110,7 +110,7 @@ TEST_CASE_FIXTURE(two_nodes,
   const shard_id shard{3};
   connect();
   std::vector<log_index> floors;
-  b.got->answer = [&](const caf::message&) {
+  b.got->respond = [&](const caf::message&) {
     floors.push_back(b.services->status.reads.known(shard));
     return sent_reply(1);
   };
@@ -121,7 +121,7 @@ TEST_CASE_FIXTURE(two_nodes,
   CHECK(floors == std::vector{log_index{5}, log_index{6}, log_index{7}});
   // Responses also carry the read floor: the highest Raft log index that
   // clients may have seen.
-  a.got->answer = [&](const caf::message&) {
+  a.got->respond = [&](const caf::message&) {
     a.services->status.reads.heard({shard, log_index{9}});
     return sent_reply(1);
   };
@@ -278,27 +278,27 @@ TEST_CASE_FIXTURE(two_nodes, "a refused hello gives the reason") {
   const auto peer = as_actor<link_peer_actor>(spawn<recorder>("peer", a.got));
   const link_hello good{this_program(), a.cluster,   node_id{1},
                         node_id{0},     boot_id{55}, 1};
-  const auto refused = [&](link_hello hello) {
+  const auto rejected = [&](link_hello hello) {
     const auto gate = caf::actor_cast<caf::actor>((*all)["a"]);
-    auto answer = ask<link_welcome>(gate, hello, peer);
-    REQUIRE_FALSE(answer);
-    return text_of(answer.error());
+    auto response = ask<link_welcome>(gate, hello, peer);
+    REQUIRE_FALSE(response);
+    return text_of(response.error());
   };
   auto bad = good;
   bad.cluster = cluster_id{1};
-  CHECK(refused(bad) == "the peer belongs to another cluster");
+  CHECK(rejected(bad) == "the peer belongs to another cluster");
   bad = good;
   bad.program.shards = 7;
-  CHECK(refused(bad) == "node 0 has 64 shards, but node 1 has 7");
+  CHECK(rejected(bad) == "node 0 has 64 shards, but node 1 has 7");
   bad = good;
   bad.to = node_id{5};
-  CHECK(refused(bad) == "this address belongs to node 0");
+  CHECK(rejected(bad) == "this address belongs to node 0");
   bad = good;
   bad.from = node_id{0};
-  CHECK(refused(bad) == "the peer has the same node id");
+  CHECK(rejected(bad) == "the peer has the same node id");
   bad = good;
   bad.from = node_id{9};
-  CHECK(refused(bad) == "node 9 is not in the cluster map yet");
+  CHECK(rejected(bad) == "node 9 is not in the cluster map yet");
   CHECK(to_b()); // the rejected hellos did not affect the real link
 }
 

@@ -16,7 +16,7 @@ conv_call call_of_version_3() {
   return result;
 }
 
-caf::message answer_done(const caf::message&) {
+caf::message respond_with_done(const caf::message&) {
   return caf::make_message(frame::reply{frame::done{}});
 }
 
@@ -51,9 +51,9 @@ std::string content_of(const Message& message) {
 TEST_CASE(
   "a client command is rejected if its fields need a higher cluster version") {
   const auto op = call_of_version_3().op;
-  CHECK(refusal_by_version(2, op).code == errc::upgrade_pending);
-  CHECK(refusal_by_version(3, op).code == errc::none);
-  CHECK(refusal_by_version(2, call("g:1").op).code == errc::none);
+  CHECK(rejection_by_version(2, op).code == errc::upgrade_pending);
+  CHECK(rejection_by_version(3, op).code == errc::none);
+  CHECK(rejection_by_version(2, call("g:1").op).code == errc::none);
 }
 
 TEST_CASE_FIXTURE(two_nodes,
@@ -62,7 +62,7 @@ TEST_CASE_FIXTURE(two_nodes,
   // versions.
   a.services->settings.program = {2, 2, limits::shard_count};
   b.services->settings.program = {2, 3, limits::shard_count};
-  a.got->answer = b.got->answer = answer_done;
+  a.got->respond = b.got->respond = respond_with_done;
   connect();
   for (const auto& link : {to_a(), to_b()}) {
     REQUIRE(link);
@@ -147,7 +147,7 @@ TEST_CASE_FIXTURE(rude_peer, "an unknown answer or error code is no success") {
   const auto batch = said->all<link_batch>().at(0);
   link_item request;
   REQUIRE(link_items_reader{batch.items}.next(request));
-  auto kind = link_item_kind::answer;
+  auto kind = link_item_kind::response;
   SUBCASE("an answer") {}
   SUBCASE("an error code") {
     kind = link_item_kind::error;

@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(
   for (std::uint64_t i = 0; i < got.size(); ++i)
     CHECK(got[i].term == log_term{i + 1});
   CHECK(nodes[2].got->all<leader_change>().empty());
-  nodes[0].got->answer = [](const caf::message&) {
+  nodes[0].got->respond = [](const caf::message&) {
     return caf::make_message(frame::reply{frame::done{}});
   };
   CHECK(ask<frame::reply>(link(1, 0), call("g:1")));

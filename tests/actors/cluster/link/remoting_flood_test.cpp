@@ -84,7 +84,7 @@ struct member {
     caf::error result;
     self
       ->request(whom, std::chrono::seconds{5}, std::forward<Args>(arguments)...)
-      .receive([](const join_answer&) {},
+      .receive([](const join_response&) {},
                [&](const caf::error& why) { result = why; });
     return result;
   }

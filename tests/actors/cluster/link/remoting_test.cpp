@@ -109,11 +109,11 @@ TEST_CASE(
       ::shutdown(who.fd(), SHUT_WR);
       (void)who.heard(); // the node has closed the connection
     }
-    auto answered = false;
+    auto responded = false;
     self->request(gate, std::chrono::seconds{5}, join_request{})
-      .receive([&](const join_answer&) { answered = true; },
+      .receive([&](const join_response&) { responded = true; },
                [](const caf::error&) {});
-    REQUIRE(answered);
+    REQUIRE(responded);
   }
   CHECK(self->mailbox().empty()); // the gate actor is still running
 }

@@ -30,7 +30,7 @@ struct quiet_user : pusher_fixture {
     settle();
     settle();
     const auto count = sender->requests.size();
-    answer(200);
+    respond(200);
     return count;
   }
 };
@@ -44,7 +44,7 @@ TEST_CASE_FIXTURE(
   mention();
   settle(); // a push is queued on disk after `push_first_attempt_wait`
   CHECK(sender->requests.size() == 1);
-  answer(200);
+  respond(200);
   say();
   CHECK(count_pushes() == 0);
   CHECK(disk.db->state().applied(shard_of(bob)) == applied);
@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(quiet_user, "a later message does not hide a mention") {
   const auto body = sender->requests[0].first.body;
   CHECK(body.find(R"("seq":1)") != std::string::npos);
   CHECK(body.find(R"("badge":1)") != std::string::npos);
-  answer(200);
+  respond(200);
   say();
   CHECK(count_pushes() == 0);
 }

@@ -8,7 +8,7 @@ namespace push_failure_test {
 using namespace caucus;
 
 const user_id eve{"eve"};
-const outbound::answer rejection{.status = 403, .text = "BadJwtToken"};
+const outbound::response rejection{.status = 403, .text = "BadJwtToken"};
 
 TEST_CASE(
   "push failure: a user's own endpoint raises no alarm, and shows no body") {

@@ -22,9 +22,9 @@ struct job_fixture {
   void end(const std::string& device, int status, mono_ms now = 0,
            std::uint32_t pause_s = 0) {
     job.asked();
-    job.answered(device,
-                 {.status = status, .retry_after_s = pause_s, .text = {}},
-                 std::to_string(status), now, rng);
+    job.handle_response(
+      device, {.status = status, .retry_after_s = pause_s, .text = {}},
+      std::to_string(status), now, rng);
   }
   step next(bool crowded = false) {
     return job.next([crowded] { return crowded; });
@@ -46,9 +46,9 @@ TEST_CASE("the answer of the push service decides whether to retry") {
   for (const int status : {0, 408, 429, 500, 503})
     CHECK(of(status) == push_outcome::later);
   for (const int status : {302, 400, 401, 403, 413})
-    CHECK(of(status) == push_outcome::refused);
+    CHECK(of(status) == push_outcome::rejected);
   CHECK(classify_response({.forbidden = true, .text = {}})
-        == push_outcome::refused);
+        == push_outcome::rejected);
   CHECK(
     classify_response({.status = 400, .text = R"({"reason":"BadDeviceToken"})"})
     == push_outcome::gone);
@@ -58,7 +58,7 @@ TEST_CASE_FIXTURE(job_fixture, "a push ends when all devices have answered") {
   job.asked(); // the request to device b is sent
   end("a", 200);
   CHECK(next() == step::wait);
-  job.answered("b", {.status = 410, .text = {}}, "", 0, rng);
+  job.handle_response("b", {.status = 410, .text = {}}, "", 0, rng);
   CHECK(next() == step::finish);
 }
 

@@ -23,10 +23,10 @@ inline const shard_id home = shard_of(tea);
 
 /// Holds outbound requests until the test answers them.
 struct fake_sender : outbound::sender {
-  void send(outbound::request request, outbound::on_answer done) override {
+  void send(outbound::request request, outbound::on_response done) override {
     requests.emplace_back(std::move(request), std::move(done));
   }
-  std::vector<std::pair<outbound::request, outbound::on_answer>> requests;
+  std::vector<std::pair<outbound::request, outbound::on_response>> requests;
 };
 
 /// Ann and Bob share a conversation, and Bob has a push device. The actors that
@@ -184,7 +184,7 @@ struct pusher_fixture : replica_node {
     advance(limits::push_delay);
   }
 
-  void answer(int status) {
+  void respond(int status) {
     auto asked = std::exchange(sender->requests, {});
     for (auto& [request, done] : asked)
       done({.status = status, .text = {}});

@@ -13,7 +13,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "one user's devices do not block others") {
     say(conv);
   settle();
   CHECK(sender->requests.size() == limits::push_user_requests_max);
-  answer(200);
+  respond(200);
   CHECK(sender->requests.empty());
   advance(limits::push_delay);
   CHECK(sender->requests.size() == limits::push_user_requests_max);
@@ -29,7 +29,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   while (!sender->requests.empty()) {
     CHECK(sender->requests.size() <= limits::push_requests_max);
     sent += sender->requests.size();
-    answer(200);
+    respond(200);
   }
   CHECK(sent == 2 * limits::push_requests_max);
 }
@@ -57,10 +57,10 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(sender->requests.size() == 1);
   CHECK(second_sender->requests.size() == 1);
   CHECK(stats->waiting.load() == 2);
-  answer(200);
+  respond(200);
   CHECK(stats->waiting.load() == 1);
   sender = second_sender;
-  answer(200);
+  respond(200);
   settle();
   CHECK(stats->sent.load() == 2);
   CHECK(stats->waiting.load() == 0);
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   say(hub);
   settle();
   while (!sender->requests.empty())
-    answer(200);
+    respond(200);
   const auto unpushed
     = [&] { return disk.db->state().unpushed(home, {}, 9).size(); };
   CHECK(unpushed() == 0);
@@ -198,7 +198,7 @@ TEST_CASE_FIXTURE(
   const auto count_sent = [this] {
     for (int i = 0; i < 10; ++i) {
       advance(limits::push_delay);
-      answer(200);
+      respond(200);
     }
     return stats->sent.load();
   };
@@ -225,7 +225,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a shard without a leader delays only its "
   const auto count_sent = [this] {
     for (int i = 0; i < 5; ++i) {
       settle();
-      answer(200);
+      respond(200);
     }
     return stats->sent.load();
   };

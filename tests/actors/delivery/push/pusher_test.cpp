@@ -15,7 +15,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   const auto& body = sender->requests[0].first.body;
   CHECK(body.find(R"("unread":5)") != std::string::npos);
   CHECK(body.find(R"("title":"Tea")") != std::string::npos);
-  answer(200);
+  respond(200);
   CHECK(waiting() == 0);
   CHECK(stats->sent == 1);
   CHECK(stats->waiting == 0);
@@ -74,7 +74,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "an active user causes no Raft command, and "
   CHECK(waiting() == 0);
   set_active(false);
   CHECK(sender->requests.size() == 1);
-  answer(200);
+  respond(200);
   set_active(true);
   set_active(false);
   CHECK(sender->requests.empty());
@@ -102,7 +102,7 @@ TEST_CASE_FIXTURE(
   "a failed push is repeated with the messages that came in the meantime") {
   say();
   settle();
-  answer(503);
+  respond(503);
   CHECK(waiting() == 1);
   CHECK(stats->waiting == 1);
   say();
@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(sender->requests.size() == 1);
   CHECK(sender->requests[0].first.body.find(R"("unread":2)")
         != std::string::npos);
-  answer(200);
+  respond(200);
   settle();
   CHECK(waiting() == 0);
 }
@@ -153,7 +153,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
                   "conversations are updated") {
   say();
   settle();
-  answer(410);
+  respond(410);
   CHECK(disk.db->state().devices_of(bob).empty());
   wake(shard_of(bob));
   settle();
@@ -179,7 +179,7 @@ TEST_CASE_FIXTURE(
   "a push that can never succeed is given up and listed for the operator") {
   say();
   settle();
-  answer(403);
+  respond(403);
   CHECK(waiting() == 0);
   REQUIRE(stats->dead().size() == 1);
   CHECK(stats->dead()[0].device == "phone");
@@ -199,7 +199,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   start();
   settle();
   CHECK(sender->requests.size() == 1);
-  answer(200);
+  respond(200);
   CHECK(waiting() == 0);
 }
 
@@ -222,7 +222,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a message to ten offline members takes "
   const auto in_users = entries(shard_of(bob));
   say(hub);
   settle();
-  answer(200);
+  respond(200);
   settle();
   CHECK(stats->sent == 10);
   CHECK(waiting() == 0);
@@ -238,7 +238,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a notification is sent only once") {
     advance(limits::push_first_attempt_wait);
     CHECK_FALSE(disk.db->state().unpushed_of(tea));
   }
-  answer(200);
+  respond(200);
   for (const bool is_active : {true, false})
     run_at(shard_of(bob),
            set_last_seen{bob, 7, presence_status::online, is_active});
@@ -255,7 +255,7 @@ TEST_CASE_FIXTURE(pusher_fixture, "a notification that is queued during a "
   advance(limits::push_delay);
   run_at(shard_of(bob), queue_push{bob, tea, message_seq{1}, 1});
   advance(limits::push_delay); // the scan skips the busy job
-  answer(200);
+  respond(200);
   advance(limits::push_recheck);
   CHECK(waiting() == 0);
   CHECK(stats->sent == 1);
@@ -270,10 +270,10 @@ TEST_CASE_FIXTURE(pusher_fixture, "reading a message clears its notification") {
   settle();
   SUBCASE("before the push service responds") {}
   SUBCASE("afterwards") {
-    answer(200);
+    respond(200);
   }
   run_at(home, advance_mark{tea, bob, {}, message_seq{1}});
-  answer(200);
+  respond(200);
   wake(home);
   settle();
   REQUIRE(sender->requests.size() == 1);
@@ -293,14 +293,14 @@ TEST_CASE_FIXTURE(pusher_fixture,
     settle();
     wake(home);
     settle();
-    answer(200);
+    respond(200);
   };
   std::size_t expected = 1;
   say();
   SUBCASE("before the push service responds") {
     settle();
     erase(1);
-    answer(200);
+    respond(200);
   }
   SUBCASE("under a new leader") {
     deliver();
@@ -333,7 +333,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
   CHECK(sender->requests.size() == expected);
   for (const auto& request : sender->requests)
     CHECK(request.first.body.find("clear") != std::string::npos);
-  answer(200);
+  respond(200);
   deliver();
   CHECK(stats->sent == 2 + expected);
   CHECK(waiting() == 0);
@@ -348,10 +348,10 @@ TEST_CASE_FIXTURE(pusher_fixture,
   say(hub);
   settle();
   run_at(home, note_reach{hub, late, 1001, true});
-  answer(200);
+  respond(200);
   CHECK(stats->sent == 1);
   settle();
-  answer(200);
+  respond(200);
   CHECK(stats->sent == 2);
 }
 

@@ -215,12 +215,12 @@ namespace {
 /// A node whose clients long-poll the event feed. A relay actor, which delivers
 /// events to connections, notifies the router of new ones.
 struct with_readers : with_node {
-  using answer = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
+  using response = std::shared_ptr<std::optional<caf::expected<frame::reply>>>;
 
-  answer wait(frame::event_list request, cancel_token by = {},
-              user_id key = ann) {
+  response wait(frame::event_list request, cancel_token by = {},
+                user_id key = ann) {
     request.wait_s = 20;
-    auto got = std::make_shared<answer::element_type>();
+    auto got = std::make_shared<response::element_type>();
     system().spawn([got, whom = router, query = list_events{request, key, by}](
                      caf::event_based_actor* self) {
       self->request(whom, caf::infinite, query)
@@ -231,7 +231,7 @@ struct with_readers : with_node {
     return got;
   }
 
-  static std::string names(const answer& got) {
+  static std::string names(const response& got) {
     std::string all;
     REQUIRE(got->has_value());
     REQUIRE(**got);
@@ -351,9 +351,9 @@ TEST_CASE_FIXTURE(with_readers,
   const auto client = cancel_token::of_client();
   for (std::size_t i = 0; i < limits::feed_readers.size / 5; ++i)
     CHECK_FALSE(wait({}, client)->has_value());
-  const auto refused = wait({});
-  REQUIRE(refused->has_value());
-  CHECK(to_errc((*refused)->error()) == errc::overloaded);
+  const auto rejected = wait({});
+  REQUIRE(rejected->has_value());
+  CHECK(to_errc((*rejected)->error()) == errc::overloaded);
   // Another API key and the webhooks have their own quotas.
   for (const auto& other : {user_id{"crm"}, user_id{}})
     CHECK_FALSE(wait({}, {}, other)->has_value());
@@ -365,9 +365,9 @@ TEST_CASE_FIXTURE(with_readers, "little memory allows fewer long polls") {
   services->cache_percent = 25;
   for (std::size_t i = 0; i < limits::feed_readers.size / 4 / 5; ++i)
     CHECK_FALSE(wait({})->has_value());
-  const auto refused = wait({});
-  REQUIRE(refused->has_value());
-  CHECK(to_errc((*refused)->error()) == errc::overloaded);
+  const auto rejected = wait({});
+  REQUIRE(rejected->has_value());
+  CHECK(to_errc((*rejected)->error()) == errc::overloaded);
 }
 
 TEST_CASE_FIXTURE(with_readers, "feed reads beyond the limit are queued") {
@@ -385,7 +385,7 @@ TEST_CASE_FIXTURE(with_readers, "feed reads beyond the limit are queued") {
                          }};
   }));
   services->actors.readers = {caf::actor_cast<reader_actor>(reader)};
-  answer last;
+  response last;
   for (std::size_t i = 0; i <= limits::feed_reads_max; ++i)
     last = wait({});
   for (const auto reads : {limits::feed_reads_max, std::size_t{1}}) {
@@ -478,9 +478,9 @@ TEST_CASE_FIXTURE(with_node,
   const auto begin = page({});
   fill.converse(tea, {ann, bob});
   lead(shard_of(tea), false);
-  const auto refused = list({.after = begin.next});
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error() == errc::unavailable);
+  const auto rejected = list({.after = begin.next});
+  REQUIRE_FALSE(rejected);
+  CHECK(rejected.error() == errc::unavailable);
   CHECK_FALSE(list({})); // the end of that shard's feed is unknown
   const conv_id other{"g:2"};
   REQUIRE(shard_of(other) != shard_of(tea));
@@ -510,15 +510,15 @@ TEST_CASE_FIXTURE(
   with_node, "no cursor expires while the node does not know its cluster") {
   const auto begin = page({});
   services->settings.map.put({});
-  const auto refused = list({.after = begin.next});
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error() == errc::unavailable);
+  const auto rejected = list({.after = begin.next});
+  REQUIRE_FALSE(rejected);
+  CHECK(rejected.error() == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(with_node, "a malformed cursor is refused") {
-  const auto refused = list({.after = "nonsense"});
-  REQUIRE_FALSE(refused);
-  CHECK(refused.error() == errc::bad_request);
+  const auto rejected = list({.after = "nonsense"});
+  REQUIRE_FALSE(rejected);
+  CHECK(rejected.error() == errc::bad_request);
 }
 
 } // namespace feed_readers_test

@@ -52,8 +52,8 @@ struct fixture {
            + R"(,"body":{"text":")" + text + R"("}})";
   }
 
-  webhook_job::outcome answer(int status, std::uint32_t retry_after_s = 0) {
-    return job.answered(
+  webhook_job::outcome respond(int status, std::uint32_t retry_after_s = 0) {
+    return job.handle_response(
       {.status = status, .retry_after_s = retry_after_s, .text = {}}, now, rng);
   }
 };
@@ -74,7 +74,7 @@ TEST_CASE_FIXTURE(fixture, "the cursor moves when the receiver has accepted") {
   CHECK(
     sent.headers
     == outbound::webhook_headers(definition.secret, "msg_1", wall, sent.body));
-  answer(204);
+  respond(204);
   CHECK(job.progress().cursor == "c2");
   REQUIRE(job.next(now) == step::save);
   job.saved(true, now);
@@ -86,7 +86,7 @@ TEST_CASE_FIXTURE(fixture, "a refused request is repeated after longer waits") {
   mono_ms last = 0;
   for (int i = 0; i < 20; ++i) {
     CHECK(attempt({message(7, "hi")}).headers[1] == "webhook-id: msg_1");
-    answer(i % 2 == 0 ? 500 : 302);
+    respond(i % 2 == 0 ? 500 : 302);
     CHECK(job.next(now) == step::wait);
     last = job.due() - now;
     CHECK(last >= 500);
@@ -97,13 +97,13 @@ TEST_CASE_FIXTURE(fixture, "a refused request is repeated after longer waits") {
   CHECK(job.progress().cursor == "c0");
   attempt({message(7, "hi")});
   CHECK(job.status().error == "HTTP 302 (first event: message g:1 7)");
-  answer(200);
+  respond(200);
   CHECK(job.status().error.empty());
 }
 
 TEST_CASE_FIXTURE(fixture, "a retry has the current text and a new id") {
   attempt({message(1, "secret"), message(2, "b")});
-  answer(500);
+  respond(500);
   CHECK(job.question().after == "c0");
   // The retry reads only the same two events, because adding newer ones would
   // change the `webhook-id` header.
@@ -111,13 +111,13 @@ TEST_CASE_FIXTURE(fixture, "a retry has the current text and a new id") {
   const auto retry = attempt({message(1, "edited"), message(2, "b")});
   CHECK(retry.body.find("secret") == std::string::npos);
   CHECK(retry.headers[1] == "webhook-id: msg_2");
-  answer(200);
+  respond(200);
   CHECK(job.question().limit == 100);
 }
 
 TEST_CASE_FIXTURE(fixture, "a retry ends if its conversation was deleted") {
   attempt({message(1, "secret")});
-  answer(500);
+  respond(500);
   now = job.due();
   find({}, "c1");
   CHECK(job.next(now) == step::wait);
@@ -128,12 +128,12 @@ TEST_CASE_FIXTURE(fixture, "a retry ends if its conversation was deleted") {
 TEST_CASE_FIXTURE(fixture, "a request has a limited size, and 413 halves it") {
   const std::vector events(12, message(1, std::string(15'000, 'x')));
   CHECK(attempt(events).body.size() / 15'000 == 4);
-  CHECK(answer(413).error.empty());
+  CHECK(respond(413).error.empty());
   CHECK(job.next(now) == step::read); // retried without a delay
   job.found(page(events, "end"), "msg_smaller", now, wall);
   REQUIRE(job.next(now) == step::send);
   CHECK(job.request(wall).headers[1] == "webhook-id: msg_smaller");
-  const auto taken = answer(200).taken;
+  const auto taken = respond(200).taken;
   CHECK(taken <= 2);
   CHECK(job.progress().cursor == "e" + std::to_string(taken));
   CHECK(job.status().caught_up_ms == 5);
@@ -148,31 +148,31 @@ TEST_CASE_FIXTURE(fixture, "an event that is too large alone is truncated") {
     = R"({"events":[{"ev":"message","conv":"g:1","seq":1,"truncated":true}]})";
   SUBCASE("for the receiver") {
     const auto whole = attempt({message(1, "long")}).body;
-    answer(413);
+    respond(413);
     CHECK(attempt({message(1, "long")}).body == truncated);
     // HTTP 413 for the truncated event counts as a failure, because the size
     // cannot have been the cause.
-    CHECK_FALSE(answer(413).error.empty());
+    CHECK_FALSE(respond(413).error.empty());
     CHECK(job.due() > now);
     CHECK(attempt({message(1, "long")}).body == whole);
-    answer(413);
+    respond(413);
     CHECK(attempt({message(1, "long"), message(2, "b")}).body == truncated);
   }
   SUBCASE("for any request") {
     const std::string text(limits::webhook_bytes_max, 'x');
     CHECK(attempt({message(1, text), message(2, "b")}).body == truncated);
   }
-  CHECK(answer(200).truncated == "message g:1 1");
+  CHECK(respond(200).truncated == "message g:1 1");
   CHECK(job.progress().cursor == "e1");
 }
 
 TEST_CASE_FIXTURE(fixture, "the receiver can ask for a longer wait") {
   find({R"({"ev":"message"})"}, "c1");
   REQUIRE(job.next(now) == step::send);
-  answer(429, 60);
+  respond(429, 60);
   CHECK(job.due() == now + 60'000);
   attempt({R"({"ev":"message"})"});
-  answer(503, 86'400);
+  respond(503, 86'400);
   CHECK(job.due() == now + 600'000);
 }
 
@@ -221,7 +221,7 @@ TEST_CASE_FIXTURE(fixture, "an expired cursor begins at the oldest event") {
   now = job.due();
   find({R"({"ev":"message"})"}, "c4");
   REQUIRE(job.next(now) == step::send);
-  CHECK(answer(204).taken == 1);
+  CHECK(respond(204).taken == 1);
   CHECK(job.status().error.empty());
 }
 
@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(
   first.more = true;
   job.found(std::move(first), "msg_1", now, wall);
   REQUIRE(job.next(now) == step::send);
-  answer(200);
+  respond(200);
   CHECK(job.status().caught_up_ms == 5);
   REQUIRE(job.next(now) == step::save);
   job.saved(true, now);
@@ -240,7 +240,7 @@ TEST_CASE_FIXTURE(
   // The webhook has not caught up until the receiver accepts the events.
   CHECK(job.status().caught_up_ms == 5);
   REQUIRE(job.next(now) == step::send);
-  answer(200);
+  respond(200);
   CHECK(job.status().caught_up_ms == wall);
 }
 
@@ -257,7 +257,7 @@ TEST_CASE_FIXTURE(fixture,
                   "a cursor that could not be stored is stored later") {
   find({R"({"ev":"message"})"}, "c1");
   REQUIRE(job.next(now) == step::send);
-  answer(200);
+  respond(200);
   REQUIRE(job.next(now) == step::save);
   job.saved(false, now);
   CHECK(job.next(now) == step::wait);

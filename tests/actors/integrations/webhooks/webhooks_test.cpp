@@ -85,10 +85,10 @@ private:
 
 /// Holds outbound requests until the test answers them.
 struct held_sender : outbound::sender {
-  void send(outbound::request request, outbound::on_answer done) override {
+  void send(outbound::request request, outbound::on_response done) override {
     held.emplace_back(std::move(request), std::move(done));
   }
-  std::deque<std::pair<outbound::request, outbound::on_answer>> held;
+  std::deque<std::pair<outbound::request, outbound::on_response>> held;
 };
 
 struct fixture : test::replica_node {
@@ -112,9 +112,9 @@ struct fixture : test::replica_node {
     run();
   }
 
-  caf::expected<webhook_answer> call(webhook_op op, const std::string& name,
-                                     unix_ms to = 0) {
-    return ask<webhook_answer>(
+  caf::expected<webhook_response> call(webhook_op op, const std::string& name,
+                                       unix_ms to = 0) {
+    return ask<webhook_response>(
       webhooks, webhook_call{op, {.name = name, .url = "https://" + name}, to});
   }
 
@@ -123,7 +123,7 @@ struct fixture : test::replica_node {
   }
 
   /// Answers the oldest request. Returns its body.
-  std::string answer(int status) {
+  std::string respond(int status) {
     REQUIRE_FALSE(sender->held.empty());
     auto [request, done] = std::move(sender->held.front());
     sender->held.pop_front();
@@ -147,8 +147,8 @@ TEST_CASE_FIXTURE(fixture, "a new webhook gets the events from now on") {
   CHECK(made->webhooks[0].definition.secret.starts_with("whsec_"));
   CHECK(script->asked == std::vector<std::string>{"@1800000000000"});
   add_events("b", "c2");
-  CHECK(answer(200) == R"({"events":[{"ev":"a"}]})");
-  CHECK(answer(200) == R"({"events":[{"ev":"b"}]})");
+  CHECK(respond(200) == R"({"events":[{"ev":"a"}]})");
+  CHECK(respond(200) == R"({"events":[{"ev":"b"}]})");
   CHECK(script->asked.back() == "c2");
   const auto all = call(webhook_op::list, "");
   REQUIRE(all);
@@ -161,10 +161,10 @@ TEST_CASE_FIXTURE(fixture,
   add_events("a", "c1");
   REQUIRE(call(webhook_op::put, "crm"));
   add_events("b", "c2");
-  answer(200);
+  respond(200);
   lead(false);
   CHECK_FALSE(call(webhook_op::list, ""));
-  answer(200); // too late: the delivery is not recorded
+  respond(200); // too late: the delivery is not recorded
   script->asked.clear();
   lead(true);
   CHECK(script->asked == std::vector<std::string>{"c1"});
@@ -207,7 +207,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook's events wait for the right token.key") {
   CHECK(sender->held.empty());
   lead(false);
   start_with_key('k');
-  CHECK(answer(200) == R"({"events":[{"ev":"a"}]})");
+  CHECK(respond(200) == R"({"events":[{"ev":"a"}]})");
 }
 
 TEST_CASE_FIXTURE(fixture, "a slow receiver delays no other") {
@@ -218,7 +218,7 @@ TEST_CASE_FIXTURE(fixture, "a slow receiver delays no other") {
   REQUIRE(sender->held.size() == 2);
   std::swap(sender->held[0], sender->held[1]);
   add_events("c", "c2");
-  CHECK(answer(200) == R"({"events":[{"ev":"b"}]})");
+  CHECK(respond(200) == R"({"events":[{"ev":"b"}]})");
   REQUIRE(sender->held.size() == 2);
   CHECK(sender->held[1].first.body == R"({"events":[{"ev":"c"}]})");
 }
@@ -242,7 +242,7 @@ TEST_CASE_FIXTURE(fixture, "a webhook can be changed, rewound and removed") {
   CHECK(left->webhooks.empty());
   CHECK_FALSE(disk.db->state().setting("webhook/crm"));
   script->asked.clear();
-  answer(200); // the response for a removed webhook is ignored
+  respond(200); // the response for a removed webhook is ignored
   advance(std::chrono::seconds{5});
   CHECK(script->asked.empty());
 }
@@ -278,7 +278,7 @@ TEST_CASE_FIXTURE(fixture, "requests during a webhook change are queued") {
 
 TEST_CASE_FIXTURE(fixture, "a webhook's URL is validated when it is set") {
   const auto put = [this](const std::string& url) {
-    return ask<webhook_answer>(
+    return ask<webhook_response>(
       webhooks, webhook_call{webhook_op::put, {.name = "crm", .url = url}});
   };
   for (const auto* bad : {"http://a.b", "https://10.0.0.1/", "https://u@a.b"})

@@ -24,12 +24,12 @@ caf::behavior
 idle_files(caf::stateful_actor<std::vector<caf::response_promise>>* self) {
   return {[](caf::get_atom) { return mono_ms{0}; },
           [self](const std::string&) {
-            auto& answer
+            auto& response
               = self->state.emplace_back(self->make_response_promise());
             if (self->state.size() == 1)
-              answer.deliver(caf::make_error(errc::unavailable,
-                                             std::string{"the store is away"}));
-            return answer;
+              response.deliver(caf::make_error(
+                errc::unavailable, std::string{"the store is away"}));
+            return response;
           }};
 }
 

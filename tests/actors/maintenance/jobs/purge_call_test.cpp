@@ -53,42 +53,42 @@ TEST_CASE_FIXTURE(
   CHECK(second(in_ms(limits::purge_time)) == purge_outcome::working);
   unreachable(two);
   CHECK(second() == purge_outcome::away);
-  auto answer = replica_at(10, true);
-  answer.problem = "no room";
-  heard(two, answer, 0);
+  auto response = replica_at(10, true);
+  response.problem = "no room";
+  heard(two, response, 0);
   CHECK(second() == purge_outcome::failed);
   CHECK(report(0)->nodes.at(1).problem == "no room");
 }
 
 TEST_CASE_FIXTURE(started_call, "a purge waits only for older files") {
-  auto answer = replica_at(12, false);
-  answer.released_files = {{shard_id{3}, log_index{9}}};
-  heard(two, answer, 0);
+  auto response = replica_at(12, false);
+  response.released_files = {{shard_id{3}, log_index{9}}};
+  heard(two, response, 0);
   CHECK_FALSE(report(0));
-  auto leader = answer;
+  auto leader = response;
   leader.file_problem = "the store is away";
   heard(one, leader, 0);
-  heard(two, answer, 0);
+  heard(two, response, 0);
   CHECK(second() == purge_outcome::failed);
-  answer.released_files = {{shard_id{3}, log_index{11}}};
-  heard(two, answer, 0);
+  response.released_files = {{shard_id{3}, log_index{11}}};
+  heard(two, response, 0);
   CHECK(second() == purge_outcome::done);
 }
 
 TEST_CASE_FIXTURE(started_call,
                   "a purge waits for the next check of partial uploads") {
-  auto answer = replica_at(10, false);
-  answer.parts_unchecked_ms = 50;
-  heard(two, answer, 100);
-  heard(two, answer, 140);
+  auto response = replica_at(10, false);
+  response.parts_unchecked_ms = 50;
+  heard(two, response, 100);
+  heard(two, response, 140);
   CHECK_FALSE(report(140));
   SUBCASE("the check runs") {
-    heard(two, answer, 160);
+    heard(two, response, 160);
     CHECK(second() == purge_outcome::done);
   }
   SUBCASE("the wait times out") {
-    answer.parts_unchecked_ms = in_ms(limits::purge_parts_wait);
-    heard(two, answer, 160);
+    response.parts_unchecked_ms = in_ms(limits::purge_parts_wait);
+    heard(two, response, 160);
     CHECK(second() == purge_outcome::failed);
   }
 }

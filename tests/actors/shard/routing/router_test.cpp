@@ -124,7 +124,7 @@ TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
 
 TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
   const auto link = std::make_shared<record>();
-  link->answer = [](const caf::message&) {
+  link->respond = [](const caf::message&) {
     return caf::make_message(std::vector<frame::presence_row>(1));
   };
   other->actors.links.put(
@@ -192,7 +192,7 @@ TEST_CASE_FIXTURE(with_router, "users of all shards are listed by name") {
 
 TEST_CASE_FIXTURE(with_router, "users on several nodes are merged") {
   const auto heard = std::make_shared<record>();
-  heard->answer = [](const caf::message&) {
+  heard->respond = [](const caf::message&) {
     const frame::user_page page{
       {{.user = user_id{"bob"}}, {.user = user_id{"dan"}}}, {}};
     return caf::make_message(list_part{page, {"bob", "dan"}});
@@ -273,8 +273,8 @@ TEST_CASE_FIXTURE(
   tell(router, leadership{shard_of(conv), false, false, log_term{2}});
   run();
   CHECK(other->status.shards_ready == limits::shard_count - 1);
-  const auto refused = ask<frame::reply>(router, call);
-  CHECK(error_of(refused) == errc::unavailable);
+  const auto rejected = ask<frame::reply>(router, call);
+  CHECK(error_of(rejected) == errc::unavailable);
   const auto users = ask<std::vector<user_id>>(router, find_users{people(300)});
   REQUIRE(!users);
   CHECK(to_errc(users.error()) == errc::unavailable);
@@ -303,7 +303,7 @@ struct with_histories : with_router {
   }
 
   /// Whether a local reader served the history, rather than the shard's leader.
-  bool answered_here(frame::msg_history request = {}) {
+  bool is_served_locally(frame::msg_history request = {}) {
     request.conv = conv;
     const auto got = ask<frame::reply>(
       router, conv_call{conv, user_id{"ann"}, session_id{1}, request});
@@ -322,13 +322,13 @@ struct with_histories : with_router {
 
 TEST_CASE_FIXTURE(with_histories,
                   "history is read locally once the tables are new enough") {
-  CHECK_FALSE(answered_here()); // there is no replica
+  CHECK_FALSE(is_served_locally()); // there is no replica
   other->status.reads.applied(shard, log_index{3});
-  CHECK(answered_here());
+  CHECK(is_served_locally());
   other->status.reads.heard({shard, log_index{4}});
-  CHECK_FALSE(answered_here());
+  CHECK_FALSE(is_served_locally());
   other->status.reads.applied(shard, log_index{4});
-  CHECK(answered_here());
+  CHECK(is_served_locally());
   CHECK(read_here == 2);
   CHECK(other->metrics.histories.here == 2);
   CHECK(other->metrics.histories.passed == 2);
@@ -339,7 +339,7 @@ TEST_CASE_FIXTURE(with_histories,
   other->status.reads.applied(shard, log_index{3});
   frame::msg_history request;
   request.linearizable = true;
-  CHECK_FALSE(answered_here(request));
+  CHECK_FALSE(is_served_locally(request));
   CHECK(read_here == 0);
 }
 
@@ -348,7 +348,7 @@ TEST_CASE_FIXTURE(with_histories,
   other->status.reads.applied(shard, log_index{3});
   for (const auto why : {errc::not_member, errc::unavailable}) {
     reader_error = why;
-    CHECK_FALSE(answered_here());
+    CHECK_FALSE(is_served_locally());
   }
   CHECK(other->metrics.histories.here == 0);
   CHECK(other->metrics.histories.passed == 2);
@@ -358,10 +358,10 @@ TEST_CASE_FIXTURE(with_histories,
                   "the leader is not asked if the local reader is overloaded") {
   other->status.reads.applied(shard, log_index{3});
   reader_error = errc::overloaded;
-  const auto refused
+  const auto rejected
     = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
                                           frame::msg_history{conv, {}, {}, 0}});
-  CHECK(error_of(refused) == errc::overloaded);
+  CHECK(error_of(rejected) == errc::overloaded);
   CHECK(other->metrics.histories.passed == 0);
 }
 
@@ -370,7 +370,7 @@ TEST_CASE_FIXTURE(
   "rows that were read while the replica closed are discarded") {
   other->status.reads.applied(shard, log_index{3});
   meanwhile = [this] { other->status.reads.gone(shard); };
-  CHECK_FALSE(answered_here());
+  CHECK_FALSE(is_served_locally());
   CHECK(read_here == 1);
 }
 
@@ -379,12 +379,12 @@ TEST_CASE_FIXTURE(with_histories,
   other->status.reads.applied(shard, log_index{3});
   tell(router, leadership{shard, false, false, log_term{2}});
   run();
-  CHECK(answered_here());
+  CHECK(is_served_locally());
   reader_error = errc::conv_not_found;
-  const auto refused
+  const auto rejected
     = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
                                           frame::msg_history{conv, {}, {}, 0}});
-  CHECK(error_of(refused) == errc::unavailable);
+  CHECK(error_of(rejected) == errc::unavailable);
 }
 
 TEST_CASE_FIXTURE(
@@ -418,7 +418,7 @@ namespace {
 
 struct with_caller : with_histories {
   with_caller() {
-    fallback->answer = [](const caf::message&) {
+    fallback->respond = [](const caf::message&) {
       return caf::make_message(frame::reply{frame::done{}});
     };
     other->actors.router

@@ -24,7 +24,7 @@ json come_back(chat_rig& rig) {
   rig.wait(20s);
   rig.sent.clear();
   rig.user.client().on_open(rig.now);
-  rig.answer(rig.next("hello"), {{"user", "ann"}});
+  rig.respond(rig.next("hello"), {{"user", "ann"}});
   return rig.next("sync");
 }
 
@@ -38,18 +38,18 @@ TEST_CASE("the first connection loads the list of conversations in pages") {
   const auto hello = rig.next("hello");
   CHECK(hello["token"] == "token");
   CHECK_FALSE(hello.contains("since"));
-  rig.answer(hello, {{"user", "ann"}});
+  rig.respond(hello, {{"user", "ann"}});
   const json page{{"conversations", json::array({chat_rig::row("a", 3)})},
                   {"next", "a"}};
   const auto newest = rig.next("conv.list");
   CHECK(newest["order"] == "recent");
-  rig.answer(newest, page);
+  rig.respond(newest, page);
   CHECK(seen(rig, "a") == 3);
-  rig.answer(rig.next("conv.list"), page);
+  rig.respond(rig.next("conv.list"), page);
   CHECK(rig.user.client().state() == client_state::catching_up);
   const auto more = rig.next("conv.list");
   CHECK(more["after"] == "a");
-  rig.answer(more, {{"conversations", json::array({chat_rig::row("b", 0)})}});
+  rig.respond(more, {{"conversations", json::array({chat_rig::row("b", 0)})}});
   CHECK(rig.user.client().state() == client_state::online);
   CHECK(seen(rig, "a") == 3);
 }
@@ -70,7 +70,7 @@ TEST_CASE(
                      chat_rig::message("a", 6, "bob", "six")};
   row["complete"] = true;
   rig.hear(chat_rig::message("a", 6, "bob", "six"));
-  rig.answer(sync, {{"conversations", json::array({row})}});
+  rig.respond(sync, {{"conversations", json::array({row})}});
   CHECK(rig.user.client().state() == client_state::online);
   rig.hear(chat_rig::message("a", 5, "bob", "five"));
   CHECK(seen(rig, "a") == 6);
@@ -88,7 +88,7 @@ TEST_CASE(
   const auto sync = come_back(rig);
   auto row = chat_rig::row("a", 4);
   row["messages"] = {chat_rig::message("a", 4, "bob", "four")};
-  rig.answer(sync, {{"conversations", json::array({row})}});
+  rig.respond(sync, {{"conversations", json::array({row})}});
   CHECK(seen(rig, "a") == 4);
   rig.hear(chat_rig::message("a", 5, "bob", "five"));
   CHECK(seen(rig, "a") == 5);
@@ -100,20 +100,20 @@ TEST_CASE(
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 3), chat_rig::row("b", 1)}));
   rig.lose();
-  rig.answer(come_back(rig), {{"cursor", "first"}});
+  rig.respond(come_back(rig), {{"cursor", "first"}});
   rig.hear(chat_rig::message("a", 4, "bob", "four"));
   rig.lose();
   const auto sync = come_back(rig);
   CHECK(sync["cursor"] == "first");
   CHECK(sync["since"] == json{{"a", 4}});
   SUBCASE("as expired") {
-    rig.refuse(sync, "cursor_expired", false);
+    rig.reject(sync, "cursor_expired", false);
   }
   SUBCASE("as damaged") {
-    rig.refuse(sync, "bad_request", false);
+    rig.reject(sync, "bad_request", false);
   }
-  rig.answer(rig.next("conv.list"),
-             {{"conversations", json::array({chat_rig::row("a", 9)})}});
+  rig.respond(rig.next("conv.list"),
+              {{"conversations", json::array({chat_rig::row("a", 9)})}});
   CHECK(rig.user.client().state() == client_state::online);
   CHECK(rig.user.client().registry().at("a")->log.lines().empty());
   CHECK(rig.user.client().registry().at("b") == nullptr);
@@ -125,7 +125,7 @@ TEST_CASE("a reconnect compares the id of the newest entry") {
   rig.begin(rows);
   rig.user.take_line("/open a");
   rig.lose();
-  rig.answer(come_back(rig), {{"cursor", "first"}});
+  rig.respond(come_back(rig), {{"cursor", "first"}});
   auto message = chat_rig::message("a", 1, "ann", "mine");
   message["id"] = "100";
   rig.hear(message);
@@ -133,13 +133,13 @@ TEST_CASE("a reconnect compares the id of the newest entry") {
   rig.wait(20s);
   rig.sent.clear();
   rig.user.client().on_open(rig.now);
-  rig.answer(rig.next("hello"), {{"user", "ann"}});
+  rig.respond(rig.next("hello"), {{"user", "ann"}});
   const auto check = rig.next("msg.history");
   rig.user.take_line("/delete 1");
   CHECK(rig.sent.empty());
   SUBCASE("the same id: commands carry it as a precondition") {
-    rig.answer(check, {{"messages", json::array({message})}});
-    rig.answer(rig.next("sync"), {{"cursor", "second"}});
+    rig.respond(check, {{"messages", json::array({message})}});
+    rig.respond(rig.next("sync"), {{"cursor", "second"}});
     rig.sent.clear();
     rig.user.take_line("/delete 1");
     CHECK(rig.next("msg.delete")["id"] == "100");
@@ -147,11 +147,11 @@ TEST_CASE("a reconnect compares the id of the newest entry") {
   SUBCASE("another id: the client reloads, and rejects the old numbers") {
     rig.user.take_line("/reply 1 queued");
     message["id"] = "200";
-    rig.answer(check, {{"messages", json::array({message})}});
+    rig.respond(check, {{"messages", json::array({message})}});
     const auto again = rig.next("msg.history");
     CHECK(again["linearizable"] == true);
-    rig.answer(again, {{"messages", json::array({message})}});
-    rig.answer(rig.next("conv.list"), {{"conversations", rows}});
+    rig.respond(again, {{"messages", json::array({message})}});
+    rig.respond(rig.next("conv.list"), {{"conversations", rows}});
     rig.user.take_line("/delete 1");
     CHECK(rig.sent.empty());
     CHECK(rig.printed().find("not sent: queued") != std::string::npos);
@@ -172,15 +172,15 @@ TEST_CASE("the remaining pages of missed messages are requested") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 1), chat_rig::row("b", 1)}));
   rig.lose();
-  rig.answer(come_back(rig), {{"conversations", json::array()},
-                              {"more", true},
-                              {"next", "a"},
-                              {"gone", json::array({"a"})}});
+  rig.respond(come_back(rig), {{"conversations", json::array()},
+                               {"more", true},
+                               {"next", "a"},
+                               {"gone", json::array({"a"})}});
   const auto sync = rig.next("sync");
   CHECK(sync["after"] == "a");
   CHECK(sync["since"] == json{{"b", 1}});
   CHECK(rig.user.client().registry().at("a") == nullptr);
-  rig.answer(sync, {{"conversations", json::array()}, {"more", false}});
+  rig.respond(sync, {{"conversations", json::array()}, {"more", false}});
   CHECK(rig.user.client().state() == client_state::online);
 }
 
@@ -190,8 +190,8 @@ TEST_CASE("a new conversation replaces the deleted one that had its id") {
   rig.lose();
   auto row = chat_rig::row("a", 3);
   row.update({{"start", 3}, {"first_seq", 4}});
-  rig.answer(come_back(rig),
-             {{"conversations", json::array({row})}, {"more", false}});
+  rig.respond(come_back(rig),
+              {{"conversations", json::array({row})}, {"more", false}});
   CHECK(rig.user.client().registry().at("a")->number == 2);
 }
 
@@ -199,7 +199,7 @@ TEST_CASE("a client that cannot catch up connects again") {
   chat_rig rig{{"http://one", "http://two"}};
   rig.begin(json::array({chat_rig::row("a", 1)}));
   rig.lose();
-  rig.refuse(come_back(rig), "unavailable", true);
+  rig.reject(come_back(rig), "unavailable", true);
   CHECK(rig.user.client().state() == client_state::waiting);
   const auto before = rig.connected.back();
   rig.wait(2s);
@@ -214,7 +214,7 @@ TEST_CASE("a resync event is followed, also after a refusal") {
   rig.wait(500ms);
   const auto sync = rig.next("sync");
   CHECK(sync["since"] == json{{"a", 1}});
-  rig.refuse(sync, "unavailable", true);
+  rig.reject(sync, "unavailable", true);
   CHECK(rig.user.client().state() == client_state::online);
   rig.wait(750ms);
   CHECK(rig.next("sync")["since"] == json{{"a", 1}});
@@ -229,14 +229,14 @@ TEST_CASE("an edit that a row of sync leaves out is read from the log") {
     {{"messages", json::array({chat_rig::message("a", 3, "bob", "three")})},
      {"from_seq", 2},
      {"to_seq", 3}});
-  rig.answer(come_back(rig), {{"conversations", json::array({row})}});
+  rig.respond(come_back(rig), {{"conversations", json::array({row})}});
   rig.wait(1ms);
   const auto ask = rig.next("msg.history");
   CHECK(ask["after"] == 1);
   CHECK(ask["entries"] == true);
   auto edit = chat_rig::message("a", 2, "bob", "better");
   edit.update({{"ev", "message.edited"}, {"target", 1}});
-  rig.answer(ask, {{"messages", json::array({edit})}});
+  rig.respond(ask, {{"messages", json::array({edit})}});
   CHECK(seen(rig, "a") == 3);
   CHECK(rig.printed().find("edited #1: better") != std::string::npos);
 }
@@ -246,7 +246,7 @@ TEST_CASE("a gap that ends before first_seq is reported and skipped") {
   rig.begin(json::array({chat_rig::row("a", 1)}));
   rig.hear({{"ev", "heads"}, {"heads", json{{"a", 7}}}});
   rig.wait(1ms);
-  rig.answer(
+  rig.respond(
     rig.next("msg.history"),
     {{"messages", json::array({chat_rig::message("a", 7, "bob", "seven")})},
      {"first_seq", 7}});
@@ -266,17 +266,17 @@ TEST_CASE("a gap is filled from history after a short wait") {
   const auto ask = rig.next("msg.history");
   CHECK(ask["after"] == 1);
   CHECK(ask["seen"] == 4);
-  rig.answer(ask, {{"conv", "a"},
-                   {"messages",
-                    {chat_rig::message("a", 2, "bob", "two"),
-                     chat_rig::message("a", 3, "bob", "three")}},
-                   {"more", true}});
+  rig.respond(ask, {{"conv", "a"},
+                    {"messages",
+                     {chat_rig::message("a", 2, "bob", "two"),
+                      chat_rig::message("a", 3, "bob", "three")}},
+                    {"more", true}});
   CHECK(seen(rig, "a") == 4);
   rig.hear({{"ev", "heads"}, {"heads", json{{"a", 5}}}});
   rig.wait(1ms);
   const auto again = rig.next("msg.history");
   CHECK(again["after"] == 4);
-  rig.refuse(again, "unavailable", true);
+  rig.reject(again, "unavailable", true);
   rig.wait(1600ms);
   bool asked = false;
   for (const auto& one : rig.sent)
@@ -292,11 +292,11 @@ TEST_CASE("unanswered messages are sent again with their cid, in order") {
   const auto first = rig.next("msg.send");
   CHECK(rig.sent.empty()); // the second message waits for the first
   rig.lose();
-  rig.answer(come_back(rig), {{"conversations", json::array()}});
+  rig.respond(come_back(rig), {{"conversations", json::array()}});
   const auto again = rig.next("msg.send");
   CHECK(again["cid"] == first["cid"]);
   CHECK(again["body"] == first["body"]);
-  rig.answer(again, {{"conv", "a"}, {"seq", 2}, {"id", "5"}, {"ts", 0}});
+  rig.respond(again, {{"conv", "a"}, {"seq", 2}, {"id", "5"}, {"ts", 0}});
   const auto second = rig.next("msg.send");
   CHECK(second["body"]["text"] == "second");
   CHECK(second["cid"] != first["cid"]);
@@ -314,7 +314,7 @@ TEST_CASE("a stored message whose answer was lost is not sent again") {
   mine["cid"] = cid;
   auto row = chat_rig::row("a", 2);
   row["messages"] = json::array({mine});
-  rig.answer(sync, {{"conversations", json::array({row})}});
+  rig.respond(sync, {{"conversations", json::array({row})}});
   CHECK(rig.sent.empty());
   CHECK(rig.user.client().unsent().empty());
 }
@@ -327,7 +327,7 @@ TEST_CASE("a message that the node always fails on does not block the next") {
   for (int fault = 0; fault < send_queue::faults_max; ++fault) {
     const auto send = rig.next("msg.send");
     REQUIRE(send["body"]["text"] == "first");
-    rig.refuse(send, "internal", true);
+    rig.reject(send, "internal", true);
     if (fault + 1 < send_queue::faults_max)
       rig.wait(1500ms);
   }
@@ -340,12 +340,12 @@ TEST_CASE(
   rig.begin(json::array({chat_rig::row("a", 1)}));
   CHECK(rig.user.client().send("a", "text"));
   auto send = rig.next("msg.send");
-  rig.refuse(send, "unavailable", true);
+  rig.reject(send, "unavailable", true);
   rig.wait(999ms);
   CHECK(rig.sent.empty());
   rig.wait(501ms); // the wait includes up to 0.5 s of jitter
   send = rig.next("msg.send");
-  rig.refuse(send, "too_large", false);
+  rig.reject(send, "too_large", false);
   CHECK(rig.user.client().unsent().empty());
   CHECK(rig.printed().find("! not sent: text (too_large)")
         != std::string::npos);
@@ -400,7 +400,7 @@ TEST_CASE(
   chat_rig rig;
   rig.user.client().start(rig.now);
   rig.user.client().on_open(rig.now);
-  rig.refuse(rig.next("hello"), "token_expired", false);
+  rig.reject(rig.next("hello"), "token_expired", false);
   CHECK(rig.logins == 1);
   CHECK(rig.user.client().state() == client_state::stopped);
   rig.user.client().log_in("new", rig.now);
@@ -473,9 +473,9 @@ TEST_CASE("a new conversation appears in the list") {
   rig.hear(chat_rig::message("c", 1, "bob", "hello"));
   // The message is held until the conversation's name is known.
   CHECK(rig.printed().find("hello") == std::string::npos);
-  rig.answer(rig.next("conv.info"), chat_rig::row("c", 1, 1));
+  rig.respond(rig.next("conv.info"), chat_rig::row("c", 1, 1));
   rig.wait(0ms);
-  rig.answer(
+  rig.respond(
     rig.next("msg.history"),
     {{"messages", json::array({chat_rig::message("c", 1, "bob", "hello")})}});
   CHECK(rig.printed().find("[c] #1 ") != std::string::npos);
@@ -493,15 +493,15 @@ TEST_CASE("a new conversation appears in the list") {
 TEST_CASE("at most four pages are requested at the same time") {
   chat_rig rig;
   rig.begin(json::array());
-  int answers = 0;
+  int responses = 0;
   for (int i = 0; i < 6; ++i)
     rig.user.client().ask({{"op", "conv.members"}},
-                          [&answers](const packet&) { ++answers; });
+                          [&responses](const packet&) { ++responses; });
   CHECK(rig.sent.size() == 4);
-  rig.answer(rig.next("conv.members"), json::object());
+  rig.respond(rig.next("conv.members"), json::object());
   CHECK(rig.sent.size() == 4);
   rig.lose();
-  CHECK(answers == 6);
+  CHECK(responses == 6);
 }
 
 } // namespace client_test

@@ -16,19 +16,19 @@ struct fixture : chat_rig {
   fixture() {
     user.client().start(now);
     user.client().on_open(now);
-    answer(next("hello"), {{"user", "ann"}, {"directory", "off"}});
-    answer(next("conv.list"), {{"conversations", json::array({row("a", 5)})}});
-    answer_names({{"ann", "Ann"}});
+    respond(next("hello"), {{"user", "ann"}, {"directory", "off"}});
+    respond(next("conv.list"), {{"conversations", json::array({row("a", 5)})}});
+    respond_to_names({{"ann", "Ann"}});
     printed();
   }
 
-  void answer_names(const std::map<std::string, std::string>& names) {
+  void respond_to_names(const std::map<std::string, std::string>& names) {
     const auto command = next("profile.get");
     REQUIRE(command["users"].size() == names.size());
     json profiles;
     for (const std::string id : command["users"])
       profiles.push_back({{"user", id}, {"name", names.at(id)}});
-    answer(command, {{"profiles", profiles}});
+    respond(command, {{"profiles", profiles}});
   }
 
   void hear_reply(std::uint64_t seq, std::uint64_t original) {
@@ -46,9 +46,9 @@ TEST_CASE_FIXTURE(fixture, "lines wait for names, which come in batches") {
     hear(message("a", ++seq, from, "hi"));
   CHECK(printed().empty());
   CHECK_FALSE(user.idle());
-  answer_names({{"bob", "Bob"}});
+  respond_to_names({{"bob", "Bob"}});
   CHECK(printed().ends_with(" Bob: hi\n"));
-  answer_names({{"cat", "Cat"}, {"dan", "Dan"}});
+  respond_to_names({{"cat", "Cat"}, {"dan", "Dan"}});
   CHECK(printed().ends_with(" Dan: hi\n"));
   hear({{"ev", "profile"}, {"user", "bob"}, {"name", "Robert"}});
   hear(message("a", ++seq, "bob", "hi"));
@@ -61,7 +61,7 @@ TEST_CASE_FIXTURE(fixture, "a line shows a former member, and files") {
   sent_file["body"] = json::object();
   sent_file["files"] = json::parse(R"([{"name":"cat.png","size":1500}])");
   hear(sent_file);
-  answer(
+  respond(
     next("profile.get"),
     json::parse(R"({"profiles":[{"user":"bob","name":"","removed":true}]})"));
   CHECK(printed().ends_with(" Former member: [cat.png, 2 kB]\n"));
@@ -83,9 +83,9 @@ TEST_CASE_FIXTURE(fixture, "lines appear although their details do not come") {
 TEST_CASE_FIXTURE(fixture,
                   "the original of a reply is fetched once, and kept current") {
   hear_reply(6, 2);
-  answer(next("msg.get"),
-         {{"messages", json::array({message("a", 2, "bob", "tea?")})}});
-  answer_names({{"bob", "Bob"}});
+  respond(next("msg.get"),
+          {{"messages", json::array({message("a", 2, "bob", "tea?")})}});
+  respond_to_names({{"bob", "Bob"}});
   CHECK(printed().starts_with("[a] > #2 Bob: tea?\n[a] #6 "));
   auto deletion = message("a", 7, "bob", "");
   deletion.update({{"ev", "message.deleted"}, {"target", 2}});

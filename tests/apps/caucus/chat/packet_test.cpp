@@ -24,11 +24,11 @@ TEST_CASE("an array frame is split into its objects, in order") {
   CHECK(message.reactions.at("+1") == std::vector<std::string>{"bob"});
   CHECK((*all)[1].re == 7);
   CHECK((*all)[1].content.seq == 4);
-  CHECK_FALSE((*all)[1].refused);
-  REQUIRE((*all)[2].refused);
-  CHECK((*all)[2].refused->code == "timeout");
-  CHECK((*all)[2].refused->retry);
-  CHECK((*all)[2].refused->retry_after_ms == 20);
+  CHECK_FALSE((*all)[1].rejected);
+  REQUIRE((*all)[2].rejected);
+  CHECK((*all)[2].rejected->code == "timeout");
+  CHECK((*all)[2].rejected->retry);
+  CHECK((*all)[2].rejected->retry_after_ms == 20);
 }
 
 TEST_CASE(

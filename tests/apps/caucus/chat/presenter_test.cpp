@@ -37,7 +37,7 @@ json page(std::uint64_t from, std::uint64_t to) {
 void enter(chat_rig& rig) {
   rig.begin(json::array({chat_rig::row("a", 130), chat_rig::row("b", 2, 1)}));
   rig.user.take_line("/open a");
-  rig.answer(rig.next("msg.history"), page(31, 130));
+  rig.respond(rig.next("msg.history"), page(31, 130));
 }
 
 } // namespace
@@ -55,7 +55,7 @@ TEST_CASE("conversations can be listed, opened and scrolled back") {
   CHECK(ask["before"] == 131);
   CHECK_FALSE(rig.user.takes("text"));
   CHECK(rig.user.takes("/quit"));
-  rig.answer(ask, page(31, 130));
+  rig.respond(ask, page(31, 130));
   CHECK(rig.user.takes("text"));
   const auto shown = rig.printed();
   CHECK(has(shown, "[a] #111 "));
@@ -64,7 +64,7 @@ TEST_CASE("conversations can be listed, opened and scrolled back") {
   rig.user.take_line("/history 85");
   const auto older = rig.next("msg.history");
   CHECK(older["before"] == 31);
-  rig.answer(older, page(1, 30));
+  rig.respond(older, page(1, 30));
   const auto text = rig.printed();
   CHECK(has(text, "#26 "));
   CHECK(has(text, "#110 "));
@@ -85,10 +85,10 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
     rig.user.take_script_line("/open a");
     rig.user.take_script_line(line);
     rig.sent.clear();
-    const auto refused = rig.user.refused_messages();
+    const auto rejected = rig.user.rejected_messages();
     rig.user.take_script_line("a secret");
     CHECK(rig.sent.empty());
-    CHECK(rig.user.refused_messages() == refused + 1);
+    CHECK(rig.user.rejected_messages() == rejected + 1);
   }
 }
 
@@ -96,11 +96,11 @@ TEST_CASE("an unknown command in a script counts as a refused message") {
   chat_rig rig;
   rig.begin(json::array({chat_rig::row("a", 0)}));
   rig.user.take_script_line("/open nothing");
-  CHECK(rig.user.refused_messages() == 0);
+  CHECK(rig.user.rejected_messages() == 0);
   rig.user.take_script_line("/var/log is full");
-  CHECK(rig.user.refused_messages() == 1);
+  CHECK(rig.user.rejected_messages() == 1);
   rig.user.take_script_line("/ quit");
-  CHECK(rig.user.refused_messages() == 2);
+  CHECK(rig.user.rejected_messages() == 2);
   CHECK(!rig.user.quits());
 }
 
@@ -139,7 +139,7 @@ TEST_CASE("text is sent to the open conversation") {
   CHECK(rig.user.takes("more"));
   // The target message has not been acknowledged yet.
   CHECK_FALSE(rig.user.takes("/react 1 +1"));
-  rig.answer(send, {{"conv", "a"}, {"seq", 1}, {"id", "1"}, {"ts", 0}});
+  rig.respond(send, {{"conv", "a"}, {"seq", 1}, {"id", "1"}, {"ts", 0}});
   CHECK(rig.user.idle());
   CHECK(has(rig.printed(), "ann: hello @bob\n"));
 }
@@ -190,7 +190,7 @@ TEST_CASE("commands for messages and groups reach the node") {
   CHECK(rig.next("presence.set")["status"] == "away");
   (void)rig.printed();
   rig.user.take_line("/leave");
-  rig.refuse(rig.next("conv.leave"), "conflict", false);
+  rig.reject(rig.next("conv.leave"), "conflict", false);
   CHECK(has(rig.printed(), "! conflict! (conflict)\n"));
 }
 
@@ -201,9 +201,9 @@ TEST_CASE("a new conversation is opened as soon as it exists") {
   const auto create = rig.next("conv.create");
   CHECK(create["kind"] == "group");
   CHECK(create["title"] == "the club");
-  rig.answer(create, {{"conv", "g"}, {"created", true}});
+  rig.respond(create, {{"conv", "g"}, {"created", true}});
   CHECK_FALSE(rig.user.takes("text"));
-  rig.answer(rig.next("conv.info"), chat_rig::row("g", 0));
+  rig.respond(rig.next("conv.info"), chat_rig::row("g", 0));
   CHECK(rig.user.takes("text"));
   REQUIRE(rig.user.current() != nullptr);
   CHECK(rig.user.current()->conv() == "g");
@@ -214,7 +214,7 @@ TEST_CASE("members and their presence are shown") {
   enter(rig);
   (void)rig.printed();
   rig.user.take_line("/who");
-  rig.answer(
+  rig.respond(
     rig.next("conv.members"),
     {{"conv", "a"},
      {"members", {{{"user", "bob"}, {"role", "owner"}, {"status", "away"}}}}});
@@ -304,9 +304,9 @@ TEST_CASE("an idle terminal becomes inactive, and sends no read receipts") {
   rig.user.client().note_input();
   CHECK(rig.sent.back()["active"] == true);
   for (const auto& command : std::exchange(rig.sent, {}))
-    rig.answer(command, json::object());
+    rig.respond(command, json::object());
   for (const auto& command : std::exchange(rig.watches, {}))
-    rig.answer(command, json::object());
+    rig.respond(command, json::object());
   rig.wait(std::chrono::minutes{3});
   CHECK(rig.next("session.set")["active"] == false);
   rig.hear(chat_rig::message("a", 1, "bob", "there?"));

@@ -54,8 +54,8 @@ TEST_CASE_FIXTURE(
   }
   CHECK(shown_text() == "abc");
   wait(1s);
-  answer(next("msg.get"),
-         {{"messages", json::array({open_message("abcdef")})}});
+  respond(next("msg.get"),
+          {{"messages", json::array({open_message("abcdef")})}});
   CHECK(shown_text() == "abcdef");
   CHECK(sent.empty());
 }

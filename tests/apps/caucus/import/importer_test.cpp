@@ -52,9 +52,9 @@ struct with_node : test::fake_import_node {
     return "no error";
   }
 
-  void refuse(const std::string& refused_op, int from_call = 1) {
+  void reject(const std::string& rejected_op, int from_call = 1) {
     intercept = [=, this](const std::string& op) {
-      return op == refused_op && calls[op] >= from_call ? "forbidden" : "";
+      return op == rejected_op && calls[op] >= from_call ? "forbidden" : "";
     };
   }
 
@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(with_node,
                   "an account that cannot be created stops the import") {
-  refuse("user.put");
+  reject("user.put");
   CHECK(run_to_error() == "the node rejected the user ann: no");
   CHECK(conversations.empty());
 }
@@ -177,7 +177,7 @@ TEST_CASE_FIXTURE(with_node, "a channel of 5001 members gets its messages") {
   CHECK(history("a:tea") == texts{"ann: hi"});
   CHECK(tea().members.size() == (deactivated > 0 ? 3000 : 5001));
   CHECK(tea().members.contains("u999") == (deactivated == 0));
-  refuse("conv.put", 2);
+  reject("conv.put", 2);
   conversations.clear();
   CHECK_FALSE(run(from).is_complete());
   CHECK(history("a:tea") == texts{"ann: hi"});
@@ -330,10 +330,10 @@ TEST_CASE_FIXTURE(with_node, "messages that the node refuses are counted") {
     posts.emplace_back(post("c" + std::to_string(i)));
   std::uint64_t added = 0;
   SUBCASE("with their conversation") {
-    refuse("conv.put");
+    reject("conv.put");
   }
   SUBCASE("with all that follow") {
-    refuse("msg.import", 2);
+    reject("msg.import", 2);
     added = limits::import_messages_max;
   }
   const auto summary = run(from);
@@ -358,7 +358,7 @@ TEST_CASE_FIXTURE(with_node, "a refused message does not stop the others") {
   };
   const auto summary = run(from);
   CHECK(history("a:tea") == texts{"ann: one", "ann: three"});
-  CHECK(summary.refused.lines == texts{"the message c2 in a:tea: no"});
+  CHECK(summary.rejected.lines == texts{"the message c2 in a:tea: no"});
   CHECK(summary.messages.adds_up());
 }
 

@@ -25,17 +25,17 @@ std::string hash_with(std::string_view memory_kib) {
            "$eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHg";
 }
 
-redis_answer list_of(const names& texts) {
-  redis_answer answer;
+redis_response list_of(const names& texts) {
+  redis_response response;
   for (const auto& text : texts)
-    answer.list.push_back({text});
-  return answer;
+    response.list.push_back({text});
+  return response;
 }
 
 /// A fake Redis with the commands that an import needs. SCAN and SSCAN return
 /// one element at a time, and the first one twice, as Redis may.
 struct fake_redis {
-  redis_answer operator()(const names& command) {
+  redis_response operator()(const names& command) {
     const auto& op = command[0];
     if (op == "SCAN") {
       names keys;
@@ -64,19 +64,19 @@ struct fake_redis {
                  std::stoul(command[7]));
   }
 
-  static redis_answer page(const names& all, const std::string& cursor) {
+  static redis_response page(const names& all, const std::string& cursor) {
     const auto at = std::stoul(cursor);
-    redis_answer result;
+    redis_response result;
     result.list.push_back({at + 1 < all.size() ? std::to_string(at + 1) : "0"});
     result.list.push_back(at < all.size() ? list_of({all[at], all.front()})
-                                          : redis_answer{});
+                                          : redis_response{});
     return result;
   }
 
   using sorted_set = std::vector<std::pair<double, std::string>>;
 
-  static redis_answer range(const sorted_set& all, const std::string& from,
-                            std::size_t skip, std::size_t count) {
+  static redis_response range(const sorted_set& all, const std::string& from,
+                              std::size_t skip, std::size_t count) {
     const auto low = from == "-inf" ? -1e300 : std::stod(from);
     names found;
     for (const auto& [score, member] : all) {

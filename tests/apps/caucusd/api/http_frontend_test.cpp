@@ -22,8 +22,8 @@ constexpr unix_ms now = 1'800'000'000'000;
 /// The fake controller's response, and the calls that it has received.
 struct controller_script {
   std::vector<admin_call> asked;
-  admin_answer answer;
-  caf::error refusal;
+  admin_response response;
+  caf::error rejection;
   bool silent = false; // never answers
 };
 
@@ -38,17 +38,17 @@ struct fake_controller_state {
       [](const node_report&) {},
       [](const cluster::activity_sample&) {},
       [](const store_token_keys&) {},
-      [this](const admin_call& call) -> caf::result<admin_answer> {
+      [this](const admin_call& call) -> caf::result<admin_response> {
         script_->asked.push_back(call);
         if (script_->silent) {
-          promise_ = self_->make_response_promise<admin_answer>();
+          promise_ = self_->make_response_promise<admin_response>();
           return promise_;
         }
-        if (script_->refusal)
-          return script_->refusal;
-        return script_->answer;
+        if (script_->rejection)
+          return script_->rejection;
+        return script_->response;
       },
-      [](const join_request&) -> caf::result<join_answer> {
+      [](const join_request&) -> caf::result<join_response> {
         return caf::make_error(errc::unavailable, std::string{});
       },
       [](const link_changed&) {},
@@ -60,11 +60,11 @@ struct fake_controller_state {
 private:
   controller_actor::pointer self_;
   std::shared_ptr<controller_script> script_;
-  caf::typed_response_promise<admin_answer> promise_;
+  caf::typed_response_promise<admin_response> promise_;
 };
 using fake_controller = controller_actor::stateful_impl<fake_controller_state>;
 
-struct api_answer {
+struct api_response {
   errc error = errc::none;
   std::string text{};
   std::string json{};
@@ -92,9 +92,9 @@ public:
 
   /// Starts a request without running the actors. The response arrives in
   /// `last`.
-  std::optional<api_answer> begin(const std::string& path,
-                                  http_method method = http_method::get,
-                                  std::string_view body = {}) {
+  std::optional<api_response> begin(const std::string& path,
+                                    http_method method = http_method::get,
+                                    std::string_view body = {}) {
     const auto target = "/api/v1/" + path;
     const auto authorization = "Bearer " + token;
     net::http_request request;
@@ -105,30 +105,30 @@ public:
     last.reset();
     net::http_router{frontend, {}}.route(request, [this](const auto& response) {
       REQUIRE_FALSE(last);
-      last = read_answer(response);
+      last = read_response(response);
     });
     return last;
   }
 
-  std::optional<api_answer> administrate(const std::string& path,
-                                         http_method method = http_method::get,
-                                         std::string_view body = {}) {
+  std::optional<api_response>
+  administrate(const std::string& path, http_method method = http_method::get,
+               std::string_view body = {}) {
     begin("admin/" + path, method, body);
     run();
     return last;
   }
 
-  static api_answer read_answer(const net::http_response& response) {
+  static api_response read_response(const net::http_response& response) {
     if (response.status == 200)
       return {.json = response.body};
     const auto problem = json::parse(response.body);
-    api_answer answer{.text = problem.at("detail")};
+    api_response parsed{.text = problem.at("detail")};
     REQUIRE(
-      from_string(problem.at("code").get<std::string_view>(), answer.error));
-    return answer;
+      from_string(problem.at("code").get<std::string_view>(), parsed.error));
+    return parsed;
   }
 
-  std::optional<api_answer> last;
+  std::optional<api_response> last;
   services_ptr services = std::make_shared<node_services>();
   std::shared_ptr<controller_script> script
     = std::make_shared<controller_script>();
@@ -138,13 +138,13 @@ public:
   node::http_frontend frontend;
 };
 
-admin_answer two_nodes() {
-  admin_answer answer;
-  answer.cluster = cluster_id{0xfedcba9876543210};
-  answer.version = 12;
-  answer.format = {1, 64};
-  answer.controller = node_id{1};
-  answer.unsettled = 3;
+admin_response two_nodes() {
+  admin_response response;
+  response.cluster = cluster_id{0xfedcba9876543210};
+  response.version = 12;
+  response.format = {1, 64};
+  response.controller = node_id{1};
+  response.unsettled = 3;
   admin_node one;
   one.row = {node_id{1}, node_state::active, "10.0.0.1:9000", "http://a", 5};
   one.up = true;
@@ -154,18 +154,18 @@ admin_answer two_nodes() {
   one.placed = 64;
   one.lag = 2;
   one.program = {1, 2, 64};
-  answer.nodes.push_back(one);
+  response.nodes.push_back(one);
   admin_node two;
   two.row = {node_id{2}, node_state::draining, "bad \xff", "http://b", 6};
-  answer.nodes.push_back(two);
-  return answer;
+  response.nodes.push_back(two);
+  return response;
 }
 
 } // namespace
 
 TEST_CASE_FIXTURE(frontend_node, "the status shows a peer's problems") {
-  script->answer = two_nodes();
-  auto& peer = script->answer.nodes[1];
+  script->response = two_nodes();
+  auto& peer = script->response.nodes[1];
   peer.row.cluster_address = "b:1";
   peer.notices.emplace().problems.emplace_back().text = "pushes are rejected";
   const auto status = administrate("cluster").value().json;
@@ -173,11 +173,11 @@ TEST_CASE_FIXTURE(frontend_node, "the status shows a peer's problems") {
 }
 
 TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of all nodes") {
-  script->answer = two_nodes();
-  const auto answer = administrate("cluster");
-  REQUIRE(answer);
-  CHECK(answer->error == errc::none);
-  const auto found = json::parse(answer->json);
+  script->response = two_nodes();
+  const auto response = administrate("cluster");
+  REQUIRE(response);
+  CHECK(response->error == errc::none);
+  const auto found = json::parse(response->json);
   CHECK(found["cluster"] == "fedcba9876543210");
   CHECK(found["cluster_version"] == 1);
   CHECK(found["shards"] == 64);
@@ -218,14 +218,14 @@ TEST_CASE_FIXTURE(frontend_node,
 TEST_CASE_FIXTURE(frontend_node,
                   "a new key is shown once, and the cluster gets its hash") {
   const auto* key = R"({"name":"billing","role":"admin","expires_s":86400})";
-  const auto answer = administrate("keys", http_method::post, key);
-  REQUIRE(answer);
+  const auto response = administrate("keys", http_method::post, key);
+  REQUIRE(response);
   const auto& asked = script->asked.back();
   CHECK(asked.op == admin_op::add_key);
   CHECK(asked.key.name == "billing");
   CHECK(asked.key.role == user_role::admin);
   CHECK(asked.key.expires_ms == now + 86'400'000);
-  const auto made = json::parse(answer->json);
+  const auto made = json::parse(response->json);
   const auto text = made["key"].get<std::string>();
   CHECK(asked.key.hash == auth::hash_of_key(text));
   CHECK(made
@@ -234,17 +234,17 @@ TEST_CASE_FIXTURE(frontend_node,
                 {"created", now},
                 {"expires", now + 86'400'000},
                 {"key", text}});
-  script->refusal = caf::make_error(errc::conflict, std::string{"exists"});
+  script->rejection = caf::make_error(errc::conflict, std::string{"exists"});
   CHECK(administrate("keys", http_method::post, key)->json.empty());
 }
 
 TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of the keys") {
-  script->answer.keys = {{"a", user_role::service, "secret", 5, 0, 0},
-                         {"b", user_role::admin, "secret", 5, 6, 7}};
-  for (const auto& answer :
+  script->response.keys = {{"a", user_role::service, "secret", 5, 0, 0},
+                           {"b", user_role::admin, "secret", 5, 6, 7}};
+  for (const auto& response :
        {administrate("keys"), administrate("keys/c", http_method::del)}) {
-    REQUIRE(answer);
-    CHECK(json::parse(answer->json)
+    REQUIRE(response);
+    CHECK(json::parse(response->json)
           == json{{"keys",
                    {{{"name", "a"}, {"role", "service"}, {"created", 5}},
                     {{"name", "b"},
@@ -259,34 +259,34 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of the keys") {
 }
 
 TEST_CASE_FIXTURE(frontend_node, "a refusal keeps its code and text") {
-  script->refusal
+  script->rejection
     = caf::make_error(errc::conflict, std::string{"node 1 is the last one"});
-  const auto answer = administrate("nodes/1/drain", http_method::post);
-  REQUIRE(answer);
-  CHECK(answer->error == errc::conflict);
-  CHECK(answer->text == "node 1 is the last one");
+  const auto response = administrate("nodes/1/drain", http_method::post);
+  REQUIRE(response);
+  CHECK(response->error == errc::conflict);
+  CHECK(response->text == "node 1 is the last one");
 }
 
 TEST_CASE_FIXTURE(frontend_node, "a request to a silent controller times out") {
   script->silent = true;
   begin("admin/cluster");
-  const auto& answer = last;
+  const auto& response = last;
   advance(limits::admin_timeout - std::chrono::milliseconds{1});
-  CHECK_FALSE(answer);
+  CHECK_FALSE(response);
   advance(std::chrono::milliseconds{1});
-  REQUIRE(answer);
-  CHECK(answer->error == errc::timeout);
+  REQUIRE(response);
+  CHECK(response->error == errc::timeout);
 }
 
 TEST_CASE_FIXTURE(frontend_node,
                   "a request gets an error if the controller ends") {
   script->silent = true;
   begin("admin/cluster");
-  const auto& answer = last;
+  const auto& response = last;
   run();
   kill(services->actors.controller);
-  REQUIRE(answer);
-  CHECK(answer->error != errc::none);
+  REQUIRE(response);
+  CHECK(response->error != errc::none);
 }
 
 TEST_CASE_FIXTURE(frontend_node, "a route is the URL of a reachable node") {

@@ -58,7 +58,7 @@ export async function countMessageMarks(node, { people, readers, spreadMs }) {
   const { conv, members } = await createGroup(node, people);
   const packets = [];
   const count = fits => packets.filter(fits).length;
-  const isAnswered = () => count(({ re }) => re) >= count(({ rid }) => rid);
+  const hasResponse = () => count(({ re }) => re) >= count(({ rid }) => rid);
   const clients = members.map(
     user => new CaucusClient({ url: node.ws, token: mint(node, user).token, WebSocket: recordingSocket(packets) }),
   );
@@ -72,14 +72,14 @@ export async function countMessageMarks(node, { people, readers, spreadMs }) {
     const { seq } = await clients[0].send(conv, { text: "x".repeat(89) });
     await until("the message", () => count(({ ev }) => ev === "message") === people);
     await settledEntries(node);
-    await until("the delivered marks", isAnswered);
+    await until("the delivered marks", hasResponse);
     await Promise.all(
       clients.slice(1, readers + 1).map(async (client, i) => {
         await rest((i * spreadMs) / readers);
         client.markRead(conv, seq);
       }),
     );
-    await until("the read marks", () => count(({ op }) => op === "mark.read") >= readers && isAnswered());
+    await until("the read marks", () => count(({ op }) => op === "mark.read") >= readers && hasResponse());
     return {
       logEntries: (await settledEntries(node)) - entriesBefore,
       events: count(({ ev }) => ev),

@@ -18,7 +18,7 @@ const body = { text: "x".repeat(100) };
 /// Counts the payload of all frames, in both directions.
 class Meter {
   #counts;
-  #unanswered = 0;
+  #pending = 0;
   #lastFrameAt = 0;
 
   constructor() {
@@ -41,7 +41,7 @@ class Meter {
     this.#counts.bytes += Buffer.byteLength(frame);
     for (const { op, rid, re } of [JSON.parse(frame)].flat()) {
       if (op) this.#counts.ops.push(op);
-      this.#unanswered += (rid !== undefined) - (re !== undefined);
+      this.#pending += (rid !== undefined) - (re !== undefined);
     }
   }
 
@@ -51,7 +51,7 @@ class Meter {
     page.connect();
     await until(
       "the page to fall silent",
-      () => page.client.state === "online" && this.#unanswered === 0 && performance.now() - this.#lastFrameAt > quietMs,
+      () => page.client.state === "online" && this.#pending === 0 && performance.now() - this.#lastFrameAt > quietMs,
     );
     page.disconnect();
     return counts;

@@ -21,8 +21,8 @@ async function request(node, token, path, body) {
       signal: AbortSignal.timeout(requestMs),
       ...(body && { method: "POST", body: JSON.stringify(body) }),
     });
-    const answer = await reply.json();
-    return reply.ok ? answer : undefined;
+    const response = await reply.json();
+    return reply.ok ? response : undefined;
   } catch {
     return undefined; // the node is down or frozen
   }
@@ -34,7 +34,7 @@ export class HealthChecks {
   #sends = 0;
   #outages = 0;
   #stops = 0;
-  #refusals = 0;
+  #rejections = 0;
   #isOver = false;
   #failure;
   #watching;
@@ -100,9 +100,9 @@ export class HealthChecks {
   /// Runs `upgrade check` on `node`, as an operator does. If the node is reported as safe to stop,
   /// kills the node, writes to each shard within `ms`, and restarts it. Returns the verdict.
   async stopIfAllowed(node, ms) {
-    const answer = await askAdmin(node, "upgrade/check");
-    if (!answer?.may_stop) {
-      this.#refusals += answer ? 1 : 0;
+    const response = await askAdmin(node, "upgrade/check");
+    if (!response?.may_stop) {
+      this.#rejections += response ? 1 : 0;
       return false;
     }
     await node.kill();
@@ -123,7 +123,7 @@ export class HealthChecks {
     await this.#watching;
     this.check();
     return (
-      `upgrade check refused ${this.#refusals} stops and allowed ${this.#stops}, which left all shards writable; ` +
+      `upgrade check refused ${this.#rejections} stops and allowed ${this.#stops}, which left all shards writable; ` +
       `the status was critical in ${this.#outages} outages`
     );
   }

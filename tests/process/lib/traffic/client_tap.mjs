@@ -23,20 +23,20 @@ export class ClientTap {
   }
 
   #relay(client, node) {
-    const session = { commands: [], isClosed: false, unanswered: new Map() };
+    const session = { commands: [], isClosed: false, pending: new Map() };
     this.sessions.push(session);
     let turn = new Promise(resolve => node.once("open", resolve));
     client.on("message", data => {
       for (const command of itemsOf(data)) {
         session.commands.push(command);
-        const answered = command.rid && new Promise(resolve => session.unanswered.set(command.rid, resolve));
-        turn = turn.then(() => node.send(JSON.stringify(command))).then(() => answered);
+        const responded = command.rid && new Promise(resolve => session.pending.set(command.rid, resolve));
+        turn = turn.then(() => node.send(JSON.stringify(command))).then(() => responded);
       }
     });
     node.on("message", data => {
       for (const { re, ok } of itemsOf(data)) {
-        session.unanswered.get(re)?.();
-        session.unanswered.delete(re);
+        session.pending.get(re)?.();
+        session.pending.delete(re);
         session.user ??= ok?.user;
       }
       client.send(String(data));
@@ -57,7 +57,7 @@ export class ClientTap {
   async isQuiet() {
     const count = () => this.sessions.flatMap(({ commands }) => commands).length;
     const before = count();
-    if (this.sessions.some(({ isClosed, unanswered }) => !isClosed && unanswered.size > 0)) return false;
+    if (this.sessions.some(({ isClosed, pending }) => !isClosed && pending.size > 0)) return false;
     // Ping twice, because the first pong may arrive before the commands that a response triggered.
     for (let round = 0; round < 2; ++round)
       await Promise.all(

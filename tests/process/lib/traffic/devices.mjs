@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import WebSocket from "ws";
 import { CaucusClient, CaucusError } from "../../../../clients/javascript/caucus.js";
 import { Store } from "../../../../web/state/store.js";
-import { Client, Gone, Refused } from "../client.mjs";
+import { Client, Gone, Rejected } from "../client.mjs";
 import { mint } from "../token.mjs";
 import { parallel, until } from "../wait.mjs";
 
@@ -184,7 +184,7 @@ export class Devices {
             this.#compare(device).then(
               () => true,
               error => {
-                if (![assert.AssertionError, Gone, Refused].some(type => error instanceof type)) throw error;
+                if (![assert.AssertionError, Gone, Rejected].some(type => error instanceof type)) throw error;
                 difference = error;
               },
             ),

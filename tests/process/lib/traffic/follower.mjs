@@ -2,7 +2,7 @@
 // docs/reference/protocol.md. It checks that no conversation event is missed, out of order, or
 // delivered twice on one connection.
 import assert from "node:assert/strict";
-import { Client, Gone, Refused } from "../client.mjs";
+import { Client, Gone, Rejected } from "../client.mjs";
 import { rest, until } from "../wait.mjs";
 
 /// The fields of a conversation event that never change. The body of a message can change.
@@ -74,7 +74,7 @@ export class Follower {
       await life;
     } catch (error) {
       client?.terminate();
-      if (error instanceof Refused && error.retry) ++this.counts.refused;
+      if (error instanceof Rejected && error.retry) ++this.counts.refused;
       else if (!(error instanceof Gone)) throw error;
     }
   }

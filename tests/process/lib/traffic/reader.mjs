@@ -1,7 +1,7 @@
 // A client that follows its conversations through restarts and gaps. It uses only the rules of
 // docs/reference/protocol.md. So if a conversation event is missing at the end, a node failed to
 // announce it.
-import { Gone, Refused } from "../client.mjs";
+import { Gone, Rejected } from "../client.mjs";
 import { Log } from "../log.mjs";
 import { Roamer } from "./roamer.mjs";
 import { Late, until } from "../wait.mjs";
@@ -137,7 +137,7 @@ export class Reader {
   /// that the client tries again at another node.
   #ask(client, op, fields) {
     return client.ask(op, fields, this.roamer.patience).catch(error => {
-      if (error instanceof Refused) this.roamer.refusals.push({ op, code: error.code });
+      if (error instanceof Rejected) this.roamer.rejections.push({ op, code: error.code });
       if (!error.retry) throw error;
       client.terminate();
       throw new Gone(error.message);

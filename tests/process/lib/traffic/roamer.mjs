@@ -1,6 +1,6 @@
 // A client that fails over to another node when its node is gone, as
 // docs/reference/protocol/sync.md ("Resuming") demands.
-import { Client, Gone, Refused } from "../client.mjs";
+import { Client, Gone, Rejected } from "../client.mjs";
 import { Late, rest } from "../wait.mjs";
 
 const moveOn = new Set(["unavailable", "shutting_down", "timeout"]);
@@ -14,7 +14,7 @@ export class Roamer {
   #told = null; // the latest `goaway` event (a redirect to another node) that is not yet acted on
 
   /// All errors that nodes returned, even if a retry succeeded: [{ op, code }].
-  refusals = [];
+  rejections = [];
   /// [{ at, node, url, delay_ms }]: each `goaway` event (a request to reconnect elsewhere), with the
   /// node that sent it.
   goaways = [];
@@ -46,7 +46,7 @@ export class Roamer {
         this.#heed(node, this.#client);
         return this.#client;
       } catch (error) {
-        if (error instanceof Refused && !error.retry) throw error;
+        if (error instanceof Rejected && !error.retry) throw error;
         // Increase the timeout, or no attempt would ever succeed on a consistently slow machine.
         if (error instanceof Late) this.patience = Math.min(2 * this.patience, 20000);
         await rest(20); // the node is down, so try the next one
@@ -90,8 +90,8 @@ export class Roamer {
         return await client.ask(op, fields, this.patience);
       } catch (error) {
         if (Date.now() > end) throw error;
-        if (error instanceof Refused) {
-          this.refusals.push({ op, code: error.code });
+        if (error instanceof Rejected) {
+          this.rejections.push({ op, code: error.code });
           if (!error.retry) throw error;
           if (moveOn.has(error.code)) client.terminate();
           await rest(error.retryAfterMs || 20);

@@ -84,7 +84,7 @@ async function expectHistory(node) {
 }
 
 /// Returns the errors that the load's clients have received since the last call.
-const takeRejections = () => traffic.roamers.flatMap(({ refusals }) => refusals.splice(0));
+const takeRejections = () => traffic.roamers.flatMap(({ rejections }) => rejections.splice(0));
 
 /// Kills the node, and restarts it after the failover. Only meanwhile may commands need a retry.
 async function crash(node) {
