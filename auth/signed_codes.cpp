@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::string_view reset_purpose = "reset";
 constexpr std::string_view file_purpose = "file";
-constexpr std::string_view card_purpose = "link preview";
+constexpr std::string_view preview_purpose = "link preview";
 
 std::string_view purpose_of(setup_source source) {
   return source == setup_source::log ? "setup" : "setup on demand";
@@ -23,8 +23,8 @@ struct setup_claims {
   unix_ms expires_ms = 0;
 };
 
-struct card_claims {
-  link_card card{};
+struct preview_claims {
+  link_preview_data preview{};
   unix_ms expires_ms = 0;
 };
 
@@ -33,7 +33,7 @@ errc verify_sealed(const token_authority& tokens, std::string_view purpose,
                    std::string_view code, unix_ms now, Claims& out) {
   // Signed codes for file downloads and link previews embed metadata, so the
   // size limit does not apply.
-  if (purpose != file_purpose && purpose != card_purpose
+  if (purpose != file_purpose && purpose != preview_purpose
       && code.size() > limits::access_code_bytes_max)
     return errc::bad_token;
   const auto bytes = tokens.unseal(purpose, code, now);
@@ -79,17 +79,17 @@ errc verify_file_code(const token_authority& tokens, std::string_view code,
   return verify_sealed(tokens, file_purpose, code, now, out);
 }
 
-std::string make_card_code(const token_authority& tokens, const link_card& card,
-                           unix_ms now) {
-  const card_claims content{card, now + in_ms(limits::upload_lifetime)};
-  return tokens.seal(card_purpose, to_bytes(content));
+std::string make_preview_code(const token_authority& tokens,
+                              const link_preview_data& preview, unix_ms now) {
+  const preview_claims content{preview, now + in_ms(limits::upload_lifetime)};
+  return tokens.seal(preview_purpose, to_bytes(content));
 }
 
-errc verify_card_code(const token_authority& tokens, std::string_view code,
-                      unix_ms now, link_card& out) {
-  card_claims content;
-  const auto error = verify_sealed(tokens, card_purpose, code, now, content);
-  out = std::move(content.card);
+errc verify_preview_code(const token_authority& tokens, std::string_view code,
+                         unix_ms now, link_preview_data& out) {
+  preview_claims content;
+  const auto error = verify_sealed(tokens, preview_purpose, code, now, content);
+  out = std::move(content.preview);
   return error;
 }
 

@@ -65,12 +65,13 @@ struct file_claims {
 
 /// Returns a signed link preview. It is valid for limits::upload_lifetime,
 /// which is how long the preview's image is kept if it is never sent.
-[[nodiscard]] std::string make_card_code(const token_authority& tokens,
-                                         const link_card& card, unix_ms now);
+[[nodiscard]] std::string make_preview_code(const token_authority& tokens,
+                                            const link_preview_data& preview,
+                                            unix_ms now);
 
 /// Returns errc::none and fills `out`, or returns bad_token or token_expired.
-[[nodiscard]] errc verify_card_code(const token_authority& tokens,
-                                    std::string_view code, unix_ms now,
-                                    link_card& out);
+[[nodiscard]] errc verify_preview_code(const token_authority& tokens,
+                                       std::string_view code, unix_ms now,
+                                       link_preview_data& out);
 
 } // namespace caucus::auth

@@ -462,9 +462,9 @@ bool replace_private_file(const std::filesystem::path& file,
            != static_cast<ssize_t>(bytes.size())
       || ::fsync(out.raw()) != 0 || ::rename(aside.c_str(), file.c_str()) != 0)
     return false;
-  const fd folder{
+  const fd directory{
     ::open(file.parent_path().c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  return folder.raw() >= 0 && ::fsync(folder.raw()) == 0;
+  return directory.raw() >= 0 && ::fsync(directory.raw()) == 0;
 }
 
 expected<void> store_secret(const std::filesystem::path& file,

@@ -26,15 +26,15 @@ function addRow(name, value, unit, max) {
 }
 
 // The pass thresholds scale with the number of group members, to check that the cost grows linearly.
-for (const people of sized([50, 100], [10])) {
-  const readers = people / 5;
-  const { events, bytes } = await measure(countMessageMarks, { people, readers, spreadMs: 1000 });
-  addRow(`a message to ${people} people, ${readers} read it`, events, "events", 4 * people);
-  addRow(`a message to ${people} people, traffic`, bytes / 1000, "KB", people / 2);
+for (const userCount of sized([50, 100], [10])) {
+  const readers = userCount / 5;
+  const { events, bytes } = await measure(countMessageMarks, { userCount, readers, spreadMs: 1000 });
+  addRow(`a message to ${userCount} people, ${readers} read it`, events, "events", 4 * userCount);
+  addRow(`a message to ${userCount} people, traffic`, bytes / 1000, "KB", userCount / 2);
 }
 
 const large = await measure(countMessageMarks, {
-  people: sized(1000, 10),
+  userCount: sized(1000, 10),
   readers: sized(200, 2),
   spreadMs: sized(3000, 0),
 });
@@ -46,7 +46,7 @@ for (const conversations of sized([300, 3000], [300])) {
   addRow(`a reconnect with ${conversations} unchanged conversations`, reconnect.bytes / 1000, "KB", 4);
 }
 
-const login = await measure(countLoginPresence, { people: sized(1000, 50), groupsEach: 10, groupSize: 50 });
+const login = await measure(countLoginPresence, { userCount: sized(1000, 50), groupsEach: 10, groupSize: 50 });
 addRow("presence for each of 1000 logins, in ten groups of 50", login.events, "events", 40);
 
 writeFileSync(join(process.argv[2], "attention.json"), JSON.stringify({ rows }));

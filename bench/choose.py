@@ -38,15 +38,15 @@ def free_ports(count):
 class Server:
     """A chat server, and the process that stores its messages."""
 
-    def __init__(self, build, folder, redis_settings):
+    def __init__(self, build, directory, redis_settings):
         self.port, self.redis_port = free_ports(2)
-        self.folder, self.processes = folder, []
+        self.folder, self.processes = directory, []
         listen = ["--listen", f"127.0.0.1:{self.port}"]
         if redis_settings is None:
             self.store = [
                 build / "caucusd",
                 "--data",
-                folder / "data",
+                directory / "data",
                 *listen,
                 "--connections-per-user",
                 "0",
@@ -58,7 +58,16 @@ class Server:
             self.start_store()
         else:
             program = shutil.which("redis-server") or PEERS / "bin/redis-server"
-            self.store = [program, "--port", self.redis_port, "--bind", "127.0.0.1", "--dir", folder, *redis_settings]
+            self.store = [
+                program,
+                "--port",
+                self.redis_port,
+                "--bind",
+                "127.0.0.1",
+                "--dir",
+                directory,
+                *redis_settings,
+            ]
             self.start_store()
             self.wait_for(self.redis_port)
             self.run(
@@ -106,7 +115,7 @@ class Server:
             process.wait()
 
 
-class Person:
+class User:
     """A REST API client that retries failed requests."""
 
     def __init__(self, server, user):
@@ -162,7 +171,7 @@ class Person:
         return found
 
 
-def write(person, conv, number, over, confirmed):
+def write(user, conv, number, over, confirmed):
     """Sends one message after the other. A message whose response is lost is sent
     again, as clients do. Adds (cid, seq) to CONFIRMED."""
     count = 0
@@ -171,7 +180,7 @@ def write(person, conv, number, over, confirmed):
         cid = f"{number}-{count}"
         while not over.is_set():
             try:
-                sent = person.ask("msg.send", conv=conv, cid=cid, body={"text": f"message {count} of {number}"})
+                sent = user.ask("msg.send", conv=conv, cid=cid, body={"text": f"message {count} of {number}"})
                 confirmed.append((cid, sent["seq"]))
                 break
             except (OSError, ValueError, http.client.HTTPException, Refused):
@@ -181,15 +190,15 @@ def write(person, conv, number, over, confirmed):
 
 def measure(server):
     """Returns two table cells: the messages that an offline client catches up on, and those lost in a crash."""
-    people = [Person(server, f"writer{i}") for i in range(WRITERS)]
-    reader = Person(server, "reader")
-    conv = people[0].ask(
+    users = [User(server, f"writer{i}") for i in range(WRITERS)]
+    reader = User(server, "reader")
+    conv = users[0].ask(
         "conv.create", kind="group", title="load", members=["reader", *(f"writer{i}" for i in range(1, WRITERS))]
     )["conv"]
     over, confirmed = threading.Event(), []
     begin = time.monotonic()
     with concurrent.futures.ThreadPoolExecutor(WRITERS) as pool:
-        writing = [pool.submit(write, person, conv, i, over, confirmed) for i, person in enumerate(people)]
+        writing = [pool.submit(write, user, conv, i, over, confirmed) for i, user in enumerate(users)]
         try:
             time.sleep(AWAY_S)
             missed = list(confirmed)
@@ -214,15 +223,15 @@ def measure(server):
     return (f"{got:,} of {len(missed):,}, in {took:.1f} s", f"{lost:,} of {len(before):,}")
 
 
-def rooms(build, peer, folder):
+def rooms(build, peer, directory):
     """Runs the chat room benchmark (caucus_rooms) against PEER, and returns the results as table cells."""
     subprocess.run(
         [ROOT / "scripts/bench/peers.sh", build, peer],
         check=True,
         stdout=sys.stderr,
-        env={**os.environ, "CAUCUS_BENCH_RESULTS": str(folder)},
+        env={**os.environ, "CAUCUS_BENCH_RESULTS": str(directory)},
     )
-    small, full = (json.loads((folder / f"room-{peer}-{size}.json").read_text()) for size in (16, 100))
+    small, full = (json.loads((directory / f"room-{peer}-{size}.json").read_text()) for size in (16, 100))
     return (
         f"{small['messages_per_s']:,.0f}",
         f"{full['deliveries_per_s']:,.0f}",
@@ -241,14 +250,14 @@ def main(build):
             if IS_SMOKE_TEST and settings is not None and not PEERS.exists():
                 continue
             print(f"==> {peer}", file=sys.stderr)
-            folder = pathlib.Path(work, peer)
-            folder.mkdir()
-            server = Server(build, folder, settings)
+            directory = pathlib.Path(work, peer)
+            directory.mkdir()
+            server = Server(build, directory, settings)
             try:
                 cells = measure(server)
             finally:
                 server.stop()
-            columns.append(cells + rooms(build, peer, folder))
+            columns.append(cells + rooms(build, peer, directory))
     names = (
         "Messages that a client receives after a minute offline",
         "Acknowledged messages lost by `kill -9` of the store",

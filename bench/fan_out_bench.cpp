@@ -21,15 +21,16 @@ delivery sample_frame() {
 }
 
 void fan_out_to_connections(benchmark::State& state) {
-  const auto people = static_cast<std::size_t>(state.range(0));
-  io_fixture services{people};
+  const auto user_count = static_cast<std::size_t>(state.range(0));
+  io_fixture services{user_count};
   const fan_out broadcast{services.users(), sample_frame(), {}};
   for (auto _ : state) {
-    services.frames().expect(people);
+    services.frames().expect(user_count);
     caf::anon_send(services.relay(), broadcast);
     services.frames().wait();
   }
-  const auto frames = state.iterations() * static_cast<std::int64_t>(people);
+  const auto frames
+    = state.iterations() * static_cast<std::int64_t>(user_count);
   state.SetItemsProcessed(frames);
 }
 BENCHMARK(fan_out_to_connections)

@@ -106,10 +106,10 @@ public:
   }
 };
 
-/// Creates `people` users, each with one connection.
+/// Creates `user_count` users, each with one connection.
 class io_fixture {
 public:
-  explicit io_fixture(std::size_t people)
+  explicit io_fixture(std::size_t user_count)
     : system_(configure(config_)),
       unit_(system_, [this](std::function<void()> work) {
         boost::asio::post(context_, std::move(work));
@@ -120,7 +120,7 @@ public:
       = system_.spawn<router_actor::stateful_impl<quiet_router_state>>();
     relay_ = spawn_relay(unit_, services_);
     services_->actors.relays.push_back(relay_);
-    seat(people);
+    seat(user_count);
   }
 
   ~io_fixture() {
@@ -152,12 +152,12 @@ private:
     return cfg;
   }
 
-  void seat(std::size_t people) {
+  void seat(std::size_t user_count) {
     auto users = std::make_shared<std::vector<user_id>>();
     auto shared = std::make_shared<connection_services>();
     shared->node_services = services_;
     shared->relay = relay_;
-    for (std::size_t i = 0; i < people; ++i) {
+    for (std::size_t i = 0; i < user_count; ++i) {
       const user_id user{"user" + std::to_string(i)};
       auto conn = spawn_connection(unit_, shared,
                                    std::make_shared<counting_sink>(frames_));

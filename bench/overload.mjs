@@ -24,7 +24,7 @@ const SHAPES = {
 const TIMES_CAPACITY = 3;
 const PEAK_SECONDS = sized(15, 1);
 const OVERLOAD_SECONDS = sized(60, 1);
-const FAILOVER_PEOPLE = sized(9000, 300);
+const FAILOVER_USERS = sized(9000, 300);
 /// Latency in the last third of a run may be at most this multiple of that in the first third. A steadily growing queue
 /// would give a factor of five.
 const GROWTH_MAX = 2;
@@ -87,7 +87,7 @@ async function failOver() {
       "--scenario",
       "day",
       "--users",
-      FAILOVER_PEOPLE,
+      FAILOVER_USERS,
       "--seconds",
       3600,
     );
@@ -97,7 +97,7 @@ async function failOver() {
     const quiet_ms = await timePair(pair, OVERLOAD_SECONDS);
     await until(
       "the users to reconnect", // a few are always offline
-      async () => (await countConnections()) > 0.95 * FAILOVER_PEOPLE,
+      async () => (await countConnections()) > 0.95 * FAILOVER_USERS,
     );
     return { quiet_ms };
   } finally {

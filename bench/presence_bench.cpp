@@ -59,8 +59,8 @@ private:
 };
 
 void presence_to_peers(benchmark::State& state) {
-  const auto people = static_cast<std::size_t>(state.range(0));
-  io_fixture services{people};
+  const auto user_count = static_cast<std::size_t>(state.range(0));
+  io_fixture services{user_count};
   auto reader
     = services.system().spawn<reader_actor::stateful_impl<peers_reader_state>>(
       *services.users());
@@ -69,14 +69,14 @@ void presence_to_peers(benchmark::State& state) {
   auto presence = spawn_presence(services.system(), services.services(),
                                  frame::presence_row{.user = self},
                                  shard_actor{}, log_term{1});
-  services.frames().expect(people);
+  services.frames().expect(user_count);
   caf::anon_send(presence, session_up{self, session_id{1}, {}});
   services.frames().wait();
   bool busy = false;
   for (auto _ : state) {
     busy = !busy;
     const auto status = busy ? presence_status::busy : presence_status::online;
-    services.frames().expect(people);
+    services.frames().expect(user_count);
     caf::anon_send(presence,
                    user_call{self, session_id{1}, frame::presence_set{status}});
     services.frames().wait();

@@ -114,11 +114,11 @@ async function measureFilled(node) {
   );
   await node.up();
   await indexed(node);
-  const folder = join(node.data, "search");
+  const directory = join(node.data, "search");
   const found = {
     messages,
     build_cpu_s: cpuOf(node, /^indexer/) / 1e6,
-    index_bytes: sum(readdirSync(folder).map(name => statSync(join(folder, name)).size)),
+    index_bytes: sum(readdirSync(directory).map(name => statSync(join(directory, name)).size)),
   };
   for (const [who, number] of [
     ["three small", conversations - users],

@@ -19,7 +19,8 @@ void lease_ids_by_actor(benchmark::State& state) {
   // responds immediately, because this benchmark does not measure the disk.
   const auto mark_writer = services.system().spawn(
     []() -> high_water_mark_writer_actor::behavior_type {
-      return {[](std::int64_t horizon_ms) { return horizon_ms; }};
+      return {
+        [](std::int64_t high_water_mark_ms) { return high_water_mark_ms; }};
     });
   const auto sequencer = services.keep(
     spawn_sequencer(services.system(),

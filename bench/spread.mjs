@@ -49,11 +49,11 @@ async function idle() {
 /// Connects two users. Adds each message's latency in ms to `times`.
 async function openPair(name, times) {
   const nodes = [random.pick(cluster.nodes), random.pick(cluster.nodes)];
-  const people = await Promise.all(nodes.map((node, i) => Client.open(node, crowd.account(`${name}-${i}`))));
-  const { conv } = await people[0].ask("conv.create", { kind: "direct", members: [people[1].user] });
-  await people[0].send(conv, "hello"); // the first message costs more
-  await people[1].hears(conv, 1);
-  for (const client of people)
+  const users = await Promise.all(nodes.map((node, i) => Client.open(node, crowd.account(`${name}-${i}`))));
+  const { conv } = await users[0].ask("conv.create", { kind: "direct", members: [users[1].user] });
+  await users[0].send(conv, "hello"); // the first message costs more
+  await users[1].hears(conv, 1);
+  for (const client of users)
     client
       .when(
         "the end of the run",
@@ -64,7 +64,7 @@ async function openPair(name, times) {
         3600000,
       )
       .catch(() => {}); // `talk` notices missing messages
-  return { conv, people };
+  return { conv, users };
 }
 
 async function talk(shape) {
@@ -77,8 +77,8 @@ async function talk(shape) {
     const end = performance.now() + seconds * 1000;
     await parallel(Array(WINDOW).fill(), WINDOW, async () => {
       while (performance.now() < end) {
-        const { conv, people } = pairs[sends % pairCount];
-        await random.pick(people).ask("msg.send", { conv, cid: `${++sends}`, body: { text, sent: performance.now() } });
+        const { conv, users } = pairs[sends % pairCount];
+        await random.pick(users).ask("msg.send", { conv, cid: `${++sends}`, body: { text, sent: performance.now() } });
       }
     });
     await until(
@@ -86,7 +86,7 @@ async function talk(shape) {
       () => times.length === sends,
     );
   });
-  for (const client of pairs.flatMap(({ people }) => people)) client.terminate();
+  for (const client of pairs.flatMap(({ users }) => users)) client.terminate();
   const result = {
     sends,
     acks_per_s: (sends / used.us) * 1e6,

@@ -12,8 +12,8 @@ import { rest } from "../tests/process/lib/wait.mjs";
 import { sized } from "./smoke.mjs";
 
 const size = sized(100e6, 2e6);
-const folder = tempDir();
-const file = join(folder, "large");
+const directory = tempDir();
+const file = join(directory, "large");
 const run = promisify(execFile);
 const round = number => Math.round(10 * number) / 10;
 const percentile = (times, share) => round(times.sort((a, b) => a - b)[Math.floor(share * times.length)]);
@@ -90,6 +90,6 @@ try {
     );
   }
 } finally {
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
   await node.remove();
 }

@@ -46,8 +46,8 @@ std::optional<set_node_address> find_address_change(const cluster_map& map,
                           said.zone};
 }
 
-std::optional<command> next_duty(const cluster_map& map,
-                                 const duty_facts& facts) {
+std::optional<command> next_control_command(const cluster_map& map,
+                                            const control_facts& facts) {
   if (map.format.version == 0)
     return raise_version{{facts.program.highest, facts.program.shards},
                          map.version};

@@ -28,9 +28,9 @@ struct node_address {
 find_address_change(const cluster_map& map, node_id node,
                     const node_address& said);
 
-/// The inputs, besides the cluster map, from which `next_duty` picks the next
-/// change to the cluster's metadata.
-struct duty_facts {
+/// The inputs, besides the cluster map, from which `next_control_command` picks
+/// the next change to the cluster's metadata.
+struct control_facts {
   node_id self{};
   std::uint64_t attempt = 0;              // id of this node's join request
   std::map<node_id, node_address> said{}; // each node's advertised address
@@ -50,7 +50,7 @@ struct duty_facts {
 /// 4. Update changed node addresses, then the replica placement.
 /// 5. Drop nodes that have been down too long and no longer hold data.
 /// 6. Record when API keys were last used.
-[[nodiscard]] std::optional<command> next_duty(const cluster_map& map,
-                                               const duty_facts& facts);
+[[nodiscard]] std::optional<command>
+next_control_command(const cluster_map& map, const control_facts& facts);
 
 } // namespace caucus::cluster

@@ -73,8 +73,8 @@ def compress(data):
     return packed if len(packed) < 0.9 * len(data) else b""
 
 
-def entries(folder):
-    for path in sorted(folder.iterdir()):
+def entries(directory):
+    for path in sorted(directory.iterdir()):
         content_type = CONTENT_TYPES.get(path.suffix)
         if content_type is None:
             sys.exit(f"error: embed.py has no content type for {path}")
@@ -89,8 +89,8 @@ def entries(folder):
         )
 
 
-def main(folder, output):
-    found = list(entries(pathlib.Path(folder)))
+def main(directory, output):
+    found = list(entries(pathlib.Path(directory)))
     text = HEAD.replace("@count@", str(len(found))) + "".join(found) + TAIL
     pathlib.Path(output).write_text(text)
 

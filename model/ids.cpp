@@ -51,22 +51,22 @@ conv_id direct_conv_id(const user_id& a, const user_id& b) {
   return conv_id{"d:" + low + ":" + high};
 }
 
-std::vector<user_id> people_in(const conv_id& conv) {
+std::vector<user_id> participants_of(const conv_id& conv) {
   const std::string_view id = conv.value();
   const auto middle = id.find(':', 2);
   if (!id.starts_with("d:") || middle == std::string_view::npos)
     return {};
-  std::vector<user_id> people{user_id{std::string{id.substr(2, middle - 2)}}};
-  if (id.substr(middle + 1) != people.front().value())
-    people.emplace_back(std::string{id.substr(middle + 1)});
-  return people;
+  std::vector<user_id> users{user_id{std::string{id.substr(2, middle - 2)}}};
+  if (id.substr(middle + 1) != users.front().value())
+    users.emplace_back(std::string{id.substr(middle + 1)});
+  return users;
 }
 
 user_id peer_in(const conv_id& conv, const user_id& user) {
-  const auto people = people_in(conv);
-  if (people.empty() || (people.front() != user && people.back() != user))
+  const auto users = participants_of(conv);
+  if (users.empty() || (users.front() != user && users.back() != user))
     return {};
-  return people.front() == user ? people.back() : people.front();
+  return users.front() == user ? users.back() : users.front();
 }
 
 bool is_secret(const conv_id& conv) noexcept {

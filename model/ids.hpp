@@ -96,7 +96,7 @@ inline constexpr shard_id control_shard{limits::shard_count};
 
 /// The users in a direct conversation, sorted by id; only one for notes to
 /// self. Empty if `conv` is a group.
-[[nodiscard]] std::vector<user_id> people_in(const conv_id& conv);
+[[nodiscard]] std::vector<user_id> participants_of(const conv_id& conv);
 
 [[nodiscard]] inline bool is_direct(const conv_id& conv) noexcept {
   return conv.value().starts_with("d:");

@@ -58,10 +58,10 @@ def pick_port(taken):
 class Node:
     """A node and its directory. Its ports are persistent, so that web clients can reconnect."""
 
-    def __init__(self, folder):
-        self.folder = folder
-        self.number = int(folder.name.removeprefix("node-"))
-        self.port, self.link_port = map(int, (folder / "ports").read_text().split())
+    def __init__(self, directory):
+        self.folder = directory
+        self.number = int(directory.name.removeprefix("node-"))
+        self.port, self.link_port = map(int, (directory / "ports").read_text().split())
         self.url = f"http://127.0.0.1:{self.port}"
         self.process = None
         self.log = None
@@ -157,13 +157,13 @@ def create_node(data):
     for _ in range(2):
         ports.append(pick_port(ports))
     last = max((int(one.name.removeprefix("node-")) for one in data.glob("node-*")), default=0)
-    folder = data / f"node-{last + 1}"
-    folder.mkdir()
-    (folder / "ports").write_text(f"{ports[-2]} {ports[-1]}\n")
-    return Node(folder)
+    directory = data / f"node-{last + 1}"
+    directory.mkdir()
+    (directory / "ports").write_text(f"{ports[-2]} {ports[-1]}\n")
+    return Node(directory)
 
 
-def judge(nodes, status):
+def assess(nodes, status):
     """Returns a one-line summary of the cluster's health."""
     dead = [node.number for node in nodes if not node.process]
     if dead:
@@ -287,7 +287,7 @@ class Cluster:
             self.screen.show(self.read_news())
             if not all(node.process for node in self.nodes):
                 fail("the cluster failed to start")
-            verdict = judge(self.nodes, self.ask_status())
+            verdict = assess(self.nodes, self.ask_status())
             waited = time.monotonic() - began
             if verdict == SAFE:
                 return self.screen.show(
@@ -317,7 +317,7 @@ class Cluster:
         for node in [node for node in self.nodes if node.url in removed and not node.process]:
             (node.folder / "ports").unlink()  # a removed node cannot be restarted
             self.nodes.remove(node)
-        verdict = judge(self.nodes, status)
+        verdict = assess(self.nodes, status)
         # Rebalancing a healthy cluster is safe: a replica is removed only after its replacement is
         # added.
         if verdict == MOVING and self.was_safe:

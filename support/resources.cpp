@@ -49,8 +49,8 @@ path unescape_mount_path(std::string_view text) {
 
 /// The directories of a cgroup and its ancestors that are visible in one mount.
 /// `group` is a line of /proc/self/cgroup, and `mount` a line of mountinfo.
-std::vector<path> find_cgroup_folders(std::string_view group,
-                                      std::string_view mount) {
+std::vector<path> find_cgroup_directories(std::string_view group,
+                                          std::string_view mount) {
   take_part(group, ':');
   const std::string controllers{take_part(group, ':')}; // empty in cgroup v2
   const auto fields = std::string{mount} + ',';
@@ -64,30 +64,31 @@ std::vector<path> find_cgroup_folders(std::string_view group,
     take_part(mount, ' ');
   // A container often mounts only its own subtree of the cgroup hierarchy.
   const auto top = unescape_mount_path(take_part(mount, ' '));
-  std::vector<path> folders{unescape_mount_path(take_part(mount, ' '))};
+  std::vector<path> directories{unescape_mount_path(take_part(mount, ' '))};
   for (const auto& name : path{group}.lexically_relative(top)) {
     if (name == "..")
       return {};
-    folders.push_back(folders.back() / name);
+    directories.push_back(directories.back() / name);
   }
-  return folders;
+  return directories;
 }
 
 /// Lowers `allowed` to one cgroup's limits. "No limit" is `max` or -1, which
 /// `leading_number` reads as 0.
-void apply_cgroup_folder(resources& allowed, const path& folder) {
+void apply_cgroup_directory(resources& allowed, const path& directory) {
   // In cgroup v1, memory.stat also covers ancestors that are not mounted.
-  for (const auto& limit : {read_kernel_value(folder / "memory.max"),
-                            read_kernel_value(folder / "memory.high"),
-                            read_kernel_value(folder / "memory.limit_in_bytes"),
-                            read_kernel_value(folder / "memory.stat",
-                                              "hierarchical_memory_limit ")})
+  for (const auto& limit :
+       {read_kernel_value(directory / "memory.max"),
+        read_kernel_value(directory / "memory.high"),
+        read_kernel_value(directory / "memory.limit_in_bytes"),
+        read_kernel_value(directory / "memory.stat",
+                          "hierarchical_memory_limit ")})
     if (const auto bytes = leading_number(limit); bytes > 0)
       allowed.memory_bytes = std::min(allowed.memory_bytes, bytes);
   for (const auto& limit :
-       {read_kernel_value(folder / "cpu.max"),
-        read_kernel_value(folder / "cpu.cfs_quota_us") + ' '
-          + read_kernel_value(folder / "cpu.cfs_period_us")}) {
+       {read_kernel_value(directory / "cpu.max"),
+        read_kernel_value(directory / "cpu.cfs_quota_us") + ' '
+          + read_kernel_value(directory / "cpu.cfs_period_us")}) {
     std::string_view rest = limit;
     const auto quota = leading_number(take_part(rest, ' '));
     const auto period = leading_number(rest);
@@ -105,14 +106,14 @@ std::size_t count_allowed_cores() {
   return static_cast<std::size_t>(CPU_COUNT(&cores));
 }
 
-std::vector<path> list_cgroup_folders(const path& root) {
-  std::vector<path> folders;
+std::vector<path> list_cgroup_directories(const path& root) {
+  std::vector<path> directories;
   const auto mounts = read_kernel_lines(root / "proc/self/mountinfo");
   for (const auto& group : read_kernel_lines(root / "proc/self/cgroup"))
     for (const auto& mount : mounts)
-      for (const auto& folder : find_cgroup_folders(group, mount))
-        folders.push_back(root / folder.relative_path());
-  return folders;
+      for (const auto& directory : find_cgroup_directories(group, mount))
+        directories.push_back(root / directory.relative_path());
+  return directories;
 }
 
 std::optional<std::uint64_t> read_kernel_number(const path& file,
@@ -132,8 +133,8 @@ void cap_available(std::uint64_t& available, std::optional<std::uint64_t> limit,
 } // namespace
 
 resources apply_cgroup_limits(resources machine, const path& root) {
-  for (const auto& folder : list_cgroup_folders(root))
-    apply_cgroup_folder(machine, folder);
+  for (const auto& directory : list_cgroup_directories(root))
+    apply_cgroup_directory(machine, directory);
   return machine;
 }
 
@@ -144,17 +145,17 @@ std::uint64_t read_available_memory(const path& root) {
     = read_kernel_number(info, "MemAvailable:").value_or(unlimited_kib) * 1024;
   auto swap = read_kernel_number(info, "SwapFree:").value_or(0) * 1024;
   auto both = ram + swap;
-  for (const auto& folder : list_cgroup_folders(root)) {
-    const auto stats = folder / "memory.stat";
+  for (const auto& directory : list_cgroup_directories(root)) {
+    const auto stats = directory / "memory.stat";
     const auto used = [&stats](auto... names) {
       return (read_kernel_number(stats, names).value_or(0) + ...);
     };
-    if (const auto limit = read_kernel_number(folder / "memory.max"))
+    if (const auto limit = read_kernel_number(directory / "memory.max"))
       cap_available(ram, limit,
                     used("anon ", "shmem ", "sock ", "slab_unreclaimable "));
     cap_available(
-      swap, read_kernel_number(folder / "memory.swap.max"),
-      read_kernel_number(folder / "memory.swap.current").value_or(0));
+      swap, read_kernel_number(directory / "memory.swap.max"),
+      read_kernel_number(directory / "memory.swap.current").value_or(0));
     // cgroup v1
     const auto resident = used("total_rss ", "total_shmem ");
     cap_available(ram, read_kernel_number(stats, "hierarchical_memory_limit "),

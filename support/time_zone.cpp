@@ -17,8 +17,8 @@ namespace {
 /// such as "Asia/Calcutta", which have no file in Debian 13.
 std::map<std::string, std::string> read_zone_names() {
   const char* chosen = std::getenv("TZDIR");
-  const std::string folder = chosen ? chosen : "/usr/share/zoneinfo";
-  std::ifstream database{folder + "/tzdata.zi"};
+  const std::string directory = chosen ? chosen : "/usr/share/zoneinfo";
+  std::ifstream database{directory + "/tzdata.zi"};
   std::map<std::string, std::string> files{{"UTC", "UTC"}};
   for (std::string line; std::getline(database, line);) {
     if (!line.starts_with("Z ") && !line.starts_with("L "))

@@ -4,7 +4,7 @@
 import * as account from "./client/account.js";
 import { CaucusError, needsLogin } from "./client/errors.js";
 import { fetchJson, post, withSignal } from "./client/http.js";
-import * as signOn from "./client/sign_on.js";
+import * as sso from "./client/sign_on.js";
 import { keyOf } from "./base_url.js";
 import { deviceStorage } from "./browser/storage.js";
 import { errorText } from "./i18n/errors.js";
@@ -105,22 +105,22 @@ export async function resetPassword(code, user, password) {
   return remember(await askForToken(user, account.resetPassword, { code, password }));
 }
 
-const signOnWords = () => ({
+const ssoWords = () => ({
   unavailable: t("Single sign-on is temporarily unavailable. Try again in a moment."),
 });
 
 export function startSignOn(redirect_uri) {
-  return ask(signOn.startSignOn, { redirect_uri }, signOnWords());
+  return ask(sso.startSignOn, { redirect_uri }, ssoWords());
 }
 
 /** Completes an SSO login. Saves and returns the new session. */
 export async function finishSignOn(fields) {
-  const session = await ask(signOn.finishSignOn, fields, signOnWords());
+  const session = await ask(sso.finishSignOn, fields, ssoWords());
   // Re-authenticating with SSO creates a new session. Keep the earlier tokens, so that "Log out" revokes them too.
   const before = rememberedSession();
   const earlierTokens =
     before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, LOGINS_MAX) : [];
-  return remember({ ...session, usesSignOn: true, earlierTokens });
+  return remember({ ...session, usesSso: true, earlierTokens });
 }
 
 /** Tests a token. Resolves with the CaucusError if the server rejects it, and otherwise with null. */

@@ -127,9 +127,9 @@ function accountActions(store, session, notifications, written) {
     },
     onRemove: () => showOwnRemoval(store, session, () => session.logOut(deletionNotice(session, () => showEntry({})))),
     onPassword: session.hasPassword && (() => showPasswordDialog(store.me, changePassword)),
-    onSecondFactor: () =>
+    onTwoFactor: () =>
       store.attempt(async () =>
-        (await import("./second_factor/settings.js")).showSecondFactor({
+        (await import("./second_factor/settings.js")).showTwoFactor({
           store,
           session,
           onNewToken: () => renewDevice(store.client, notifications),

@@ -33,7 +33,7 @@ export class Session {
   }
 
   get hasPassword() {
-    return !this.#session.usesSignOn;
+    return !this.#session.usesSso;
   }
 
   /** Saves a renewed token. Each tab renews its own token, and `localStorage` keeps the most recent one. */

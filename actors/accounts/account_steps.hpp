@@ -81,8 +81,8 @@ public:
   /// Issues a token, provided that the 2FA check has passed. The token
   /// continues the session of `renewed` if given, and otherwise starts a new
   /// session.
-  account_task issue_token(storage::credentials_row row,
-                           second_factor_check check, net::caller from,
+  account_task issue_token(storage::credentials_row row, two_factor_check check,
+                           net::caller from,
                            std::optional<auth::claims> renewed = {});
 
   /// Publishes a `profile` event. The display name may change when a user

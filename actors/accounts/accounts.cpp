@@ -83,14 +83,13 @@ public:
       steps_(self, deps.services, deps.tokens, std::move(deps.hashers)) {}
 
   accounts_actor::behavior_type make_behavior() {
-    return {
-      handler<register_account>(),     handler<login_account>(),
-      handler<sign_on_account>(),      handler<logout_account>(),
-      handler<refresh_token>(),        handler<open_invite_link>(),
-      handler<open_reset_link>(),      handler<identify_operator>(),
-      handler<change_password>(),      handler<list_logins>(),
-      handler<end_logins>(),           handler<read_second_factor>(),
-      handler<change_second_factor>(), handler<remove_users_second_factor>()};
+    return {handler<register_account>(),  handler<login_account>(),
+            handler<sso_account>(),       handler<logout_account>(),
+            handler<refresh_token>(),     handler<open_invite_link>(),
+            handler<open_reset_link>(),   handler<identify_operator>(),
+            handler<change_password>(),   handler<list_logins>(),
+            handler<end_logins>(),        handler<read_two_factor>(),
+            handler<change_two_factor>(), handler<remove_users_two_factor>()};
   }
 
 private:
@@ -182,21 +181,21 @@ private:
       // token may have been stolen.
       renewed->login_ms = services_->now();
     }
-    const auto check = AWAIT(second_factor_check::of_code(
-      steps_, row, who.otp, first_factor::password));
+    const auto check = AWAIT(
+      two_factor_check::of_code(steps_, row, who.otp, first_factor::password));
     co_return AWAIT(steps_.issue_token(row, check, who.from, renewed));
   }
 
-  account_task on(change_second_factor message) {
+  account_task on(change_two_factor message) {
     const auto holder = AWAIT(check_password(message.request));
     if (!holder.checked.is_right)
       co_return reject_password(holder.checked);
     co_return AWAIT(
-      change_own_second_factor(steps_, holder.credentials, message.request));
+      change_own_two_factor(steps_, holder.credentials, message.request));
   }
 
-  account_task on(const remove_users_second_factor& request) {
-    return remove_second_factor_of(steps_, request.user);
+  account_task on(const remove_users_two_factor& request) {
+    return remove_two_factor_of(steps_, request.user);
   }
 
   /// Replaces an imported password hash with a hash that uses our cost
@@ -208,8 +207,8 @@ private:
                         rehash_password{row.user, row.password_hash, hash}));
   }
 
-  account_task on(const sign_on_account& person) {
-    return open_sign_on_account(steps_, person);
+  account_task on(const sso_account& request) {
+    return open_sso_account(steps_, request);
   }
 
   account_task on(const open_reset_link& message) {
@@ -256,15 +255,15 @@ private:
       co_return error_with(tokens.reject(
         credentials->tokens.issuer == who.token.issuer ? errc::bad_token
                                                        : errc::forbidden));
-    const bool must_enroll = AWAIT(lacks_second_factor(steps_, *credentials));
+    const bool must_enroll = AWAIT(lacks_two_factor(steps_, *credentials));
     if (must_enroll)
-      co_return error_with(errc::bad_token, storage::token_lacks_second_factor);
+      co_return error_with(errc::bad_token, storage::token_lacks_two_factor);
     co_return token_holder{who, *credentials};
   }
 
-  account_task on(read_second_factor request) {
+  account_task on(read_two_factor request) {
     const auto who = AWAIT(authenticate(request.token));
-    co_return AWAIT(describe_second_factor(steps_, who.credentials));
+    co_return AWAIT(describe_two_factor(steps_, who.credentials));
   }
 
   /// Logout is safe to retry: it revokes whichever tokens exist at that time.
@@ -300,7 +299,7 @@ private:
       co_return error_with(errc::forbidden,
                            "this token cannot be renewed here: request a new "
                            "token from its issuer");
-    const auto check = second_factor_check::of_token(who.credentials, who);
+    const auto check = two_factor_check::of_token(who.credentials, who);
     auto response
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));
     // Check the old token's signing key after issuing the new token, in case
@@ -339,7 +338,7 @@ private:
                     retry_kind::once));
     if (changed.password_hash.empty()) // an operator has just removed it
       co_return error_with(errc::conflict);
-    const auto check = second_factor_check::of_token(who.credentials, who);
+    const auto check = two_factor_check::of_token(who.credentials, who);
     co_return AWAIT(steps_.issue_token(changed, check, request.from));
   }
 

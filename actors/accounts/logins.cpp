@@ -125,7 +125,7 @@ account_task make_login_token(account_steps& steps,
 } // namespace
 
 account_task account_steps::issue_token(storage::credentials_row row,
-                                        second_factor_check check,
+                                        two_factor_check check,
                                         net::caller from,
                                         std::optional<auth::claims> renewed) {
   const auto verdict = AWAIT(pass_gate(*this, row, check));
@@ -133,7 +133,7 @@ account_task account_steps::issue_token(storage::credentials_row row,
     co_return verdict;
   auto response
     = AWAIT(make_login_token(*this, row, from, renewed, check.passed_ms()));
-  response.second_factor = verdict.second_factor;
+  response.two_factor = verdict.two_factor;
   co_return response;
 }
 

@@ -95,7 +95,7 @@ account_task follow_reset_link(account_steps& steps,
       = auth::validate_password(*request.password, link.user.value(), row.name);
       !valid)
     co_return error_with(errc::bad_request, valid.error());
-  const auto check = AWAIT(second_factor_check::of_code(
+  const auto check = AWAIT(two_factor_check::of_code(
     steps, credentials, request.otp, first_factor::reset_link));
   if (!check.has_passed())
     co_return check.response();

@@ -41,11 +41,12 @@ public:
 
   /// Takes snapshots on all nodes concurrently, to minimise skew between
   /// shards. Records the message id high-water mark and the possibly stale
-  /// shards in `draft`. Returns the shards that no node has. Calling this again
-  /// replaces the snapshots.
-  std::set<shard_id> freeze(const cluster_map& map, backups::manifest& draft) {
+  /// shards in `new_manifest`. Returns the shards that no node has. Calling
+  /// this again replaces the snapshots.
+  std::set<shard_id> freeze(const cluster_map& map,
+                            backups::manifest& new_manifest) {
     sources_.clear();
-    draft.behind.clear();
+    new_manifest.behind.clear();
     // List this node first, so that it wins among equally recent replicas.
     add_source(actors_.node, actors_.backup_source);
     for (const auto& row : map.nodes)
@@ -63,10 +64,11 @@ public:
       request.receive(
         [&](const store_copy& copy) {
           copies_.push_back(copy.groups);
-          draft.horizon_ms = std::max(draft.horizon_ms, copy.horizon_ms);
+          new_manifest.high_water_mark_ms = std::max(
+            new_manifest.high_water_mark_ms, copy.high_water_mark_ms);
         },
         // If a node fails, its shards are read from other replicas, or listed
-        // as possibly stale in `draft.behind`.
+        // as possibly stale in `new_manifest.behind`.
         [&](const caf::error&) { copies_.emplace_back(); });
     best_ = cluster::best_copies(copies_);
     std::set<shard_id> absent;
@@ -74,7 +76,7 @@ public:
       if (!best_[i].from)
         absent.emplace(i);
       if (!best_[i].current)
-        draft.behind.emplace_back(i);
+        new_manifest.behind.emplace_back(i);
     }
     return absent;
   }
@@ -206,22 +208,22 @@ private:
     const auto oldest = services_.now()
                         - in_ms(std::chrono::days{deps_.rules.keep_daily + 1}
                                 + deps_.rules.interval);
-    std::string folders;
+    std::string directories;
     try {
       for (const auto id : backups::repository::find_clusters(deps_.target))
         if (const auto names
             = backups::repository{deps_.target, id, {}}.list_manifests();
             id != deps_.cluster && !names.empty()
             && backups::began_before(names.back(), oldest))
-          folders += " cluster-" + backups::cluster_text(id);
+          directories += " cluster-" + backups::cluster_text(id);
     } catch (const std::exception&) {
       return; // the credentials may cover only this cluster's directory
     }
     const auto advice
       = "expired backups of other clusters still hold deleted data. If those "
         "clusters no longer exist, delete these directories in "
-        + deps_.target->url() + ':' + folders;
-    if (folders.empty())
+        + deps_.target->url() + ':' + directories;
+    if (directories.empty())
       services_.status.problems.clear("backup_abandoned");
     else if (services_.status.problems.set("backup_abandoned",
                                            {.advice = advice}))
@@ -230,7 +232,7 @@ private:
 
   caf::result<backup_report> run_now(const back_up& request) {
     const auto store
-      = request.dir.empty() ? deps_.target : files::open_folder(request.dir);
+      = request.dir.empty() ? deps_.target : files::open_directory(request.dir);
     if (!store)
       return error_with(errc::conflict,
                         "this node has no backup destination: set --backup-to, "
@@ -350,14 +352,15 @@ private:
     if (!map || map->format.version == 0)
       throw std::runtime_error{"this node is still starting"};
     frozen_cluster frozen{self_->system(), services_.actors};
-    const auto freeze = [&](backups::manifest& draft) {
-      auto absent = freeze_with_leaders(frozen, draft);
+    const auto freeze = [&](backups::manifest& new_manifest) {
+      auto absent = freeze_with_leaders(frozen, new_manifest);
       // Read the cluster version and the signing keys after taking the
       // snapshots, so that both are at least as recent as the data.
-      draft.format = services_.settings.map.get()->format;
+      new_manifest.format = services_.settings.map.get()->format;
       auth::key_ring ring{read_whole_file(deps_.token_key)};
-      (void)ring.merge(draft.token_key); // ignores missing or foreign keys
-      draft.token_key = ring.encode();
+      (void)ring.merge(
+        new_manifest.token_key); // ignores missing or foreign keys
+      new_manifest.token_key = ring.encode();
       return absent;
     };
     const backups::source from{
@@ -390,12 +393,12 @@ private:
   /// passes. Leadership moves even in a healthy cluster, and only the snapshot
   /// shows whether each shard had a leader at that moment.
   std::set<shard_id> freeze_with_leaders(frozen_cluster& frozen,
-                                         backups::manifest& draft) {
+                                         backups::manifest& new_manifest) {
     const auto deadline = mono_now(self_) + in_ms(limits::backup_leader_wait);
     for (auto pause = limits::backup_leader_pause;; pause *= 2) {
-      auto absent = frozen.freeze(*services_.settings.map.get(), draft);
+      auto absent = frozen.freeze(*services_.settings.map.get(), new_manifest);
       const std::chrono::milliseconds left{deadline - mono_now(self_)};
-      if (draft.behind.empty() || left.count() <= 0)
+      if (new_manifest.behind.empty() || left.count() <= 0)
         return absent;
       throw_if_stopping();
       std::this_thread::sleep_for(std::min(pause, left));

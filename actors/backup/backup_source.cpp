@@ -85,7 +85,7 @@ private:
         copy.groups.push_back(
           {shard_id{i}, applied, statuses[i].term, statuses[i].serves});
     hold_during_backup(request.reader, copy);
-    copy.horizon_ms = load_high_water_mark(db_.node()).value_or(0);
+    copy.high_water_mark_ms = load_high_water_mark(db_.node()).value_or(0);
     co_return copy;
   }
 

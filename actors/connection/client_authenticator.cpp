@@ -154,9 +154,9 @@ bool client_authenticator::wants_events() const {
 }
 
 caf::message client_authenticator::make_token_check(const user_id& user) const {
-  return caf::make_message(
-    check_token{user, client_.token, wants_events(), client_.has_key,
-                client_.node().settings.second_factor()});
+  return caf::make_message(check_token{user, client_.token, wants_events(),
+                                       client_.has_key,
+                                       client_.node().settings.two_factor()});
 }
 
 /// Subscribes to the user's events, then calls `next`. This precedes the
@@ -187,8 +187,8 @@ void client_authenticator::check_hello(caf::message request) {
         // Verify the token again if the 2FA setting has changed meanwhile. Only
         // authenticated connections are notified of such a change.
         if (request.match_elements<check_token>()
-            && request.get_as<check_token>(0).second_factor
-                 != client_.node().settings.second_factor())
+            && request.get_as<check_token>(0).two_factor
+                 != client_.node().settings.two_factor())
           return check_first_token();
         if (reply == nullptr)
           return on_hello_check_failed(to_errc(why), text_of(why));
@@ -525,8 +525,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
   };
   const check_token check{.user = client_.user,
                           .token = claims.token,
-                          .second_factor
-                          = client_.node().settings.second_factor()};
+                          .two_factor = client_.node().settings.two_factor()};
   calls_.begin({}, {caf::make_message(check), ref, then});
 }
 

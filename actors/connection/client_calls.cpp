@@ -151,7 +151,7 @@ void client_calls::call_own_user(command_ref ref, const acting_user& by,
   const auto page_bytes = response_bytes_of(op);
   user_call call{by.user, client_.session, std::move(op)};
   call.provenance = client_.provenance;
-  call.hides_strangers = !by.may_find();
+  call.hides_unrelated_users = !by.may_find();
   if (page_bytes != 0)
     call.by = cancellation();
   begin(by.user.value(),

@@ -65,7 +65,7 @@ void client_context::charge_ip_prefix(std::size_t rejected_bytes) {
 std::uint32_t client_context::prepay(std::size_t units) {
   const auto wait = quota.use(now(), static_cast<std::uint32_t>(units));
   if (wait == 0)
-    node().metrics.units_paid.fetch_add(units, std::memory_order_relaxed);
+    node().metrics.units_charged.fetch_add(units, std::memory_order_relaxed);
   return wait;
 }
 
@@ -74,7 +74,7 @@ std::uint32_t client_context::charge(std::size_t units) {
     return 0;
   const auto time = now();
   quota.owe(time, static_cast<std::uint32_t>(units));
-  node().metrics.units_paid.fetch_add(units, std::memory_order_relaxed);
+  node().metrics.units_charged.fetch_add(units, std::memory_order_relaxed);
   return quota.use(time, 0);
 }
 

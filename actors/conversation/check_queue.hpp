@@ -76,7 +76,7 @@ private:
     if constexpr (std::is_same_v<Command, append_message>) {
       if (is_rejected) {
         command.buttons.reset();
-        command.card.reset();
+        command.preview.reset();
         skip_message(command);
       }
     }

@@ -128,7 +128,8 @@ private:
     else if (cached && !cached->is_complete())
       cached->add_loaded(found.members);
     if (cached && cached->is_complete())
-      context_.unpaid_units = reading{.members = found.members.size()}.units();
+      context_.uncharged_units
+        = reading{.members = found.members.size()}.units();
     context_.phase = load_phase::loaded;
     auto waiting = std::exchange(queued_, {});
     for (std::size_t i = 0; i < waiting.size(); ++i)
@@ -173,7 +174,7 @@ private:
         && (!context_.cached || !lets_in(call))) {
       // A non-member may have caused the conversation to be loaded from disk.
       // Discard that rate-limit cost, or the next caller would be charged.
-      context_.unpaid_units = 0;
+      context_.uncharged_units = 0;
       return context_.reject(promise, errc::conv_not_found);
     }
     if (const auto missing = context_.cached
@@ -276,7 +277,7 @@ private:
         // The rate-limit cost grows with the member count. It is capped,
         // because a throttled background job cleans up larger groups.
         const auto units = std::min<std::size_t>(
-          context_.cached->row().member_count, limits::people_list_max);
+          context_.cached->row().member_count, limits::user_list_max);
         context_.finish(promise, frame::with_units(frame::done{}, units));
         context_.abandon_state();
       });

@@ -18,12 +18,12 @@ namespace caucus {
 /// For a large group, it holds only the members loaded on demand.
 class conversation_cache {
 public:
-  using people = std::shared_ptr<const std::vector<user_id>>;
+  using shared_users = std::shared_ptr<const std::vector<user_id>>;
 
   /// The recipients of an event. The fields match those of the `fan_out` actor
   /// message.
   struct receivers {
-    people users = std::make_shared<const std::vector<user_id>>();
+    shared_users users = std::make_shared<const std::vector<user_id>>();
     std::optional<group_audience> group{};
     bool joins = false;
   };
@@ -32,7 +32,7 @@ public:
                      const std::vector<member_row>& members)
     : row_(std::move(row)), floor_(row_.last_id) {
     add_loaded(members);
-    list_people();
+    list_users();
   }
 
   /// Some fields may be stale: an ordinary message updates only the cached
@@ -63,7 +63,9 @@ public:
   /// Returns all members. Large groups are only partly cached, so the result is
   /// valid only while `is_complete`, and immediately after the update that
   /// makes a group large.
-  [[nodiscard]] const people& everyone() const noexcept { return everyone_; }
+  [[nodiscard]] const shared_users& everyone() const noexcept {
+    return everyone_;
+  }
 
   /// The members who may read the message or other conversation entry at `seq`.
   [[nodiscard]] receivers readers_of(message_seq seq) const {
@@ -147,7 +149,7 @@ public:
     for (const auto& user : changes.removed)
       members_.erase(user);
     if (!newcomers.empty() || (is_complete() && !changes.removed.empty()))
-      list_people();
+      list_users();
     return newcomers;
   }
 
@@ -171,7 +173,7 @@ private:
     rows.insert(i, std::move(row));
   }
 
-  people select_members(message_seq seq, bool can_read) const {
+  shared_users select_members(message_seq seq, bool can_read) const {
     std::vector<user_id> names;
     for (const auto& [user, member] : members_)
       if ((seq >= member.first_seq) == can_read)
@@ -179,7 +181,7 @@ private:
     return std::make_shared<const std::vector<user_id>>(std::move(names));
   }
 
-  void list_people() {
+  void list_users() {
     std::vector<user_id> names;
     names.reserve(members_.size());
     for (const auto& [user, member] : members_) {
@@ -191,7 +193,7 @@ private:
 
   conversation_row row_;
   std::map<user_id, member_row> members_;
-  people everyone_;
+  shared_users everyone_;
   message_id floor_;
   message_seq shared_from_; // all members can read entries from this seq on
 };

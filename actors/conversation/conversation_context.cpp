@@ -10,7 +10,7 @@ namespace caucus {
 
 void conversation_context::finish(const reply_promise& promise,
                                   frame::reply reply) {
-  reply.units += std::exchange(unpaid_units, 0);
+  reply.units += std::exchange(uncharged_units, 0);
   promise->take().deliver(std::move(reply));
 }
 
@@ -136,7 +136,7 @@ void conversation_context::send_frame(const audience& receivers,
 
 frame::conv_added_event conversation_context::added_event() const {
   if (cached->is_direct())
-    return {cached->row(), people_in(conv)};
+    return {cached->row(), participants_of(conv)};
   return {cached->row(),
           cached->is_small() ? *cached->everyone() : std::vector<user_id>{}};
 }

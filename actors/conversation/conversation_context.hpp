@@ -117,7 +117,7 @@ public:
   std::uint64_t handled = 0; // calls received so far; see `retire`
   // The rate-limit cost of loading the conversation, charged to the next
   // successful request.
-  std::uint32_t unpaid_units = 0;
+  std::uint32_t uncharged_units = 0;
   /// Called by `abandon_state`, before the actor stops, to reject the requests
   /// that were never proposed to Raft. Those have certainly had no effect.
   std::function<void()> before_abandon;

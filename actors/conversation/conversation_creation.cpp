@@ -34,9 +34,9 @@ void conversation_creation::on(const conv_call& call,
     .is_public = request.is_public,
     .policy = request.policy,
     .topic = request.topic};
-  if (direct && members != people_in(context_.conv))
+  if (direct && members != participants_of(context_.conv))
     return context_.reject(promise, errc::bad_request);
-  if (members.size() > limits::people_list_max)
+  if (members.size() > limits::user_list_max)
     return context_.reject(promise, errc::too_many_members);
   if (context_.cached && (named || context_.cached->member(creator) != nullptr))
     return finish_create(command, false, promise);
@@ -54,11 +54,11 @@ void conversation_creation::on(const conv_call& call,
 /// the first user counts as its creator, and is its only member until the first
 /// message.
 user_id conversation_creation::creator_of(const conv_call& call) const {
-  const auto people = people_in(context_.conv);
+  const auto participants = participants_of(context_.conv);
   const bool is_for_others
-    = call.privileged && !people.empty()
+    = call.privileged && !participants.empty()
       && peer_in(context_.conv, call.user).value().empty();
-  return is_for_others ? people.front() : call.user;
+  return is_for_others ? participants.front() : call.user;
 }
 
 /// Caches a newly created conversation. If the conversation already existed,

@@ -24,7 +24,7 @@ command make_command(const conv_call& call, const frame::msg_send& request) {
                         .is_thread_only = request.is_thread_only,
                         .mentions_all = request.mentions_all,
                         .buttons = request.buttons,
-                        .card = request.card,
+                        .preview = request.preview,
                         .reply_to_id = request.reply_to_id,
                         .is_in_thread = request.is_in_thread};
 }
@@ -94,14 +94,14 @@ command make_command(const conv_call& call, const frame::msg_act& request) {
 }
 
 command make_command(const conv_call& call, const frame::conv_add& request) {
-  return add_people{.conv = call.conv,
-                    .from = call.user,
-                    .users = sorted_unique(request.members),
-                    .privileged = call.privileged};
+  return add_group_members{.conv = call.conv,
+                           .from = call.user,
+                           .users = sorted_unique(request.members),
+                           .privileged = call.privileged};
 }
 
 void note_rights(command& made, const conv_call& call, right_set held) {
-  if (auto* adds = get_if<add_people>(&made))
+  if (auto* adds = get_if<add_group_members>(&made))
     adds->rights = call.rights;
   const auto allowed
     = held.has(right::mention_all) ? text_mentions::all : text_mentions::users;
@@ -115,26 +115,26 @@ void note_rights(command& made, const conv_call& call, right_set held) {
 }
 
 command make_command(const conv_call& call, const frame::conv_remove& request) {
-  return remove_people{.conv = call.conv,
-                       .from = call.user,
-                       .users = sorted_unique(request.members),
-                       .privileged = call.privileged};
+  return remove_group_members{.conv = call.conv,
+                              .from = call.user,
+                              .users = sorted_unique(request.members),
+                              .privileged = call.privileged};
 }
 
 command make_command(const conv_call& call, const frame::conv_join& request) {
-  return add_people{.conv = call.conv,
-                    .from = call.user,
-                    .users = {call.user},
-                    .privileged = call.privileged,
-                    .is_automatic = request.is_automatic};
+  return add_group_members{.conv = call.conv,
+                           .from = call.user,
+                           .users = {call.user},
+                           .privileged = call.privileged,
+                           .is_automatic = request.is_automatic};
 }
 
 command make_command(const conv_call& call,
                      const frame::invite_accept& request) {
-  return add_people{.conv = call.conv,
-                    .from = call.user,
-                    .users = {call.user},
-                    .invite = request.code};
+  return add_group_members{.conv = call.conv,
+                           .from = call.user,
+                           .users = {call.user},
+                           .invite = request.code};
 }
 
 command make_command(const conv_call& call, const frame::conv_leave&) {

@@ -24,7 +24,7 @@ bool number_next(import_messages& command, message_id id) {
 }
 
 membership_row membership_of(const conversation_row& group,
-                             const add_people& command) {
+                             const add_group_members& command) {
   return joined_membership(
     group, snowflake::display_time(command.id, command.ts), adder_of(command));
 }
@@ -39,28 +39,28 @@ void entry_pipeline::add_entry(
     return context_.reject_for_overload(promise);
   context_.start_deadline(promise);
   find_users newcomers;
-  if (const auto* people = get_if<add_people>(&command)) {
-    newcomers = {people->users, adder_of(*people)};
+  if (const auto* addition = get_if<add_group_members>(&command)) {
+    newcomers = {addition->users, adder_of(*addition)};
     std::erase_if(newcomers.users, [this](const user_id& user) {
       return context_.cached->member(user) != nullptr;
     });
   }
-  auto made = std::make_shared<draft>(std::move(command), promise, caller,
-                                      mono_now(context_.self));
+  auto made = std::make_shared<pending_entry>(std::move(command), promise,
+                                              caller, mono_now(context_.self));
   made->check_reason = std::move(check_reason);
   made->arrived_ms = arrived_ms;
   if (context_.cached->row().member_count >= limits::author_profile_members_min)
     made->author = author;
-  const auto queue_draft = [this, made] {
-    drafts_.push_back(made);
-    propose_drafts();
+  const auto queue_entry = [this, made] {
+    pending_entries_.push_back(made);
+    propose_pending_entries();
   };
   if (const auto* imported = get_if<import_messages>(&made->command))
-    reserve_unknown_names(authors_of(*imported), promise, queue_draft);
+    reserve_unknown_names(authors_of(*imported), promise, queue_entry);
   else if (newcomers.users.empty())
-    queue_draft(); // called directly, to avoid allocating a std::function
+    queue_entry(); // called directly, to avoid allocating a std::function
   else
-    context_.check_users(std::move(newcomers), caller, promise, queue_draft);
+    context_.check_users(std::move(newcomers), caller, promise, queue_entry);
 }
 
 void entry_pipeline::reject_unless_stored(const conv_call& call,
@@ -78,17 +78,17 @@ void entry_pipeline::reject_unless_stored(const conv_call& call,
   retry.from = sent.from;
   retry.cid = sent.cid;
   retry.checked = check_mark{storage::content_hash(sent), true};
-  auto made = std::make_shared<draft>(std::move(retry), promise, call.user,
-                                      mono_now(context_.self));
+  auto made = std::make_shared<pending_entry>(
+    std::move(retry), promise, call.user, mono_now(context_.self));
   made->missing_rights = missing;
   if (!policy_of(context_.cached->row()).check.empty())
     made->check_reason.emplace(); // moderation may have replaced the body
-  drafts_.push_back(std::move(made));
-  propose_drafts();
+  pending_entries_.push_back(std::move(made));
+  propose_pending_entries();
 }
 
-void entry_pipeline::propose_drafts() {
-  while (!drafts_.empty()) {
+void entry_pipeline::propose_pending_entries() {
+  while (!pending_entries_.empty()) {
     const auto now = mono_now(context_.self);
     if (const auto wait = context_.pacer.wait_ms(now); wait > 0)
       return propose_later(std::chrono::milliseconds{wait});
@@ -100,18 +100,19 @@ void entry_pipeline::propose_drafts() {
     check_invariant(*id > context_.cached->floor(),
                     "message ids must increase within a conversation");
     context_.cached->issued(*id);
-    auto* imported = get_if<import_messages>(&drafts_.front()->command);
+    auto* imported
+      = get_if<import_messages>(&pending_entries_.front()->command);
     if (imported != nullptr && !number_next(*imported, *id))
       continue; // each imported message needs its own id
-    const auto next = std::move(drafts_.front());
-    drafts_.pop_front();
+    const auto next = std::move(pending_entries_.front());
+    pending_entries_.pop_front();
     context_.pacer.count_entry(now);
     propose(next, *id);
   }
 }
 
 void entry_pipeline::reject_pending_entries(errc why) {
-  for (const auto& waiting : std::exchange(drafts_, {}))
+  for (const auto& waiting : std::exchange(pending_entries_, {}))
     context_.reject(waiting->promise, why);
 }
 
@@ -132,13 +133,14 @@ void entry_pipeline::respond_to_stream(const stream_outcome& outcome,
 /// entry.
 bool entry_pipeline::admit_entry(const user_id& caller) const {
   const auto wait
-    = context_.pacer.wait_ms(mono_now(context_.self), drafts_.size());
+    = context_.pacer.wait_ms(mono_now(context_.self), pending_entries_.size());
   if (wait == 0)
     return true;
   const auto is_own = [&](const auto& one) { return one->caller == caller; };
-  const bool is_rejected = wait > in_ms(limits::pacing_wait_max)
-                           || (wait > in_ms(limits::pacing_wait_busy_max)
-                               && std::ranges::any_of(drafts_, is_own));
+  const bool is_rejected
+    = wait > in_ms(limits::pacing_wait_max)
+      || (wait > in_ms(limits::pacing_wait_busy_max)
+          && std::ranges::any_of(pending_entries_, is_own));
   context_.services->metrics.frames.sends_delayed += is_rejected ? 0 : 1;
   return !is_rejected;
 }
@@ -179,13 +181,13 @@ void entry_pipeline::propose_later(std::chrono::milliseconds wait) {
   // the allowed rate has dropped since they were admitted.
   const auto oldest
     = mono_now(context_.self) - in_ms(limits::pacing_wait_max - wait);
-  for (; !drafts_.empty() && drafts_.front()->since < oldest;
-       drafts_.pop_front())
-    context_.reject_for_overload(drafts_.front()->promise);
+  for (; !pending_entries_.empty() && pending_entries_.front()->since < oldest;
+       pending_entries_.pop_front())
+    context_.reject_for_overload(pending_entries_.front()->promise);
   if (!std::exchange(is_paused_, true))
     context_.self->run_delayed(std::max(wait, limits::pacing_step), [this] {
       is_paused_ = false;
-      propose_drafts();
+      propose_pending_entries();
     });
 }
 
@@ -193,8 +195,9 @@ void entry_pipeline::lease_more_ids() {
   if (std::exchange(leasing_, true))
     return;
   context_.self
-    ->request(context_.services->actors.sequencer, caf::infinite,
-              lease_ids{ids_.want(drafts_.size()), context_.cached->floor()})
+    ->request(
+      context_.services->actors.sequencer, caf::infinite,
+      lease_ids{ids_.want(pending_entries_.size()), context_.cached->floor()})
     .then(
       [this](const id_lease& got) {
         leasing_ = false;
@@ -202,7 +205,7 @@ void entry_pipeline::lease_more_ids() {
           return reject_pending_entries(
             errc::internal); // retrying would loop forever
         ids_.add(got, mono_now(context_.self));
-        propose_drafts();
+        propose_pending_entries();
       },
       [this](const caf::error& why) {
         leasing_ = false;
@@ -210,17 +213,17 @@ void entry_pipeline::lease_more_ids() {
       });
 }
 
-void entry_pipeline::propose(const std::shared_ptr<draft>& made,
+void entry_pipeline::propose(const std::shared_ptr<pending_entry>& made,
                              message_id id) {
   stamp_command(made->command, id, context_.services->now());
   context_.commit(made->command, [this, made](const apply_result& result) {
-    finish_draft(*made, result);
+    finish_pending_entry(*made, result);
   });
 }
 
 /// `entry` is the new conv_entry, or for a retry the duplicate_result that
 /// identifies the original entry.
-frame::reply entry_pipeline::reply_of(const draft& made,
+frame::reply entry_pipeline::reply_of(const pending_entry& made,
                                       const auto& entry) const {
   bool superseded = false;
   if constexpr (requires { entry.superseded; })
@@ -247,8 +250,8 @@ frame::reply entry_pipeline::reply_of(const draft& made,
 }
 
 /// Handles the commit result: responds to the caller and notifies the members.
-void entry_pipeline::finish_draft(const draft& made,
-                                  const apply_result& result) {
+void entry_pipeline::finish_pending_entry(const pending_entry& made,
+                                          const apply_result& result) {
   if (result.error == errc::refused && !made.missing_rights.empty())
     return context_.reject(made.promise, errc::forbidden,
                            describe_missing(made.missing_rights));
@@ -275,7 +278,7 @@ void entry_pipeline::finish_draft(const draft& made,
       result.units));
 }
 
-void entry_pipeline::finish_entry(const draft& made,
+void entry_pipeline::finish_entry(const pending_entry& made,
                                   const entry_result& written,
                                   std::uint32_t units) {
   const auto& [entry, changes] = written;
@@ -299,9 +302,9 @@ void entry_pipeline::finish_entry(const draft& made,
   // The rate-limit cost of push notifications is capped, because pushes to
   // larger groups are throttled in the background.
   auto reply = frame::with_units(
-    reply_of(made, entry), std::min<std::size_t>(units, limits::people_list_max)
+    reply_of(made, entry), std::min<std::size_t>(units, limits::user_list_max)
                              + fan_out_units(row.member_count));
-  if (const auto* adds = get_if<add_people>(&made.command))
+  if (const auto* adds = get_if<add_group_members>(&made.command))
     respond_to_change(made, newcomers, membership_of(row, *adds),
                       std::move(reply));
   else if (!changes.removed.empty())
@@ -324,14 +327,15 @@ void entry_pipeline::finish_entry(const draft& made,
 
 /// Completes a join to a large group. Only the new members are notified, and
 /// they are not cached until they send a request.
-void entry_pipeline::finish_joins(const draft& made,
+void entry_pipeline::finish_joins(const pending_entry& made,
                                   const written_rows& changes) {
   context_.cached->update(written_rows{changes.row});
   std::vector<user_id> newcomers;
   for (const auto& member : changes.members)
     newcomers.push_back(member.user);
   respond_to_change(
-    made, newcomers, membership_of(*changes.row, get<add_people>(made.command)),
+    made, newcomers,
+    membership_of(*changes.row, get<add_group_members>(made.command)),
     frame::entry_made{
       .conv = context_.conv, .seq = {}, .id = {}, .has_joins = true});
   welcome(std::move(newcomers));
@@ -339,7 +343,7 @@ void entry_pipeline::finish_joins(const draft& made,
 
 /// If the caller is the user who joined or left, updates the caller's
 /// conversation list before responding.
-void entry_pipeline::respond_to_change(const draft& made,
+void entry_pipeline::respond_to_change(const pending_entry& made,
                                        const std::vector<user_id>& users,
                                        membership_row membership,
                                        frame::reply reply) {
@@ -352,7 +356,7 @@ void entry_pipeline::respond_to_change(const draft& made,
 
 /// After an import, members receive only the latest seq, not each message.
 /// Clients fetch the history that they need.
-void entry_pipeline::finish_import(const draft& made,
+void entry_pipeline::finish_import(const pending_entry& made,
                                    const import_result& imported) {
   context_.services->metrics.frames.messages_stored += imported.added;
   context_.finish(made.promise,

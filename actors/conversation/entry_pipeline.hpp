@@ -15,7 +15,7 @@ public:
     : context_(context), members_(members) {}
 
   /// Queues a conversation entry for commit. Fails with errc::rate_limited if
-  /// delivery to the members lags too far behind. See `draft` for the
+  /// delivery to the members lags too far behind. See `pending_entry` for the
   /// parameters.
   void add_entry(caucus::command command, const user_id& caller,
                  const reply_promise& promise, unix_ms arrived_ms,
@@ -31,7 +31,7 @@ public:
   /// Assigns ids to queued conversation entries and proposes them to Raft.
   /// Keeps their arrival order, even when an entry has to wait for more ids to
   /// be leased.
-  void propose_drafts();
+  void propose_pending_entries();
   void reject_pending_entries(errc why);
   /// Responds to `msg.append` or `msg.close` with the streamed message's state.
   void respond_to_stream(const stream_outcome& outcome, std::size_t units,
@@ -40,7 +40,7 @@ public:
 private:
   /// A conversation entry, such as a message, that is not committed yet. It
   /// gets its id and timestamp when it is proposed to Raft.
-  struct draft {
+  struct pending_entry {
     caucus::command command{};
     reply_promise promise{};
     user_id caller{};
@@ -64,16 +64,18 @@ private:
                         std::function<void()> then);
   void propose_later(std::chrono::milliseconds wait);
   void lease_more_ids();
-  void propose(const std::shared_ptr<draft>& made, message_id id);
-  [[nodiscard]] frame::reply reply_of(const draft& made,
+  void propose(const std::shared_ptr<pending_entry>& made, message_id id);
+  [[nodiscard]] frame::reply reply_of(const pending_entry& made,
                                       const auto& entry) const;
-  void finish_draft(const draft& made, const apply_result& result);
-  void finish_entry(const draft& made, const entry_result& written,
+  void finish_pending_entry(const pending_entry& made,
+                            const apply_result& result);
+  void finish_entry(const pending_entry& made, const entry_result& written,
                     std::uint32_t units);
-  void finish_joins(const draft& made, const written_rows& changes);
-  void respond_to_change(const draft& made, const std::vector<user_id>& users,
+  void finish_joins(const pending_entry& made, const written_rows& changes);
+  void respond_to_change(const pending_entry& made,
+                         const std::vector<user_id>& users,
                          membership_row membership, frame::reply reply);
-  void finish_import(const draft& made, const import_result& imported);
+  void finish_import(const pending_entry& made, const import_result& imported);
   void send_edit_or_click(conv_entry entry);
   void send_removal(const entry_result& written, message_seq earlier_removal);
   void welcome(std::vector<user_id> newcomers);
@@ -82,9 +84,9 @@ private:
   member_state& members_;
   id_pool ids_;
   /// Conversation entries that are waiting for an id, in arrival order.
-  std::deque<std::shared_ptr<draft>> drafts_;
+  std::deque<std::shared_ptr<pending_entry>> pending_entries_;
   bool leasing_ = false;
-  bool is_paused_ = false; // a pacing timer will resume `drafts_`
+  bool is_paused_ = false; // a pacing timer will resume `pending_entries_`
 };
 
 } // namespace caucus

@@ -26,7 +26,7 @@ void stream_appends::propose_appends() {
     is_paused_ = false;
     // Propose queued conversation entries before appends. Otherwise a fast
     // streamed message could starve the `msg.close` that should stop it.
-    entries_.propose_drafts();
+    entries_.propose_pending_entries();
     commit_appends();
   });
 }

@@ -46,9 +46,9 @@ read_list make_upload_query(const file_id& id, const user_id& user) {
 } // namespace
 
 local_parts::local_parts(transfers_actor::pointer self, services_ptr services,
-                         std::filesystem::path folder)
-  : self_(self), services_(std::move(services)), folder_(std::move(folder)),
-    writers_(self, limits::part_writers_max),
+                         std::filesystem::path directory)
+  : self_(self), services_(std::move(services)),
+    directory_(std::move(directory)), writers_(self, limits::part_writers_max),
     putters_(self, limits::store_puts_max),
     finish_turns_(limits::store_puts_max, limits::transfer_jobs_max) {}
 
@@ -106,9 +106,10 @@ local_parts::part_ptr local_parts::create(const part_call& call) {
   const auto name
     = std::to_string(services_->now()) + '-' + std::to_string(++parts_created_);
   arm_check();
-  auto upload = std::make_shared<part>(part{
-    call.id, call.user, call.size,
-    std::make_shared<part_file>(folder_ / name, call.size), mono_now(self_)});
+  auto upload = std::make_shared<part>(
+    part{call.id, call.user, call.size,
+         std::make_shared<part_file>(directory_ / name, call.size),
+         mono_now(self_)});
   set_checked_at(*upload, upload->used_at);
   return parts_[call.id] = upload;
 }

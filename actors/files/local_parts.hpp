@@ -19,7 +19,7 @@ public:
   using on_response = net::file_service::on_response;
 
   local_parts(transfers_actor::pointer self, services_ptr services,
-              std::filesystem::path folder);
+              std::filesystem::path directory);
 
   /// Implements `net::file_service::call_part` for uploads on this node.
   void run(const part_call& call, const on_response& done);
@@ -54,7 +54,7 @@ private:
 
   transfers_actor::pointer self_;
   services_ptr services_;
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::map<file_id, part_ptr> parts_;
   std::uint64_t parts_created_ = 0;
   std::multiset<mono_ms> checks_; // `checked_at` of each partial upload

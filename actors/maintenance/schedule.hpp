@@ -47,7 +47,7 @@ public:
   /// Returns the maintenance step to run now, if any. Call `charge` for it, and
   /// later `finish`.
   [[nodiscard]] std::optional<turn> begin_turn(mono_ms now) {
-    if (now < paid_at_us_ / 1000)
+    if (now < next_turn_at_us_ / 1000)
       return std::nullopt;
     std::optional<turn> next;
     for (std::size_t i = 0; i < tasks_.size(); ++i)
@@ -71,7 +71,7 @@ public:
     const auto time_us = static_cast<std::int64_t>(
       cost.rows * 1'000'000 / limits::maintenance_rows_per_second
       + cost.commands * 1'000'000 / limits::maintenance_commands_per_second);
-    paid_at_us_ = std::max(paid_at_us_, now * 1000) + time_us;
+    next_turn_at_us_ = std::max(next_turn_at_us_, now * 1000) + time_us;
     auto& used_us = tasks_[current_.task].used_us;
     used_floor_us_ = std::max(used_floor_us_, used_us);
     used_us = used_floor_us_ + time_us;
@@ -98,7 +98,7 @@ public:
     mono_ms due = INT64_MAX;
     for (const auto& task : tasks_)
       due = std::min(due, task.first_due.first);
-    return std::max(due, paid_at_us_ / 1000);
+    return std::max(due, next_turn_at_us_ / 1000);
   }
 
   /// Returns the rows that the task has processed in this shard since it was
@@ -142,7 +142,7 @@ private:
   turn current_;
   // The time at which the time budget will have recovered from all steps run so
   // far.
-  std::int64_t paid_at_us_ = 0;
+  std::int64_t next_turn_at_us_ = 0;
   std::int64_t used_floor_us_ = 0; // stops idle tasks from accruing credit
 };
 

@@ -66,7 +66,7 @@ struct user_call {
   cancel_token by{};
   key_list provenance{}; // the API keys that granted the caller's access
   /// The response must not reveal whether another user exists.
-  bool hides_strangers = false;
+  bool hides_unrelated_users = false;
 };
 
 /// Notifies the user's shard that a client connection on `node` has opened
@@ -105,10 +105,10 @@ struct check_token {
   // subscriptions.
   bool is_key = false;
   // The server's 2FA setting, as seen by the sending node.
-  second_factor_rule second_factor{};
+  two_factor_rule two_factor{};
 
   static constexpr std::tuple added_fields{
-    added_field{&check_token::second_factor, 3}};
+    added_field{&check_token::two_factor, 3}};
 };
 
 /// Some of the user's tokens were revoked. A connection is closed if `rule`
@@ -415,7 +415,7 @@ struct login_account {
 };
 
 /// Logs in a user whom the SSO provider has authenticated.
-struct sign_on_account {
+struct sso_account {
   std::string issuer{};
   std::string subject{};
   // Details for a new account. Used only if the user has no account yet.
@@ -461,16 +461,16 @@ struct change_password {
   net::caller from{};
 };
 
-struct read_second_factor {
+struct read_two_factor {
   std::string token;
 };
 
-struct change_second_factor {
-  net::second_factor_change request;
+struct change_two_factor {
+  net::two_factor_change request;
 };
 
 /// Disables a user's 2FA at an operator's request.
-struct remove_users_second_factor {
+struct remove_users_two_factor {
   user_id user;
 };
 

@@ -217,10 +217,10 @@ struct join_response {
   cluster_map map;
   /// The new node's message ids start at this time, even if its clock is
   /// behind. Clients rely on new ids exceeding all ids in a restored backup.
-  unix_ms horizon_ms = 0;
+  unix_ms high_water_mark_ms = 0;
 
   static constexpr std::tuple added_fields{
-    added_field{&join_response::horizon_ms, 4}};
+    added_field{&join_response::high_water_mark_ms, 4}};
 };
 
 /// Asks the link manager for one link_report per peer.
@@ -433,7 +433,7 @@ struct freeze_store {
 /// Describes the snapshot taken by `freeze_store`.
 struct store_copy {
   std::vector<cluster::raft_group_copy> groups{};
-  unix_ms horizon_ms = 0; // high-water mark for message ids
+  unix_ms high_water_mark_ms = 0; // high-water mark for message ids
 };
 
 struct read_frozen {

@@ -123,10 +123,10 @@ struct read_users {
   bool only_ids = false;
   user_id adder{};
   conv_kind kind = conv_kind::group;
-  bool with_second_factor = false; // fills `user_row::has_second_factor`
+  bool with_two_factor = false; // fills `user_row::has_two_factor`
 
   static constexpr std::tuple added_fields{
-    added_field{&read_users::with_second_factor, 4}};
+    added_field{&read_users::with_two_factor, 4}};
 };
 
 /// Returns the user's credentials, or errc::user_not_found.
@@ -155,7 +155,7 @@ struct read_members {
   std::vector<user_id> among{}; // optional filter, sorted
 
   [[nodiscard]] static std::size_t limit() noexcept {
-    return limits::people_list_max;
+    return limits::user_list_max;
   }
 };
 

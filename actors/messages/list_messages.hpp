@@ -22,10 +22,10 @@ struct all_users_query {
   static constexpr unsigned wire_id = 0;
   using page = frame::user_page;
 
-  bool with_second_factor = false; // fills `user_row::has_second_factor`
+  bool with_two_factor = false; // fills `user_row::has_two_factor`
 
   static constexpr std::tuple added_fields{
-    added_field{&all_users_query::with_second_factor, 4}};
+    added_field{&all_users_query::with_two_factor, 4}};
 };
 
 /// Users whose id or name matches, including disabled and service accounts.
@@ -34,14 +34,14 @@ struct matching_users_query {
   using page = frame::user_page;
 
   std::string text{};
-  bool with_second_factor = false; // fills `user_row::has_second_factor`
+  bool with_two_factor = false; // fills `user_row::has_two_factor`
 
   static constexpr std::tuple added_fields{
-    added_field{&matching_users_query::with_second_factor, 4}};
+    added_field{&matching_users_query::with_two_factor, 4}};
 };
 
 /// Directory search: human users whose id or name matches.
-struct people_query {
+struct user_search_query {
   static constexpr unsigned wire_id = 2;
   using page = frame::search_page;
 
@@ -183,10 +183,10 @@ struct charged_files_query {
 };
 
 using list_query = large_variant<
-  type_list<all_users_query, matching_users_query, people_query, profiles_query,
-            groups_query, invites_query, reports_query, files_query,
-            charged_files_query, messages_query, hooks_query, mentions_query,
-            threads_query, bans_query, votes_query>>;
+  type_list<all_users_query, matching_users_query, user_search_query,
+            profiles_query, groups_query, invites_query, reports_query,
+            files_query, charged_files_query, messages_query, hooks_query,
+            mentions_query, threads_query, bans_query, votes_query>>;
 
 // -- reading one page of a list -----------------------------------------------
 

@@ -49,10 +49,10 @@ public:
   }
 
 private:
-  using people = std::shared_ptr<const std::vector<user_id>>;
+  using shared_users = std::shared_ptr<const std::vector<user_id>>;
 
   struct audience {
-    people users; // sorted; excludes `hidden`
+    shared_users users; // sorted; excludes `hidden`
     std::vector<conv_id> groups;
     std::vector<user_id> hidden; // users excluded because of a block
   };
@@ -358,8 +358,8 @@ private:
 
   /// Sorts and deduplicates `found`, removes this user and `hidden`, and
   /// truncates the result to `limits::presence_peers_max`.
-  [[nodiscard]] people others(std::vector<user_id> found,
-                              const std::vector<user_id>& hidden) const {
+  [[nodiscard]] shared_users others(std::vector<user_id> found,
+                                    const std::vector<user_id>& hidden) const {
     found = sorted_unique(std::move(found));
     std::erase_if(found, [&](const user_id& user) {
       return user == user_ || std::ranges::binary_search(hidden, user);
@@ -375,7 +375,7 @@ private:
   shard_actor shard_;
   frame_origin origin_;
   presence_logic logic_;
-  people me_;
+  shared_users me_;
   std::unique_ptr<delivery> new_profile_; // not announced yet
   caf::disposable away_timer_;
   caf::disposable reconnect_timer_;

@@ -54,12 +54,12 @@ private:
              != 0)
       co_return error_with(errc::rate_limited, "too many link previews");
     fetching_.insert(request.user);
-    auto fetched = AWAIT_RESULT(fetch_card(request.url));
+    auto fetched = AWAIT_RESULT(fetch_link_preview(request.url));
     fetching_.erase(fetching_.find(request.user));
     co_return fetched ? std::move(*fetched) : fetched_link{};
   }
 
-  task<fetched_link> fetch_card(std::string url) {
+  task<fetched_link> fetch_link_preview(std::string url) {
     const auto deadline = mono_now(self_) + in_ms(limits::link_fetch_time);
     const auto page = AWAIT(follow(outbound::resolve_link(url), "text/html",
                                    limits::link_page_bytes_max, deadline));
@@ -69,8 +69,8 @@ private:
                                                   page.response.content_type);
     if (summary.title.empty())
       co_return fetched_link{};
-    fetched_link result{
-      link_card{url, page.address.host, summary.title, summary.description}};
+    fetched_link result{link_preview_data{url, page.address.host, summary.title,
+                                          summary.description}};
     if (summary.picture_url.empty())
       co_return result;
     auto picture = AWAIT_RESULT(

@@ -74,7 +74,7 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
     if (!row
         || (row->removal && query.only_ids && query.kind == conv_kind::group))
       continue;
-    if (query.with_second_factor)
+    if (query.with_two_factor)
       if (const auto credentials = store.credentials(user))
         credentials->fill_login_fields(*row);
     // The limit on conversations per user does not apply to the recipient of a
@@ -190,10 +190,10 @@ caf::result<frame::reply> validate_token(storage::state_store& store,
     return reject_removed_user(*user.removal);
   if (!row->tokens.allows(request.token))
     return reject_ended_token(user, request.token);
-  if (!row->second_factor
-      && storage::needs_second_factor(request.second_factor, user, *row))
+  if (!row->two_factor
+      && storage::needs_two_factor(request.two_factor, user, *row))
     return caf::make_error(errc::bad_token,
-                           std::string{storage::token_lacks_second_factor});
+                           std::string{storage::token_lacks_two_factor});
   user.data.clear(); // custom data is not shown to the user
   return make_token_reply(store, request, std::move(user));
 }

@@ -23,7 +23,7 @@
 namespace caucus {
 
 frame::conv_added_event added_event(const conv_snapshot& conv) {
-  frame::conv_added_event event{*conv.row, people_in(conv.row->conv)};
+  frame::conv_added_event event{*conv.row, participants_of(conv.row->conv)};
   if (event.members.empty()) // a group
     for (const auto& member : conv.members)
       event.members.push_back(member.user);
@@ -140,9 +140,8 @@ std::vector<user_id> load_members(storage::state_store& store,
           found.insert(user);
       continue;
     }
-    members
-      += std::min<std::size_t>(row->member_count, limits::people_list_max);
-    for (auto& one : store.members(conv, "", limits::people_list_max))
+    members += std::min<std::size_t>(row->member_count, limits::user_list_max);
+    for (auto& one : store.members(conv, "", limits::user_list_max))
       if (found.size() < query.limit()
           && (among.empty() || std::ranges::binary_search(among, one.user)))
         found.insert(std::move(one.user));

@@ -23,17 +23,18 @@ public:
       stats_(std::move(stats)) {}
 
   high_water_mark_writer_actor::behavior_type make_behavior() {
-    return {[this](std::int64_t horizon_ms) -> caf::result<std::int64_t> {
-      const disk_batch pending{*stats_, self_};
-      const auto status = store_->put(fact_sequencer_high_water_mark,
-                                      std::to_string(horizon_ms));
-      if (status)
-        return horizon_ms;
-      fatal_("msg=horizon_write_failed error=\"" + status.error().message
-               + "\"",
-             status.error().damaged);
-      return caf::make_error(errc::internal);
-    }};
+    return {
+      [this](std::int64_t high_water_mark_ms) -> caf::result<std::int64_t> {
+        const disk_batch pending{*stats_, self_};
+        const auto status = store_->put(fact_sequencer_high_water_mark,
+                                        std::to_string(high_water_mark_ms));
+        if (status)
+          return high_water_mark_ms;
+        fatal_("msg=horizon_write_failed error=\"" + status.error().message
+                 + "\"",
+               status.error().damaged);
+        return caf::make_error(errc::internal);
+      }};
   }
 
 private:
@@ -53,7 +54,7 @@ public:
 
   sequencer_state(sequencer_actor::pointer self, sequencer_deps deps)
     : self_(self), deps_(std::move(deps)),
-      logic_(deps_.node, deps_.horizon_ms) {}
+      logic_(deps_.node, deps_.high_water_mark_ms) {}
 
   sequencer_actor::behavior_type make_behavior() {
     raise_high_water_mark(); // ahead of the first lease
@@ -135,16 +136,16 @@ private:
     extending_ = true;
     self_->request(deps_.mark_writer, caf::infinite, std::int64_t{*due})
       .then(
-        [this](std::int64_t horizon_ms) {
+        [this](std::int64_t high_water_mark_ms) {
           check_invariant(extending_,
                           "only one high-water mark write may be in flight");
           extending_ = false;
-          logic_.high_water_mark_persisted(horizon_ms);
+          logic_.high_water_mark_persisted(high_water_mark_ms);
           // Id timestamps must stay below the stored high-water mark, but the
           // clock may have passed it during a slow disk sync. Storing a new
           // mark could be just as slow and starve the waiting requests, so give
           // them slightly older ids.
-          retry(std::min(deps_.now(), horizon_ms - 1));
+          retry(std::min(deps_.now(), high_water_mark_ms - 1));
         },
         [this](const caf::error&) {
           extending_ = false;

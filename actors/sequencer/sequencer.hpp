@@ -34,7 +34,7 @@ high_water_mark_writer_actor spawn_high_water_mark_writer(
 struct sequencer_deps {
   node_id node;
   wall_clock now;
-  unix_ms horizon_ms = 0; // stored upper bound on id timestamps
+  unix_ms high_water_mark_ms = 0; // stored upper bound on id timestamps
   high_water_mark_writer_actor mark_writer;
   event_log* events = nullptr; // outlives the sequencer
 };

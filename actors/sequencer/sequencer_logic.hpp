@@ -15,19 +15,20 @@ namespace caucus {
 /// This is a hybrid logical clock (Kulkarni et al. 2014), whose logical part is
 /// the id's counter and overflows into the milliseconds.
 ///
-/// A durable high-water mark (`horizon_ms`) stays above every leased id. It is
-/// `limits::high_water_mark_lead` ahead of the wall clock, or a tenth of that
-/// ahead of the logical clock, whichever is later. After a restart, leases wait
-/// until the clock passes the high-water mark, so that ids reflect the true
-/// time. A wait longer than `limits::high_water_mark_lead` means that the clock
-/// was set back, and ids then start at the high-water mark immediately.
+/// A durable high-water mark (`high_water_mark_ms`) stays above every leased
+/// id. It is `limits::high_water_mark_lead` ahead of the wall clock, or a tenth
+/// of that ahead of the logical clock, whichever is later. After a restart,
+/// leases wait until the clock passes the high-water mark, so that ids reflect
+/// the true time. A wait longer than `limits::high_water_mark_lead` means that
+/// the clock was set back, and ids then start at the high-water mark
+/// immediately.
 class sequencer_logic {
 public:
-  /// `horizon_ms` is the stored upper bound on id timestamps (the high-water
-  /// mark), or 0 on the node's first run.
-  sequencer_logic(node_id node, unix_ms horizon_ms) noexcept
-    : node_(node), ms_(std::max(horizon_ms, snowflake::epoch_ms)),
-      high_water_mark_ms_(horizon_ms) {}
+  /// `high_water_mark_ms` is the stored upper bound on id timestamps (the
+  /// high-water mark), or 0 on the node's first run.
+  sequencer_logic(node_id node, unix_ms high_water_mark_ms) noexcept
+    : node_(node), ms_(std::max(high_water_mark_ms, snowflake::epoch_ms)),
+      high_water_mark_ms_(high_water_mark_ms) {}
 
   /// Leases ids within one millisecond, greater than `floor` and all earlier
   /// ids. `count` is clamped to [1, limits::lease_ids_max]. On nullopt, retry
@@ -95,10 +96,10 @@ public:
     return std::max(now_ms + ahead_of_clock_ms, logic_ms + ahead_of_logic_ms);
   }
 
-  /// Call this when the new upper bound on id timestamps, `horizon_ms`, is
-  /// durable.
-  void high_water_mark_persisted(unix_ms horizon_ms) noexcept {
-    high_water_mark_ms_ = std::max(high_water_mark_ms_, horizon_ms);
+  /// Call this when the new upper bound on id timestamps, `high_water_mark_ms`,
+  /// is durable.
+  void high_water_mark_persisted(unix_ms high_water_mark_ms) noexcept {
+    high_water_mark_ms_ = std::max(high_water_mark_ms_, high_water_mark_ms);
   }
 
 private:

@@ -43,7 +43,7 @@ struct live_settings : synchronized<server_settings> {
   /// The data directory's cluster version, used until the first cluster map
   /// arrives. Lower than the binary's version after an older backup is
   /// restored. Constant.
-  version_number folder_version = UINT8_MAX;
+  version_number directory_version = UINT8_MAX;
   synchronized<welcome_settings> welcome;
   synchronized<issuer_settings> issuers;
   published_map map;
@@ -57,7 +57,7 @@ struct live_settings : synchronized<server_settings> {
   /// neither such a data directory nor such a map.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
-    return known != 0 ? known : std::min(folder_version, program.highest);
+    return known != 0 ? known : std::min(directory_version, program.highest);
   }
 
   /// False if the node may have missed a settings change. Check before `get()`.
@@ -65,8 +65,8 @@ struct live_settings : synchronized<server_settings> {
     return time < map_lease_end;
   }
 
-  [[nodiscard]] second_factor_rule second_factor() const noexcept {
-    return get().second_factor;
+  [[nodiscard]] two_factor_rule two_factor() const noexcept {
+    return get().two_factor;
   }
 
   [[nodiscard]] std::chrono::seconds session_lifetime() const noexcept {

@@ -78,7 +78,7 @@ struct maintenance_counts {
 /// Only atomics, so that /metrics never waits for an actor.
 struct node_metrics {
   read_counts histories;
-  std::atomic<std::uint64_t> units_paid{0}; // total rate-limit cost charged
+  std::atomic<std::uint64_t> units_charged{0}; // total rate-limit cost charged
   std::atomic<std::uint64_t> wrong_password_count{0};
   std::atomic<std::uint64_t> wrong_otp_count{0};
   frame_counts frames;

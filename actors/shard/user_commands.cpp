@@ -19,7 +19,8 @@
 namespace caucus {
 
 caf::result<frame::reply> user_commands::handle(const user_call& call) {
-  const caller from{call.user, call.by, call.provenance, call.hides_strangers,
+  const caller from{call.user, call.by, call.provenance,
+                    call.hides_unrelated_users,
                     self_->make_response_promise<frame::reply>()};
   auto work = visit(
     [&]<class Request>(const Request& request) {
@@ -88,7 +89,7 @@ task<> user_commands::check_contact(caller call, user_id contact) {
     AWAIT(failed_task(
       error_with(errc::bad_request, "you cannot add yourself as a contact")));
   // Skip the existence check if the caller may not discover other users.
-  if (call.hides_strangers)
+  if (call.hides_unrelated_users)
     co_return;
   const auto missing
     = AWAIT(ask(self_, services_->actors.router,
@@ -161,7 +162,7 @@ task<frame::reply> user_commands::on(caller call, frame::contact_list request) {
 task<frame::reply> user_commands::on(caller call, frame::presence_get request) {
   auto users = sorted_unique(std::move(request.users));
   std::uint32_t units = 0;
-  if (call.hides_strangers) {
+  if (call.hides_unrelated_users) {
     const frame::profile_get query{std::exchange(users, {})};
     const auto co_members = AWAIT(on(call, query));
     units = co_members.units;
@@ -274,8 +275,8 @@ task<frame::reply> user_commands::on(caller call, frame::profile_set request) {
 }
 
 task<frame::reply> user_commands::on(caller call, frame::user_search request) {
-  return search_known_people(self_, services_->actors, call.user, call.by,
-                             std::move(request));
+  return search_known_users(self_, services_->actors, call.user, call.by,
+                            std::move(request));
 }
 
 task<frame::reply> user_commands::on(caller call, frame::profile_get request) {
@@ -429,7 +430,7 @@ task<> user_commands::notify_sessions(user_id user) {
 
 task<frame::reply> user_commands::read_row(user_id user, std::size_t units,
                                            bool is_new) {
-  const read_users query{.users = {user}, .with_second_factor = true};
+  const read_users query{.users = {user}, .with_two_factor = true};
   auto found = AWAIT(ask(self_, services_->actors.reader(), query));
   if (found.empty())
     co_return error_with(errc::user_not_found);

@@ -28,7 +28,7 @@ private:
     user_id user;
     cancel_token by;
     key_list provenance;
-    bool hides_strangers = false;
+    bool hides_unrelated_users = false;
     response_promise to; // only for `deadlines_`
   };
 

@@ -329,7 +329,7 @@ private:
   /// Recipients receive it through Redis pub/sub (hub.cpp).
   void on(rid_type rid, const frame::msg_send& message) {
     if (message.reply_to != message_seq{} || !message.files.empty()
-        || !message.card_code.empty() || message.buttons || message.stream)
+        || !message.preview_code.empty() || message.buttons || message.stream)
       return fail(rid, errc::unknown_op);
     const auto room = room_of(message.conv);
     ask(rid, load::light, script_send,
@@ -410,7 +410,7 @@ private:
   client_actor::pointer self_;
   hub_services& services_;
   std::shared_ptr<net::frame_sink> socket_;
-  person* user_ = nullptr; // null before `hello`
+  online_user* user_ = nullptr; // null before `hello`
   bool authenticated_ = false;
   std::vector<frame::command> held_; // commands queued until `authenticated_`
   std::size_t held_bytes_ = 0;

@@ -25,8 +25,8 @@ net::outgoing frame_of(const frame::event& event, net::traffic kind,
           std::move(conv), seq};
 }
 
-void push(const person& person, const net::outgoing& event) {
-  for (auto* socket : person.sockets)
+void push(const online_user& online, const net::outgoing& event) {
+  for (auto* socket : online.sockets)
     socket->push(event);
 }
 
@@ -34,41 +34,41 @@ void push(const person& person, const net::outgoing& event) {
 
 // -- connected users ----------------------------------------------------------
 
-person& hub::enter(const user_id& user) {
-  auto& person = people_[user];
-  person.user = user;
-  ++person.clients;
-  return person;
+online_user& hub::enter(const user_id& user) {
+  auto& online = users_[user];
+  online.user = user;
+  ++online.clients;
+  return online;
 }
 
-void hub::leave(person& person, net::frame_sink* socket) {
-  std::erase(person.sockets, socket);
-  if (--person.clients > 0)
+void hub::leave(online_user& online, net::frame_sink* socket) {
+  std::erase(online.sockets, socket);
+  if (--online.clients > 0)
     return;
-  if (person.status != offline)
-    show(topic_presence, person, offline);
-  for (const auto& room : person.rooms)
+  if (online.status != offline)
+    show(topic_presence, online, offline);
+  for (const auto& room : online.rooms)
     if (auto& inside = rooms_[room];
-        std::erase(inside, &person), inside.empty())
+        std::erase(inside, &online), inside.empty())
       rooms_.erase(room);
-  people_.erase(user_id{person.user});
+  users_.erase(user_id{online.user});
 }
 
-void hub::add_room(person& person, const std::string& room) {
-  if (person.rooms.insert(room).second)
-    rooms_[room].push_back(&person);
+void hub::add_room(online_user& online, const std::string& room) {
+  if (online.rooms.insert(room).second)
+    rooms_[room].push_back(&online);
 }
 
-void hub::show(const char* topic, person& person, presence_status status) {
-  person.status = status;
-  caf::anon_send(data_, query{eval(script_show, person.user,
+void hub::show(const char* topic, online_user& online, presence_status status) {
+  online.status = status;
+  caf::anon_send(data_, query{eval(script_show, online.user,
                                    {topic, std::string{to_string(status)}}),
-                              person.user});
+                              online.user});
 }
 
 void hub::renew() {
-  for (const auto& [user, person] : people_)
-    if (person.status != offline)
+  for (const auto& [user, online] : users_)
+    if (online.status != offline)
       caf::anon_send(
         data_,
         query{.words = {"EXPIRE", "user:" + user.value() + ":presence", "300"},
@@ -77,11 +77,11 @@ void hub::renew() {
 }
 
 void hub::close_clients() {
-  for (auto& [user, person] : people_) {
-    for (auto* socket : person.sockets)
+  for (auto& [user, online] : users_) {
+    for (auto* socket : online.sockets)
       socket->close(net::close_code::going_away);
-    if (person.status != offline)
-      show(topic_presence, person, offline);
+    if (online.status != offline)
+      show(topic_presence, online, offline);
   }
 }
 
@@ -90,9 +90,9 @@ void hub::close_clients() {
 void hub::tell(const std::string& room, const net::outgoing& event,
                const user_id& except) const {
   if (const auto found = rooms_.find(room); found != rooms_.end())
-    for (const auto* person : found->second)
-      if (person->user != except)
-        push(*person, event);
+    for (const auto* online : found->second)
+      if (online->user != except)
+        push(*online, event);
 }
 
 void hub::take(const publication& heard) {
@@ -115,10 +115,10 @@ void hub::on_gap() {
   const auto event = frame_of(frame::resync_event{static_cast<std::uint32_t>(
                                 in_ms(limits::resync_spread))},
                               net::traffic::control);
-  for (auto& [user, person] : people_) {
-    push(person, event);
-    if (person.status != offline) // Redis may have lost the presence key
-      show("", person, person.status);
+  for (auto& [user, online] : users_) {
+    push(online, event);
+    if (online.status != offline) // Redis may have lost the presence key
+      show("", online, online.status);
   }
 }
 
@@ -140,7 +140,7 @@ void hub::on_room(field_reader& in) {
   const auto room = in.text("room", limits::conv_bytes_max);
   frame::conv_added_event event;
   event.members
-    = in.users("users", limits::people_list_max, field_reader::need::required);
+    = in.users("users", limits::user_list_max, field_reader::need::required);
   event.conv.title
     = in.opaque("title", limits::title_bytes_max, field_reader::need::optional);
   event.conv.creator = in.user("owner");
@@ -150,7 +150,7 @@ void hub::on_room(field_reader& in) {
   event.conv.conv = conv_of(room);
   event.conv.kind = kind_of(room);
   for (const auto& user : event.members)
-    if (const auto found = people_.find(user); found != people_.end())
+    if (const auto found = users_.find(user); found != users_.end())
       add_room(found->second, room);
   if (event.members.size() > limits::small_group_members_max)
     event.members.clear();
@@ -167,8 +167,8 @@ void hub::on_presence(field_reader& in) {
   const auto rooms = in.texts("rooms", rooms_max);
   if (!in.ok())
     return;
-  if (const auto own = people_.find(row.user);
-      own != people_.end() && own->second.status != offline) {
+  if (const auto own = users_.find(row.user);
+      own != users_.end() && own->second.status != offline) {
     // The user disconnected from another server process, but is still connected
     // to this one, so publish the current status again.
     if (row.status == offline)
@@ -177,14 +177,14 @@ void hub::on_presence(field_reader& in) {
   }
   if (row.status == invisible)
     row.status = offline;
-  std::set<const person*> told; // recipients; large rooms are skipped
+  std::set<const online_user*> told; // recipients; large rooms are skipped
   for (const auto& room : rooms)
     if (const auto found = rooms_.find(room);
         found != rooms_.end()
         && found->second.size() <= limits::small_group_members_max)
       told.insert(found->second.begin(), found->second.end());
-  for (const auto* person : told)
-    push(*person, presence_frame(row));
+  for (const auto* online : told)
+    push(*online, presence_frame(row));
 }
 
 void hub::on_typing(field_reader& in) {

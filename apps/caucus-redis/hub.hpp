@@ -15,7 +15,7 @@
 namespace caucus::redis {
 
 /// A user who is connected to this process.
-struct person {
+struct online_user {
   user_id user{};
   std::size_t clients = 0;
   std::vector<net::frame_sink*> sockets{}; // authenticated clients
@@ -32,12 +32,12 @@ public:
   explicit hub(data_actor data) : data_(std::move(data)) {}
 
   /// Registers a connection. Its user can then be added to rooms.
-  person& enter(const user_id& user);
+  online_user& enter(const user_id& user);
   /// Unregisters a connection. After the last one, the user goes offline.
-  void leave(person& person, net::frame_sink* socket);
-  void add_room(person& person, const std::string& room);
+  void leave(online_user& online, net::frame_sink* socket);
+  void add_room(online_user& online, const std::string& room);
   /// Publishes the user's status to the members of the user's rooms.
-  void show(const char* topic, person& person, presence_status status);
+  void show(const char* topic, online_user& online, presence_status status);
 
   /// Converts one pub/sub message into events.
   void take(const publication& heard);
@@ -55,8 +55,8 @@ private:
             const user_id& except = {}) const;
 
   data_actor data_;
-  std::unordered_map<user_id, person> people_;
-  std::unordered_map<std::string, std::vector<person*>> rooms_;
+  std::unordered_map<user_id, online_user> users_;
+  std::unordered_map<std::string, std::vector<online_user*>> rooms_;
 };
 
 /// Spawns the actor that passes pub/sub messages to this process's hub, `here`.

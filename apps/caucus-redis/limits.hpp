@@ -17,10 +17,10 @@ inline constexpr std::size_t redis_rooms_of_one_max = 250;
 /// Rate-limit costs. Each of these counts as one command towards
 /// `user_commands_per_second`: `redis_rows_per_unit` rows (values that a script
 /// reads or writes), or `redis_bytes_per_unit` bytes to and from Redis.
-/// Notifying `redis_people_per_row` members counts as one row.
+/// Notifying `redis_users_per_row` members counts as one row.
 inline constexpr std::size_t redis_rows_per_unit = 8;
 inline constexpr std::size_t redis_bytes_per_unit = 2048;
-inline constexpr std::size_t redis_people_per_row = 25;
+inline constexpr std::size_t redis_users_per_row = 25;
 
 /// Queries pipelined to Redis in one write. The rest wait for the next batch.
 inline constexpr std::size_t redis_batch_max = 128;

@@ -111,9 +111,9 @@ void add_limits(CLI::App& app, client_limits& into) {
   hub_services shared{spawn_redis_connection(sys, where, secret,
                                              allowed.user_commands_per_second),
                       secret, allowed};
-  accounts people{sys, shared,
-                  limits::hash_threads(machine.cores, machine.memory_bytes)};
-  net::server server{options_of(listen, machine), people, find_page};
+  accounts user_accounts{
+    sys, shared, limits::hash_threads(machine.cores, machine.memory_bytes)};
+  net::server server{options_of(listen, machine), user_accounts, find_page};
   const auto bound = server.bind();
   if (!bound)
     end(cannot_start, bound.error());

@@ -24,9 +24,9 @@ std::string text_body(std::string_view text) {
 bool is_room(const std::string& room) {
   if (room.starts_with("d:"))
     return std::ranges::all_of(
-             people_in(conv_id{room}),
+             participants_of(conv_id{room}),
              [](const auto& user) { return valid_user_id(user.value()); })
-           && !people_in(conv_id{room}).empty();
+           && !participants_of(conv_id{room}).empty();
   return !room.ends_with(":members") && !room.ends_with(":info")
          && !room.ends_with(":read");
 }
@@ -195,7 +195,7 @@ return {rows, result}
 // A Lua function that publishes an event to a room. The script's rate-limit
 // cost grows with the number of members.
 const std::string tell
-  = constant("people_per_row", limits::redis_people_per_row) + R"lua(
+  = constant("people_per_row", limits::redis_users_per_row) + R"lua(
 local function tell(room, topic, text)
   redis.call('PUBLISH', topic, text)
   rows = rows + math.floor(call('SCARD', room .. ':members') / people_per_row)

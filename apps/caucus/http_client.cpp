@@ -89,8 +89,8 @@ struct http_client::impl {
     } else { // OpenSSL reads these variables, but libcurl does not
       if (const char* file = std::getenv("SSL_CERT_FILE"))
         set(CURLOPT_CAINFO, file);
-      if (const char* folder = std::getenv("SSL_CERT_DIR"))
-        set(CURLOPT_CAPATH, folder);
+      if (const char* directory = std::getenv("SSL_CERT_DIR"))
+        set(CURLOPT_CAPATH, directory);
     }
   }
 

@@ -171,7 +171,7 @@ int run(int argc, const char* const* argv) {
     return settings.error();
   start_logging(settings->check_config ? "off" : settings->log_level);
   if (settings->repair)
-    return repair_folder(settings->data);
+    return repair_directory(settings->data);
   const auto files = settings->allowed.files;
   if (files < limits::files_min)
     return fail_startup("the open file limit (ulimit -n) is "
@@ -190,7 +190,7 @@ int run(int argc, const char* const* argv) {
   options.open_files_max = settings->sizes.files.store;
   options.background_jobs = settings->sizes.background_jobs;
   options.appliers = settings->sizes.applier_threads;
-  auto opened = open_data_folder(options, settings->cluster);
+  auto opened = open_data_directory(options, settings->cluster);
   if (!opened)
     return fail_startup(opened.error());
 

@@ -258,7 +258,7 @@ node::~node() {
 /// The data that the actors need from disk. `start` loads it before the first
 /// actor exists, so that there is nothing to undo if loading fails.
 struct node::found_on_disk {
-  unix_ms horizon_ms = 0;
+  unix_ms high_water_mark_ms = 0;
   std::vector<shard_log> logs{}; // by shard
 };
 
@@ -291,8 +291,9 @@ expected<void> node::start(const wait_hooks& hooks) {
 void node::load(found_on_disk& out) const {
   const auto high_water_mark = load_high_water_mark(db_->node());
   if (!high_water_mark)
-    stop_with(data_folder() + "the high-water mark for message ids is damaged");
-  out.horizon_ms = *high_water_mark;
+    stop_with(data_directory()
+              + "the high-water mark for message ids is damaged");
+  out.high_water_mark_ms = *high_water_mark;
   out.logs.resize(limits::raft_group_count);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     auto& log = out.logs[i];
@@ -308,7 +309,7 @@ void node::start_all(found_on_disk found) {
   services_->actors.node = identity_.node.value();
   set_memory_limits(*services_, options_);
   services_->now = now_ms;
-  services_->settings.folder_version
+  services_->settings.directory_version
     = storage::load_cluster_version(db_->node());
   services_->settings.set(settings_->get().values);
   services_->settings.welcome.set(settings_->get().values.welcome);
@@ -320,7 +321,7 @@ void node::start_all(found_on_disk found) {
     services_->settings.map.put(identity_.map);
   const bool is_empty = std::ranges::all_of(
     found.logs, [](const auto& log) { return log.replica == replica_id{}; });
-  start_disk(found.horizon_ms);
+  start_disk(found.high_water_mark_ms);
   start_backups();
   start_search();
   start_pushers();
@@ -332,7 +333,7 @@ void node::start_all(found_on_disk found) {
   services_->actors.jwks_fetcher = keep(spawn_jwks_fetcher(
     *system_, {services_, issuers_, start_provider_sender(options_)}));
   start_sockets();
-  start_cluster(found.horizon_ms);
+  start_cluster(found.high_water_mark_ms);
   start_store_monitor();
   start_disk_guard();
   start_accounts();
@@ -343,7 +344,7 @@ void node::start_all(found_on_disk found) {
   settings_->listen(std::bind_front(&node::obey, this));
 }
 
-void node::start_disk(unix_ms horizon_ms) {
+void node::start_disk(unix_ms high_water_mark_ms) {
   auto& db = *db_;
   services_->audit.sink = write_audit;
   // Write log events on a dedicated thread, because the log file may be on a
@@ -372,9 +373,9 @@ void node::start_disk(unix_ms horizon_ms) {
     = [now = services_->now, &clocks = services_->status.clocks] {
         return now() + std::max<unix_ms>(clocks.correction(), 0);
       };
-  services_->actors.sequencer = keep(
-    spawn_sequencer(*system_, {services_->actors.node, id_clock, horizon_ms,
-                               mark_writer, &services_->events}));
+  services_->actors.sequencer = keep(spawn_sequencer(
+    *system_, {services_->actors.node, id_clock, high_water_mark_ms,
+               mark_writer, &services_->events}));
   services_->actors.snapshot_source
     = keep(spawn_snapshot_source(*system_, &db.snapshots()));
   services_->actors.snapshot_fetch = keep(spawn_snapshot_fetch(
@@ -396,7 +397,7 @@ void node::start_backups() {
 }
 
 void node::start_search() {
-  search::index_options options{options_.data / search::folder_name,
+  search::index_options options{options_.data / search::directory_name,
                                 options_.sizes.files.search};
   options.has_room = [this] {
     return services_->status.space_level == disk_space_level::enough;
@@ -588,7 +589,7 @@ void node::replace_relying_party(
                    caf::actor_cast<caf::strong_actor_ptr>(relying_party_),
                    name_of(relying_party_));
   }
-  frontend_.set_sign_on({relying_party_, oidc ? oidc->label : ""});
+  frontend_.set_sso({relying_party_, oidc ? oidc->label : ""});
   if (old)
     caf::anon_send(supervisor_, caf::close_atom_v,
                    caf::actor_cast<caf::strong_actor_ptr>(old));
@@ -626,7 +627,7 @@ void node::start_disk_guard() {
   keep(spawn_disk_guard(*system_, std::move(deps)));
 }
 
-void node::start_cluster(unix_ms horizon_ms) {
+void node::start_cluster(unix_ms high_water_mark_ms) {
   services_->actors.rebalancer
     = keep(spawn_rebalancer(*system_, services_, identity_.map, random_seed()));
   controller_deps deps;
@@ -657,7 +658,7 @@ void node::start_cluster(unix_ms horizon_ms) {
     = std::bind_front(auth::store_secret, token_key_file(options_.data));
   deps.address = [this] { return address(); };
   deps.attempt = join_attempt(db_->node());
-  deps.horizon_ms = horizon_ms;
+  deps.high_water_mark_ms = high_water_mark_ms;
   deps.kept = identity_.map;
   deps.keep = std::bind_front(save_map, std::ref(db_->node()));
   connect_metrics(deps);
@@ -695,7 +696,7 @@ void node::start_store_monitor() {
   store_monitor_ = keep(spawn_store_monitor(
     *system_, services_,
     {services_->actors.node, identity_.cluster,
-     (options_.data / files::local_folder).string(),
+     (options_.data / files::local_directory).string(),
      files::complete_url(options_.files).value_or(""), decrypt, options_.proxy},
     services_->file_store, db_.get()));
 }

@@ -108,20 +108,20 @@ private:
 
   // Defined in node_join.cpp.
   void find_identity(const wait_hooks& hooks);
-  expected<void> check_folder();
+  expected<void> check_directory();
   void start_discovery();
   void open_cluster_port();
   void close_cluster_port();
   void join(const wait_hooks& hooks);
-  void complete_proposal(cluster::initial_cluster& draft) const;
-  void bootstrap_cluster(const cluster::founding_vote& vote);
+  void complete_proposal(cluster::initial_cluster& proposal) const;
+  void bootstrap_cluster(const cluster::bootstrap_vote& vote);
   void begin_cluster(node_id self, cluster_id id);
   [[nodiscard]] std::shared_ptr<node_settings>
   make_settings(std::shared_ptr<const auth::token_authority> tokens,
                 cluster_map map) const;
   void load_secret();
   void load_settings();
-  [[nodiscard]] std::string data_folder() const;
+  [[nodiscard]] std::string data_directory() const;
   /// This node's advertised addresses, which discovery may update. Thread safe.
   [[nodiscard]] cluster::node_address address() const;
   [[nodiscard]] std::string page_url() const;
@@ -131,7 +131,7 @@ private:
   void load(found_on_disk& out) const;
   // Startup steps, run by `start_all`.
   void start_all(found_on_disk found);
-  void start_disk(unix_ms horizon_ms);
+  void start_disk(unix_ms high_water_mark_ms);
   void start_backups();
   void start_search();
   void start_pushers();
@@ -139,7 +139,7 @@ private:
   void start_shards(std::vector<shard_log> logs);
   void start_jobs();
   void start_sockets();
-  void start_cluster(unix_ms horizon_ms);
+  void start_cluster(unix_ms high_water_mark_ms);
   void connect_metrics(controller_deps& deps);
   void start_store_monitor();
   void start_disk_guard();

@@ -58,7 +58,7 @@ given_settings find_required_options(const config& options) {
 void node::find_identity(const wait_hooks& hooks) {
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_on_error(frontend_.load_metrics_token(file));
-  stop_on_error(check_folder(), data_folder());
+  stop_on_error(check_directory(), data_directory());
   // Validate the options before the node joins a cluster. `dry_run` repeats
   // these checks for --check-config, and `load_settings` for an existing node.
   if (!identity_.node)
@@ -86,12 +86,12 @@ void node::find_identity(const wait_hooks& hooks) {
 }
 
 /// The prefix for error messages about the data directory.
-std::string node::data_folder() const {
+std::string node::data_directory() const {
   return "data directory " + options_.data.string() + ": ";
 }
 
 /// Loads the stored identity. Returns an error if the options conflict with it.
-expected<void> node::check_folder() {
+expected<void> node::check_directory() {
   if (auto loaded = load_identity(db_->node(), identity_); !loaded)
     return loaded;
   if (!identity_.node) {
@@ -145,14 +145,14 @@ void node::open_cluster_port() {
   stop_on_error(validate_remoting(remoting_));
   stop_on_error(remoting_configured_);
   lock_down(*system_);
-  const auto folder = join_attempt(db_->node());
-  if (folder == 0)
-    stop_with(data_folder() + "cannot be written");
+  const auto directory_id = join_attempt(db_->node());
+  if (directory_id == 0)
+    stop_with(data_directory() + "cannot be written");
   cluster::greeting own{
     .cluster_name = options_.cluster.name,
     .cluster = identity_.node ? identity_.cluster : cluster_id{},
     .row = {.node = identity_.node.value_or(node_id{}), .since_ms = now_ms()},
-    .vote = load_vote(options_.data, folder),
+    .vote = load_vote(options_.data, directory_id),
     .expected = options_.cluster.bootstrap_expect,
     .program = this_program()};
   if (options_.node)
@@ -203,9 +203,11 @@ void node::join(const wait_hooks& hooks) {
                                    joined ? joined->token_secret
                                           : own.vote.proposal.token_secret));
   if (joined) {
-    if (joined->horizon_ms > load_high_water_mark(db_->node()).value_or(0))
-      stop_on_error(db_->node().put(fact_sequencer_high_water_mark,
-                                    std::to_string(joined->horizon_ms)));
+    if (joined->high_water_mark_ms
+        > load_high_water_mark(db_->node()).value_or(0))
+      stop_on_error(
+        db_->node().put(fact_sequencer_high_water_mark,
+                        std::to_string(joined->high_water_mark_ms)));
     identity_ = {joined->node, joined->cluster, joined->map};
     stop_on_error(save_identity(db_->node(), identity_));
   } else {
@@ -219,36 +221,38 @@ void node::join(const wait_hooks& hooks) {
   neighbours_->set_own_greeting(std::move(own));
 }
 
-void node::complete_proposal(cluster::initial_cluster& draft) const {
+void node::complete_proposal(cluster::initial_cluster& proposal) const {
   // A new cluster takes its settings from these options, so all must be valid.
   (void)load_options(options_.settings, net::is_loopback(options_.host));
   const auto secret
     = auth::load_or_create_secret(token_key_file(options_.data)).value();
-  draft.token_secret = secret;
-  draft.map.cluster = cluster_id{random_number()};
+  proposal.token_secret = secret;
+  proposal.map.cluster = cluster_id{random_number()};
   // Seed the cluster-wide settings from this node's startup options. A single
   // node skips this, because it uses its options directly.
-  if (draft.folders.size() > 1)
-    draft.map.settings
+  if (proposal.directory_ids.size() > 1)
+    proposal.map.settings
       = make_settings(std::make_shared<auth::token_authority>(secret), {})
           ->find_update({});
 }
 
-void node::bootstrap_cluster(const cluster::founding_vote& vote) {
+void node::bootstrap_cluster(const cluster::bootstrap_vote& vote) {
   const auto& initial = vote.proposal;
-  const auto self = cluster::find_initial_member(initial, vote.folder)->node;
+  const auto self
+    = cluster::find_initial_member(initial, vote.directory_id)->node;
   stop_on_error(check_compatibility(this_program(), initial.map.format),
                 "this binary ");
-  if (initial.folders.size() == 1)
+  if (initial.directory_ids.size() == 1)
     return begin_cluster(self, initial.map.cluster);
   identity_ = {self, initial.map.cluster, initial.map};
-  stop_on_error(begin_initial_groups(db_->log(), initial, self), data_folder());
+  stop_on_error(begin_initial_groups(db_->log(), initial, self),
+                data_directory());
   stop_on_error(save_identity(db_->node(), identity_));
 }
 
 void node::begin_cluster(node_id self, cluster_id id) {
   identity_ = {self, id};
-  stop_on_error(begin_raft_groups(db_->log(), self), data_folder());
+  stop_on_error(begin_raft_groups(db_->log(), self), data_directory());
   stop_on_error(save_identity(db_->node(), identity_));
 }
 

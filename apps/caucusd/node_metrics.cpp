@@ -143,7 +143,7 @@ void node::append_state(std::string& out) const {
      {"caucus_wrong_otps_total", "Rejected 2FA codes and recovery codes.",
       services_->metrics.wrong_otp_count},
      {"caucus_work_units_total", "Rate-limit cost units charged to clients.",
-      services_->metrics.units_paid}});
+      services_->metrics.units_charged}});
 }
 
 std::string node::metrics_text() {

@@ -16,13 +16,13 @@ namespace caucus::node {
 void node::start_rollback_detector() {
   auto stored = load_disk_report(db_->node());
   stored.own.node = identity_.node.value();
-  stored.own.folder = join_attempt(db_->node());
+  stored.own.directory_id = join_attempt(db_->node());
   auto& detector = services_->status.rollback;
   detector.start(std::move(stored),
                  {random_number(), db_->log().last_sequence()},
                  [log = &db_->log()] { return log->synced_sequence(); });
   stop_on_error(save_disk_report(db_->node(), detector.report(), true),
-                data_folder());
+                data_directory());
   if (!options_.cluster.listen)
     return; // there are no peers whose progress needs saving
   disk_report_writer_

@@ -44,10 +44,10 @@ std::set<user_id> find_spellings(const user_id& id,
 /// Rejects a new account if a disabled account, or one that was created in
 /// advance and is still unclaimed, has a similar id. The message omits that id,
 /// which may be a colleague's email address.
-expected<void> check_new_account(const newcomer& person,
+expected<void> check_new_account(const newcomer& user,
                                  const std::vector<user_row>& found) {
   for (const auto& row : found)
-    for (const auto& alias : person.aliases)
+    for (const auto& alias : user.aliases)
       if ((row.unclaimed || row.disabled) && !row.removal
           && resembles(row.user.value(), alias))
         return unexpected{
@@ -63,38 +63,38 @@ expected<void> check_new_account(const newcomer& person,
 
 } // namespace
 
-std::vector<std::string> search_texts(const newcomer& person) {
+std::vector<std::string> search_texts(const newcomer& user) {
   std::set<std::string> texts;
-  for (const auto& alias : person.aliases)
+  for (const auto& alias : user.aliases)
     for (const auto& text : {local_part(alias), bare_name(alias)})
       if (valid_user_id(text))
         texts.insert(text);
   return {texts.begin(), texts.end()};
 }
 
-bool may_belong_to(const newcomer& person, const user_id& account) {
-  return std::ranges::any_of(person.aliases, [&](const std::string& alias) {
+bool may_belong_to(const newcomer& user, const user_id& account) {
+  return std::ranges::any_of(user.aliases, [&](const std::string& alias) {
     return resembles(account.value(), alias);
   });
 }
 
-newcomer choose_account(newcomer person, const std::vector<user_row>& found) {
-  if (!person.admission)
-    return person;
-  auto& id = person.ids.front();
+newcomer choose_account(newcomer user, const std::vector<user_row>& found) {
+  if (!user.admission)
+    return user;
+  auto& id = user.ids.front();
   const auto spellings = find_spellings(id, found);
-  if (!person.is_vouched || spellings.empty()) {
-    person.admission = check_new_account(person, found);
-    return person;
+  if (!user.is_vouched || spellings.empty()) {
+    user.admission = check_new_account(user, found);
+    return user;
   }
-  person.needs_invite = false; // an existing account counts as an invitation
+  user.needs_invite = false; // an existing account counts as an invitation
   if (spellings.size() == 1)
     id = *spellings.begin();
   else if (!spellings.contains(id))
-    person.admission
+    user.admission
       = unexpected{"Several accounts differ from " + id.value()
                    + " only in case. Ask the operator for an activation link."};
-  return person;
+  return user;
 }
 
 } // namespace caucus::auth::oidc

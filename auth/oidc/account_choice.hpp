@@ -26,16 +26,15 @@ struct newcomer {
 
 /// Returns the terms to search for in the user directory. Pass the results to
 /// `choose_account`.
-[[nodiscard]] std::vector<std::string> search_texts(const newcomer& person);
+[[nodiscard]] std::vector<std::string> search_texts(const newcomer& user);
 
 /// Whether `account` resembles one of the user's aliases, and is therefore
 /// relevant to `choose_account`.
-[[nodiscard]] bool may_belong_to(const newcomer& person,
-                                 const user_id& account);
+[[nodiscard]] bool may_belong_to(const newcomer& user, const user_id& account);
 
-/// Returns `person`, with the user id corrected or a rejection reason set,
+/// Returns `user`, with the user id corrected or a rejection reason set,
 /// based on the existing accounts in `found`. `found` may contain duplicates.
-[[nodiscard]] newcomer choose_account(newcomer person,
+[[nodiscard]] newcomer choose_account(newcomer user,
                                       const std::vector<user_row>& found);
 
 } // namespace caucus::auth::oidc

@@ -40,7 +40,8 @@ std::string encode_form(std::initializer_list<form_field> fields) {
   return form;
 }
 
-void add_claims(const options& settings, const claim_set& more, person& known) {
+void add_claims(const options& settings, const claim_set& more,
+                identity_claims& known) {
   auto& claims = known.claims;
   claims.complete_from(more);
   known.user = claims.text(settings.user_claim);
@@ -186,7 +187,7 @@ expected<provider_tokens> read_tokens(std::string_view text) {
   return tokens;
 }
 
-expected<person, id_token_error>
+expected<identity_claims, id_token_error>
 check_id_token(const options& settings, const std::vector<issuer_key>& keys,
                const attempt& login, std::string_view token, unix_ms now) {
   const auto text = verified_claims(
@@ -208,21 +209,22 @@ check_id_token(const options& settings, const std::vector<issuer_key>& keys,
   if (fields.has("azp") && fields.text("azp") != settings.client_id)
     return unexpected{
       id_token_error{"the ID token's `azp` does not match the client id"}};
-  person known{fields.text("sub")};
+  identity_claims known{fields.text("sub")};
   if (known.subject.empty())
     return unexpected{id_token_error{"the ID token has no `sub`"}};
   add_claims(settings, fields, known);
   return known;
 }
 
-bool lacks_claims(const options& settings, const person& known) {
+bool lacks_claims(const options& settings, const identity_claims& known) {
   return make_plain_id(known.user).empty() || known.name.empty()
          || !known.admission || !describe_newcomer(settings, known).admission
          || (!settings.admin_value.empty() && !known.is_admin.has_value());
 }
 
-expected<person> add_userinfo(const options& settings, person known,
-                              std::string_view text) {
+expected<identity_claims> add_userinfo(const options& settings,
+                                       identity_claims known,
+                                       std::string_view text) {
   const claim_set fields{text};
   if (fields.text("sub") != known.subject)
     return unexpected{
@@ -240,7 +242,8 @@ std::string identity_of(const std::string& issuer, const std::string& subject) {
   return to_hex(sha256(name + ' ' + subject));
 }
 
-newcomer describe_newcomer(const options& settings, const person& known) {
+newcomer describe_newcomer(const options& settings,
+                           const identity_claims& known) {
   const auto& claims = known.claims;
   const auto email = claims.text("email");
   newcomer result{.is_vouched = settings.trusts_user,

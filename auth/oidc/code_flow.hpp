@@ -42,7 +42,7 @@ struct provider_tokens {
 };
 
 /// The user's claims that a login needs. Absent claims are empty.
-struct person {
+struct identity_claims {
   std::string subject{};
   std::string user{};
   std::string name{};
@@ -83,17 +83,19 @@ struct id_token_error {
 [[nodiscard]] expected<provider_tokens> read_tokens(std::string_view text);
 
 /// Validates an ID token (OpenID Connect Core 1.0, section 3.1.3.7).
-[[nodiscard]] expected<person, id_token_error>
+[[nodiscard]] expected<identity_claims, id_token_error>
 check_id_token(const options& settings, const std::vector<issuer_key>& keys,
                const attempt& login, std::string_view token, unix_ms now);
 
 /// Whether to query the UserInfo endpoint for missing claims. Many providers
 /// put only `sub` into the ID token.
-[[nodiscard]] bool lacks_claims(const options& settings, const person& known);
+[[nodiscard]] bool lacks_claims(const options& settings,
+                                const identity_claims& known);
 
 /// Fills in missing claims from the UserInfo response `text`.
-[[nodiscard]] expected<person>
-add_userinfo(const options& settings, person known, std::string_view text);
+[[nodiscard]] expected<identity_claims> add_userinfo(const options& settings,
+                                                     identity_claims known,
+                                                     std::string_view text);
 
 /// Returns the user's permanent SSO identity: a hash of the issuer and `sub`.
 /// Any other claim may change or be reassigned to another user.
@@ -102,6 +104,6 @@ add_userinfo(const options& settings, person known, std::string_view text);
 
 /// Derives candidate user ids and aliases from the claims, for a first login.
 [[nodiscard]] newcomer describe_newcomer(const options& settings,
-                                         const person& known);
+                                         const identity_claims& known);
 
 } // namespace caucus::auth::oidc

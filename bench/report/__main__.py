@@ -45,12 +45,12 @@ def main(arguments):
     match arguments:
         case ["actors", program]:
             print(as_text(actor_rows(measure_medians(program))))
-        case ["begin", folder]:
-            (pathlib.Path(folder) / "facts.json").write_text(json.dumps({**facts_of_here(), "whole": True}))
-        case ["table", folder]:
-            return show(Run.of_folder(folder))
-        case ["write", folder, html_file, json_file]:
-            run = Run.of_folder(folder)
+        case ["begin", directory]:
+            (pathlib.Path(directory) / "facts.json").write_text(json.dumps({**facts_of_here(), "whole": True}))
+        case ["table", directory]:
+            return show(Run.of_folder(directory))
+        case ["write", directory, html_file, json_file]:
+            run = Run.of_folder(directory)
             run.save(json_file)
             pathlib.Path(html_file).write_text(page(run))
             return show(run)
@@ -58,17 +58,17 @@ def main(arguments):
             runs = Run.of_file(before), Run.of_file(after)
             print(as_text(figure_changes(*runs)) + "\n")
             print(as_text(part_changes(*runs)))
-        case ["document", folder]:
-            run = Run.of_folder(folder)
+        case ["document", directory]:
+            run = Run.of_folder(directory)
             if not run.measured:
-                sys.exit(f"{folder} has no results")
+                sys.exit(f"{directory} has no results")
             if bad := list(bad_parts(run)):
                 sys.exit("no document was changed, because this run has problems: " + "; ".join(bad))
             for path, text in document_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
             run.save(ROOT / results_file(run))
-        case ["readme", folder]:
-            run = Run.of_folder(folder)
+        case ["readme", directory]:
+            run = Run.of_folder(directory)
             for path, text in readme_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
             run.save(ROOT / "docs/speed/run.json")

@@ -305,8 +305,8 @@ def actors(run):
 
 
 def real_clients(run):
-    for nodes, people in run.curve("day", "users"):
-        yield Figure(f"concurrent users per core, {nodes} node(s)", people, "")
+    for nodes, users in run.curve("day", "users"):
+        yield Figure(f"concurrent users per core, {nodes} node(s)", users, "")
     for part in ("day-counts", "day-compare-1", "day-compare-3", "attention"):
         for row in run.get(part, "rows") or []:
             result = row["name"], row["value"], row.get("unit", "")

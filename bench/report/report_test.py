@@ -92,12 +92,12 @@ class Report(unittest.TestCase):
         self.assertEqual(sum(1 for each in plots_of(run) if each), 1)
 
     def test_an_incomplete_result_file_is_ignored(self):
-        with tempfile.TemporaryDirectory() as folder:
-            path = pathlib.Path(folder)
+        with tempfile.TemporaryDirectory() as directory:
+            path = pathlib.Path(directory)
             (path / "whole.json").write_text('{"good": false, "delivered": 1}')
             (path / "half.json").write_text('{"good": fal')
             (path / "actors.json").write_text('{"context": {"host_name": "x"}}')
-            run = Run.of_folder(folder)
+            run = Run.of_folder(directory)
         self.assertEqual(run.measured["actors"], {})
         self.assertNotIn("half", run.measured)
         self.assertEqual(len(list(bad_parts(run))), 1)
@@ -218,8 +218,8 @@ class Report(unittest.TestCase):
         self.assertEqual([row[0] for row in moved[1:]], ["fanout-100.deliveries_per_s"])
 
     def test_a_saved_run_can_be_loaded(self):
-        with tempfile.TemporaryDirectory() as folder:
-            path = pathlib.Path(folder) / "run.json"
+        with tempfile.TemporaryDirectory() as directory:
+            path = pathlib.Path(directory) / "run.json"
             run_of(idle={"rss_bytes_per_session": 5000}).save(path)
             self.assertEqual(json.loads(path.read_text())["facts"], FACTS)
             rows = list(figure_rows(Run.of_file(path)))
@@ -231,8 +231,8 @@ class ActorTable(unittest.TestCase):
 
     def measure(self, script, **options):
         """Measures the benchmark `a/1` with a shell script as the program."""
-        with tempfile.TemporaryDirectory() as folder:
-            program = pathlib.Path(folder) / "bench"
+        with tempfile.TemporaryDirectory() as directory:
+            program = pathlib.Path(directory) / "bench"
             program.write_text(f"#!/bin/sh\n{script}\n")
             program.chmod(0o700)
             return measure_ns(program, "a/1", **options)

@@ -19,11 +19,11 @@ class Run:
         self.whole = facts.get("whole", False)
 
     @classmethod
-    def of_folder(cls, folder):
+    def of_folder(cls, directory):
         """Reads FOLDER/NAME.json for every benchmark; one that failed has no file. facts.json describes the machine
         when the run began."""
         measured = {}
-        for path in sorted(pathlib.Path(folder).glob("*.json")):
+        for path in sorted(pathlib.Path(directory).glob("*.json")):
             try:
                 measured[path.stem] = json.loads(path.read_text())
             except ValueError:

@@ -18,7 +18,7 @@ bootstrap_step wait_for(std::string awaited) {
 /// Returns the highest `--bootstrap-expect` value among the voters.
 std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
   std::uint16_t expected = 0;
-  for (const auto& [folder, voter] : voters)
+  for (const auto& [directory_id, voter] : voters)
     expected = std::max(expected, voter.expected);
   return expected;
 }
@@ -26,7 +26,7 @@ std::size_t count_expected(const std::map<std::uint64_t, greeting>& voters) {
 /// Returns the next step if a responding node already belongs to a cluster, and
 /// nullopt otherwise.
 std::optional<bootstrap_step>
-follow_members(founding_vote& own, const std::vector<greeting>& responses) {
+follow_members(bootstrap_vote& own, const std::vector<greeting>& responses) {
   const greeting* member = nullptr;
   for (const auto& response : responses) {
     if (response.cluster == cluster_id{})
@@ -44,7 +44,7 @@ follow_members(founding_vote& own, const std::vector<greeting>& responses) {
     own.proposal = member->vote.proposal;
     own.accepted = member->vote.accepted;
     own.promised = std::max(own.promised, own.accepted);
-    if (find_initial_member(own.proposal, own.folder) != nullptr)
+    if (find_initial_member(own.proposal, own.directory_id) != nullptr)
       return bootstrap_step{bootstrap_step::kind::bootstrap_cluster};
   }
   return bootstrap_step{bootstrap_step::kind::join,
@@ -69,9 +69,9 @@ void assign_numbers(std::vector<greeting>& nodes) {
 } // namespace
 
 const node_row* find_initial_member(const initial_cluster& initial,
-                                    std::uint64_t folder) {
-  for (std::size_t i = 0; i < initial.folders.size(); ++i)
-    if (initial.folders[i] == folder)
+                                    std::uint64_t directory_id) {
+  for (std::size_t i = 0; i < initial.directory_ids.size(); ++i)
+    if (initial.directory_ids[i] == directory_id)
       return &initial.map.nodes.at(i);
   return nullptr;
 }
@@ -88,10 +88,10 @@ bootstrap_step bootstrap::end_round(greeting& self,
   if (self.expected == 0)
     return wait_for(
       "a cluster to join (set --bootstrap-expect to create a new one)");
-  voter_map voters{{self.vote.folder, self}};
+  voter_map voters{{self.vote.directory_id, self}};
   for (const auto& response : responses)
     if (response.expected != 0)
-      voters.emplace(response.vote.folder, response);
+      voters.emplace(response.vote.directory_id, response);
   if (const auto expected = count_expected(voters); voters.size() < expected) {
     majority_lost_since_.reset();
     return wait_for("a cluster, or " + std::to_string(expected - voters.size())
@@ -115,8 +115,8 @@ std::string bootstrap::find_missing(const std::vector<greeting>& responses,
   });
   auto missing = seen_;
   for (const auto& response : responses) {
-    missing.erase(response.vote.folder);
-    seen_[response.vote.folder]
+    missing.erase(response.vote.directory_id);
+    seen_[response.vote.directory_id]
       = {response.row.cluster_address,
          now
            + in_ms(response.cluster == cluster_id{}
@@ -126,30 +126,32 @@ std::string bootstrap::find_missing(const std::vector<greeting>& responses,
   return missing.empty() ? "" : missing.begin()->second.address;
 }
 
-bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
-                                    mono_ms now) {
-  const auto all_have = [&](ballot founding_vote::*field) {
+bootstrap_step bootstrap::cast_vote(bootstrap_vote& own,
+                                    const voter_map& voters, mono_ms now) {
+  const auto all_have = [&](ballot bootstrap_vote::*field) {
     return std::ranges::all_of(voters, [&](const auto& item) {
       return item.second.vote.*field == own.promised;
     });
   };
   auto newest = own;
-  for (const auto& [folder, voter] : voters) {
+  for (const auto& [directory_id, voter] : voters) {
     own.promised = std::max(own.promised, voter.vote.promised);
     if (voter.vote.accepted > newest.accepted)
       newest = voter.vote;
   }
   if (newest.accepted == own.promised)
-    own = {own.folder, own.promised, own.promised, newest.proposal};
+    own = {own.directory_id, own.promised, own.promised, newest.proposal};
 
-  const auto& folders = newest.proposal.folders;
-  const auto present = std::ranges::count_if(
-    folders, [&](std::uint64_t folder) { return voters.contains(folder); });
-  const bool can_elect = 2 * present > std::ssize(folders);
-  if (can_elect && all_have(&founding_vote::accepted)
-      && find_initial_member(own.proposal, own.folder) != nullptr)
+  const auto& directory_ids = newest.proposal.directory_ids;
+  const auto present
+    = std::ranges::count_if(directory_ids, [&](std::uint64_t directory_id) {
+        return voters.contains(directory_id);
+      });
+  const bool can_elect = 2 * present > std::ssize(directory_ids);
+  if (can_elect && all_have(&bootstrap_vote::accepted)
+      && find_initial_member(own.proposal, own.directory_id) != nullptr)
     return {bootstrap_step::kind::bootstrap_cluster};
-  if (can_elect || folders.empty())
+  if (can_elect || directory_ids.empty())
     majority_lost_since_.reset();
   else if (!majority_lost_since_)
     majority_lost_since_ = now;
@@ -160,21 +162,23 @@ bootstrap_step bootstrap::cast_vote(founding_vote& own, const voter_map& voters,
       && now < *majority_lost_since_ + in_ms(limits::bootstrap_member_timeout))
     return wait_for("the nodes that started this bootstrap");
 
-  if (voters.begin()->first == own.folder) { // the lowest id is the proposer
+  if (voters.begin()->first
+      == own.directory_id) { // the lowest id is the proposer
     const bool has_proposed = own.accepted == own.promised;
-    if (own.promised.founder != own.folder || (has_proposed && !can_elect))
-      own.promised = {own.promised.number + 1, own.folder};
-    else if (!has_proposed && all_have(&founding_vote::promised))
-      own = {own.folder, own.promised, own.promised,
-             can_elect ? newest.proposal : draft_proposal(voters)};
+    if (own.promised.proposer != own.directory_id
+        || (has_proposed && !can_elect))
+      own.promised = {own.promised.number + 1, own.directory_id};
+    else if (!has_proposed && all_have(&bootstrap_vote::promised))
+      own = {own.directory_id, own.promised, own.promised,
+             can_elect ? newest.proposal : new_proposal(voters)};
   }
   return wait_for(
     "all nodes to connect to each other and agree on the initial members");
 }
 
-initial_cluster bootstrap::draft_proposal(const voter_map& voters) const {
+initial_cluster bootstrap::new_proposal(const voter_map& voters) const {
   std::vector<greeting> nodes;
-  for (const auto& [folder, voter] : voters)
+  for (const auto& [directory_id, voter] : voters)
     nodes.push_back(voter);
   const auto oldest = std::ranges::min(
     nodes, {}, [](const greeting& node) { return node.program.highest; });
@@ -184,15 +188,15 @@ initial_cluster bootstrap::draft_proposal(const voter_map& voters) const {
   std::ranges::sort(nodes, {},
                     [](const greeting& node) { return node.row.node; });
   nodes.resize(std::min(count_expected(voters), limits::replicas_wanted));
-  initial_cluster draft;
-  draft.map.version = 1; // older than any map from the control group's log
-  draft.map.format = {oldest.program.highest, oldest.program.shards};
+  initial_cluster proposal;
+  proposal.map.version = 1; // older than any map from the control group's log
+  proposal.map.format = {oldest.program.highest, oldest.program.shards};
   for (const auto& node : nodes) {
-    draft.map.nodes.push_back(node.row);
-    draft.folders.push_back(node.vote.folder);
+    proposal.map.nodes.push_back(node.row);
+    proposal.directory_ids.push_back(node.vote.directory_id);
   }
-  complete_(draft);
-  return draft;
+  complete_(proposal);
+  return proposal;
 }
 
 } // namespace caucus::cluster

@@ -25,10 +25,10 @@ struct bootstrap_step {
   std::string awaited{};
 };
 
-/// Returns the initial member whose data directory has the id `folder`, or null
-/// if there is none.
+/// Returns the initial member whose data directory has the id `directory_id`,
+/// or null if there is none.
 [[nodiscard]] const node_row*
-find_initial_member(const initial_cluster& initial, std::uint64_t folder);
+find_initial_member(const initial_cluster& initial, std::uint64_t directory_id);
 
 /// Agrees on the initial cluster with single-decree Paxos. A quorum is ALL
 /// reachable voters, and at least `--bootstrap-expect` of them. The protocol is
@@ -63,9 +63,9 @@ private:
   };
 
   std::string find_missing(const std::vector<greeting>& responses, mono_ms now);
-  bootstrap_step cast_vote(founding_vote& own, const voter_map& voters,
+  bootstrap_step cast_vote(bootstrap_vote& own, const voter_map& voters,
                            mono_ms now);
-  [[nodiscard]] initial_cluster draft_proposal(const voter_map& voters) const;
+  [[nodiscard]] initial_cluster new_proposal(const voter_map& voters) const;
 
   mono_ms listen_until_;
   proposal_completer complete_;

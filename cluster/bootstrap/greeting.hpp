@@ -18,7 +18,7 @@ struct initial_cluster {
   /// the initial members, which are voters in every Raft group.
   cluster_map map{};
   /// The data directory id of each node, in the order of `map.nodes`.
-  std::vector<std::uint64_t> folders{};
+  std::vector<std::uint64_t> directory_ids{};
   std::string token_secret{};
 
   static constexpr version_number added_in = 3;
@@ -28,7 +28,7 @@ struct initial_cluster {
 /// A Paxos ballot: one node's attempt to get a proposal accepted.
 struct ballot {
   std::uint64_t number = 0; // 0 means no ballot
-  std::uint64_t founder = 0;
+  std::uint64_t proposer = 0;
 
   static constexpr version_number added_in = 3;
   auto operator<=>(const ballot&) const = default;
@@ -36,10 +36,10 @@ struct ballot {
 
 /// A node's Paxos state during bootstrap. The node must persist it before
 /// sending it to other nodes.
-struct founding_vote {
+struct bootstrap_vote {
   /// The data directory's random id. A node that loses its disk gets a new id,
   /// so it cannot vote again under its old identity.
-  std::uint64_t folder = 0;
+  std::uint64_t directory_id = 0;
   ballot promised{}; // the node rejects lower ballots
   ballot accepted{};
   /// The initial cluster that this node accepted in the Paxos ballot
@@ -48,7 +48,7 @@ struct founding_vote {
   initial_cluster proposal{};
 
   static constexpr version_number added_in = 3;
-  bool operator==(const founding_vote&) const = default;
+  bool operator==(const bootstrap_vote&) const = default;
 };
 
 /// A node's description of itself, used as both discovery request and response.
@@ -56,7 +56,7 @@ struct greeting {
   std::string cluster_name{};
   cluster_id cluster{}; // 0 until the node belongs to a cluster
   node_row row{};       // the node's details, without a node id
-  founding_vote vote{};
+  bootstrap_vote vote{};
   /// The value of `--bootstrap-expect`. If 0, the node does not vote.
   std::uint16_t expected = 0;
   std::optional<node_id> wanted{};

@@ -27,7 +27,7 @@ struct disk_history {
 
   node_id node{};
   /// The data directory's random id, needed because node ids are reused.
-  std::uint64_t folder = 0;
+  std::uint64_t directory_id = 0;
   std::uint64_t synced = 0;     // RocksDB's sequence number at a WAL sync
   std::vector<disk_run> runs{}; // oldest first
 

@@ -30,14 +30,14 @@ std::uint64_t find_writing_run(const disk_history& history,
   return id;
 }
 
-bool is_same_folder(const disk_history& first, const disk_history& second) {
-  return first.node == second.node && first.folder == second.folder;
+bool is_same_directory(const disk_history& first, const disk_history& second) {
+  return first.node == second.node && first.directory_id == second.directory_id;
 }
 
 /// Whether two write histories of one data directory have diverged, meaning
 /// that neither is a prefix of the other.
 bool are_forked(const disk_history& first, const disk_history& second) {
-  if (!is_same_folder(first, second))
+  if (!is_same_directory(first, second))
     return false;
   const auto common = std::min(first.synced, second.synced);
   const auto one = find_writing_run(first, common);
@@ -66,7 +66,7 @@ std::string make_stamp(const rollback_detector& detector) {
   const auto own = detector.report().own;
   std::string bytes;
   byte_writer to{bytes};
-  to.u32(shorten_for_stamp(own.folder));
+  to.u32(shorten_for_stamp(own.directory_id));
   to.u32(shorten_for_stamp(own.runs.back().id));
   to.u64(last_synced(detector, own));
   return to_base64url(bytes);
@@ -77,13 +77,14 @@ errc check_stamp(const rollback_detector& detector, std::string_view stamp) {
     return errc::none;
   const auto bytes = from_base64url(stamp).value_or("");
   byte_reader from{bytes};
-  const auto folder = from.u32();
+  const auto directory_id = from.u32();
   const auto run = from.u32();
   const auto sequence = from.u64();
   if (!from.done())
     return errc::bad_request;
   const auto own = detector.report().own;
-  if (!detector.has_started() || folder != shorten_for_stamp(own.folder))
+  if (!detector.has_started()
+      || directory_id != shorten_for_stamp(own.directory_id))
     return errc::none;
   const auto writer = find_writing_run(own, sequence);
   const bool is_lost = sequence > last_synced(detector, own)
@@ -151,7 +152,7 @@ disk_report rollback_detector::make_report() const {
 /// node itself can detect this: to a peer, a shorter history may just be a
 /// delayed message.
 bool rollback_detector::has_lost(const disk_history& seen) const {
-  if (!has_started() || !is_same_folder(own_, seen))
+  if (!has_started() || !is_same_directory(own_, seen))
     return false;
   auto on_disk = own_;
   on_disk.synced = std::max(own_.runs.back().begin, synced());
@@ -191,7 +192,7 @@ rollback_detector::check_peer(const disk_report& peer) {
     if (seen.node == own_.node)
       continue;
     auto& known = find_or_add(seen);
-    if (known.folder == seen.folder && known.synced < seen.synced)
+    if (known.directory_id == seen.directory_id && known.synced < seen.synced)
       known = seen;
   }
   return std::nullopt;
@@ -202,7 +203,7 @@ bool rollback_detector::record(const disk_history& peer) {
   auto& known = find_or_add(peer);
   if (are_forked(known, peer))
     return false;
-  if (known.folder != peer.folder || known.synced < peer.synced)
+  if (known.directory_id != peer.directory_id || known.synced < peer.synced)
     known = peer;
   return true;
 }

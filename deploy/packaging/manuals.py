@@ -125,12 +125,12 @@ def write(path, content):
     path.write_bytes(content)
 
 
-def main(folder, *programs):
+def main(directory, *programs):
     for program in programs:
         commands = list(read_commands(program))
         manual = "\n".join(format_manual(commands, run(program, "--version").splitlines()[0]))
-        write(folder / "man1" / f"{program.name}.1.gz", gzip.compress(manual.encode(), mtime=0))
-        write(folder / "completions" / program.name, format_completion(commands).encode())
+        write(directory / "man1" / f"{program.name}.1.gz", gzip.compress(manual.encode(), mtime=0))
+        write(directory / "completions" / program.name, format_completion(commands).encode())
 
 
 if __name__ == "__main__":

@@ -81,7 +81,7 @@ bool admits(const invite_row& invite, invite_state state, const user_id& user) {
 }
 
 bool invite_policy::may_invite(user_role role) const noexcept {
-  return (mode != registration::closed || sign_on_needs_invite)
+  return (mode != registration::closed || sso_needs_invite)
          && (members_invite || role != user_role::member);
 }
 

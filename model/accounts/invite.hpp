@@ -121,7 +121,7 @@ struct invite_facts {
 struct invite_policy {
   registration mode = registration::open;
   bool members_invite = false;
-  bool sign_on_needs_invite = false; // `invite=true` in `--oidc`
+  bool sso_needs_invite = false; // `invite=true` in `--oidc`
 
   /// Whether users with this role may create server invites.
   [[nodiscard]] bool may_invite(user_role role) const noexcept;

@@ -10,7 +10,7 @@
 namespace caucus {
 
 /// Which users must enable 2FA. Applies only to accounts with a password.
-enum class second_factor_rule : std::uint8_t {
+enum class two_factor_rule : std::uint8_t {
   optional = 0,
   admins = 1,
   all = 2,
@@ -31,7 +31,7 @@ struct wrong_codes {
   bool operator==(const wrong_codes&) const = default;
 };
 
-struct second_factor_row {
+struct two_factor_row {
   static constexpr version_number added_in = 3;
 
   std::string secret{};                       // encrypted with `token.key`
@@ -50,7 +50,7 @@ struct second_factor_row {
   /// may have been stolen, so `key revoke` removes both the password and 2FA.
   bool follows_key = false;
 
-  bool operator==(const second_factor_row&) const = default;
+  bool operator==(const two_factor_row&) const = default;
 };
 
 } // namespace caucus

@@ -39,7 +39,7 @@ void describe(auto& d, const conv_entry& entry) {
   d.optional("mentions", message.mentions, api::list(1));
   d.optional("mentions_all", message.mentions_all, api::mentions_all);
   d.optional("files", message.files, api::files);
-  d.optional("link_preview", message.card);
+  d.optional("link_preview", message.preview);
   d.optional("hook", message.hook,
              "The name of the incoming webhook that posted the message. "
              "Display the sender as a bot.");
@@ -97,7 +97,7 @@ void describe_entry(auto& d, entry_header header, const edit_entry& edit) {
              "If present, `mentions` and `mentions_all` replace the message's "
              "previous values.");
   d.optional("mentions_all", edit.mentions_all, api::mentions_all);
-  d.optional("link_preview_removed", edit.removes_card,
+  d.optional("link_preview_removed", edit.removes_link_preview,
              "True if the edit removed the previewed URL, and therefore the "
              "link preview.");
 }

@@ -90,16 +90,16 @@ void describe(auto& d, const attachment& file) {
   describe_picture(d, file);
 }
 
-void describe(auto& d, const link_card& card) {
+void describe(auto& d, const link_preview_data& preview) {
   d.object("LinkCard",
            "A link preview: metadata that the server fetched from a URL.");
-  d.required("url", card.url, api::url(1, limits::link_url_bytes_max));
+  d.required("url", preview.url, api::url(1, limits::link_url_bytes_max));
   d.required(
-    "host", card.host,
+    "host", preview.host,
     "The host that served the page, after all redirects. Always display it.");
-  d.required("title", card.title);
-  d.optional("description", card.description);
-  d.optional("picture", card.picture,
+  d.required("title", preview.title);
+  d.optional("description", preview.description);
+  d.optional("picture", preview.picture,
              "The file id of the preview image. Pass it to `file.link` to get "
              "a download URL.");
 }
@@ -189,7 +189,7 @@ void describe(auto& d, const user_row& row) {
   d.required("disabled", row.disabled, "If true, the user cannot log in.");
   d.required("claimed", !row.unclaimed,
              "True once a login method has been set up for the account.");
-  d.optional("second_factor", row.has_second_factor,
+  d.optional("second_factor", row.has_two_factor,
              "True if the user has enabled two-factor authentication (2FA).");
   d.optional("jwt_only", row.is_jwt_only,
              "True if external JWTs open the account by its username, because "

@@ -96,10 +96,10 @@ struct message_entry {
   user_id reply_to_user{};
   std::optional<button_set> buttons{};
   // The link preview. Removed if an edit removes the URL from the text.
-  std::optional<link_card> card{};
+  std::optional<link_preview_data> preview{};
 
   static constexpr std::tuple added_fields{
-    added_field{&message_entry::card, 3},
+    added_field{&message_entry::preview, 3},
     added_field{&message_entry::mentions_all, 3},
     added_field{&message_entry::reply_to_user, 3},
     added_field{&message_entry::hook_creator, 3},
@@ -142,10 +142,10 @@ struct edit_entry {
   /// If `mentions` is set, these two fields replace the message's mentions.
   std::optional<std::vector<user_id>> mentions{};
   std::optional<mention_scope> mentions_all{};
-  bool removes_card = false; // the edit removed the previewed URL
+  bool removes_link_preview = false; // the edit removed the previewed URL
 
   static constexpr std::tuple added_fields{
-    added_field{&edit_entry::removes_card, 3},
+    added_field{&edit_entry::removes_link_preview, 3},
     added_field{&edit_entry::mentions, 3},
     added_field{&edit_entry::mentions_all, 3}};
 

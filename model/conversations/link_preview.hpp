@@ -6,14 +6,14 @@
 namespace caucus {
 
 /// A link preview. Stored on disk: see support/codec.hpp before changing it.
-struct link_card {
+struct link_preview_data {
   std::string url{};  // as written in the message
   std::string host{}; // the host that served the page, after redirects
   std::string title{};
   std::string description{};
   file_id picture{}; // may be empty
 
-  bool operator==(const link_card&) const = default;
+  bool operator==(const link_preview_data&) const = default;
 };
 
 /// Which callers may use `link.preview`.

@@ -362,19 +362,19 @@ struct user_row {
   bool is_active = false;
   /// Whether 2FA is enabled. This field is not stored: a query that needs it
   /// fills it in from the user's credentials.
-  bool has_second_factor = false;
+  bool has_two_factor = false;
   std::optional<default_level> groups{}; // absent: has always been `all`
   /// True for the account of a member key (an API key with the role `member`).
   /// Never changes.
   bool is_bot = false;
   /// True if external JWTs open the account by its username. Not stored, but
-  /// filled in together with `has_second_factor`.
+  /// filled in together with `has_two_factor`.
   bool is_jwt_only = false;
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
     added_field{&user_row::is_active, 3},
-    added_field{&user_row::has_second_factor, 4},
+    added_field{&user_row::has_two_factor, 4},
     added_field{&user_row::groups, 4},
     added_field{&user_row::is_bot, 4},
     added_field{&user_row::is_jwt_only, 4}};

@@ -102,8 +102,8 @@ void add_participant(std::vector<user_id>& participants, const user_id& user) {
   participants.push_back(user);
 }
 
-void add_people_of(std::vector<user_id>& participants,
-                   const conv_entry& message) {
+void add_users_of(std::vector<user_id>& participants,
+                  const conv_entry& message) {
   if (const auto* content = message.as<message_entry>())
     for (const auto& user : content->mentions)
       add_participant(participants, user);
@@ -123,9 +123,9 @@ std::vector<user_id> find_participants(const conv_id& conv,
   std::vector<user_id> participants;
   if (root.thread() != nullptr)
     participants = root.thread()->participants;
-  for (const auto& user : people_in(conv))
+  for (const auto& user : participants_of(conv))
     add_participant(participants, user);
-  add_people_of(participants, root);
+  add_users_of(participants, root);
   return participants;
 }
 

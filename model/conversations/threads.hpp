@@ -61,8 +61,8 @@ implied_read_position(const std::vector<unread_reply>& replies,
 void add_participant(std::vector<user_id>& participants, const user_id& user);
 
 /// Adds the users that `message` mentions by name, and its author.
-void add_people_of(std::vector<user_id>& participants,
-                   const conv_entry& message);
+void add_users_of(std::vector<user_id>& participants,
+                  const conv_entry& message);
 
 /// Adds as many of `users` as fit without evicting a participant.
 void fill_participants(std::vector<user_id>& participants,

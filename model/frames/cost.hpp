@@ -35,7 +35,7 @@ struct quota_cost {
 inline constexpr std::size_t rows_per_unit = 8;
 inline constexpr std::size_t messages_per_unit = 16;
 inline constexpr std::size_t members_per_unit = 64;
-inline constexpr std::size_t people_per_unit = 200;
+inline constexpr std::size_t users_per_unit = 200;
 inline constexpr std::size_t bytes_per_unit = 8 * 1024; // written
 inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
 
@@ -45,7 +45,7 @@ inline constexpr std::size_t read_bytes_per_unit = 32 * 1024;
 [[nodiscard]] constexpr std::size_t
 fan_out_units(std::size_t members) noexcept {
   constexpr std::size_t units_max = 25;
-  return std::min(members / people_per_unit, units_max);
+  return std::min(members / users_per_unit, units_max);
 }
 
 /// The estimated bytes that one write stores: a database row with its key, plus

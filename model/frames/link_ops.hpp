@@ -66,13 +66,13 @@ struct link_previewed {
   static constexpr unsigned wire_id = 185;
   static constexpr version_number added_in = 3;
 
-  std::optional<link_card> card{};
+  std::optional<link_preview_data> preview{};
   std::string code{};
 
   void describe(auto& d) const {
     d.object("LinkPreviewed", "The response to `link.preview`. Empty if no "
                               "preview is available for the URL.");
-    d.optional("card", card);
+    d.optional("card", preview);
     d.optional("code", code,
                "The signed preview. Pass it as `link_preview` to `msg.send`.");
   }

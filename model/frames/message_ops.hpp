@@ -37,14 +37,15 @@ struct msg_send {
   std::optional<mention_scope> mentions_all{};
   bool mentions_nobody = false; // the client sent an empty `mentions` list
   std::optional<button_set> buttons{};
-  std::string card_code{};
-  std::optional<link_card> card{}; // INTERNAL: from a valid `card_code`
-  message_id reply_to_id{};        // if non-zero, the message must have this id
+  std::string preview_code{};
+  std::optional<link_preview_data>
+    preview{};              // INTERNAL: from a valid `preview_code`
+  message_id reply_to_id{}; // if non-zero, the message must have this id
   bool is_in_thread = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&msg_send::card_code, 3},
-    added_field{&msg_send::card, 3},
+    added_field{&msg_send::preview_code, 3},
+    added_field{&msg_send::preview, 3},
     added_field{&msg_send::mentions_nobody, 3},
     added_field{&msg_send::mentions_all, 3},
     added_field{&msg_send::is_thread_only, 3},
@@ -96,8 +97,8 @@ struct msg_send {
     d.optional("files", files, api::files,
                "The files to attach. Each must be a completed upload to this "
                "conversation.");
-    d.optional("link_preview", card_code,
-               api::text(1, limits::card_code_bytes_max),
+    d.optional("link_preview", preview_code,
+               api::text(1, limits::preview_code_bytes_max),
                "The `code` returned by `link.preview`. Ignored if `body.text` "
                "does not contain the URL, or if `stream` is set.");
     bool is_streamed = false;
@@ -138,9 +139,9 @@ struct msg_send {
                        + (reply_to == message_seq{} ? 0 : row_bytes)};
     total.units += button_bytes(buttons) / bytes_per_unit;
     total.bytes += button_bytes(buttons);
-    if (!card_code.empty()) {
+    if (!preview_code.empty()) {
       total.units += 2;
-      total.bytes += card_code.size();
+      total.bytes += preview_code.size();
     }
     if (stream) { // also charge for the entry that closes the stream
       total.units += 1 + chunk_units(stream->text.size());

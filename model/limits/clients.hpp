@@ -136,9 +136,9 @@ inline constexpr std::size_t input_item_bytes = 256;
 inline constexpr auto free_ping_interval = 1s;
 /// Maximum input per connection that has not yet been charged to the rate limit
 /// of the client's IP prefix. Above this limit, reading pauses until the rate
-/// limit allows the charge, which is retried every `unpaid_input_pause`.
-inline constexpr std::size_t unpaid_input_bytes_max = 8 * 1024;
-inline constexpr auto unpaid_input_pause = 500ms;
+/// limit allows the charge, which is retried every `uncharged_input_pause`.
+inline constexpr std::size_t uncharged_input_bytes_max = 8 * 1024;
+inline constexpr auto uncharged_input_pause = 500ms;
 /// The burst size of rate limits, in seconds' worth of the sustained rate.
 inline constexpr double burst_seconds = commands_burst / commands_per_second;
 /// A node reports a user's write volume to that user's shard in increments of

@@ -12,7 +12,7 @@ namespace caucus::limits {
 /// Maximum size of a URL, and of the signed link preview that a client attaches
 /// to a message. Exceeding the limit returns `bad_request`.
 inline constexpr std::size_t link_url_bytes_max = 2048;
-inline constexpr std::size_t card_code_bytes_max = 8192;
+inline constexpr std::size_t preview_code_bytes_max = 8192;
 /// A preview's title and description are truncated to this many characters.
 inline constexpr std::size_t link_title_characters_max = 150;
 inline constexpr std::size_t link_description_characters_max = 300;

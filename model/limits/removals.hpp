@@ -15,7 +15,7 @@ inline constexpr std::chrono::minutes removal_login_age_max{2};
 inline constexpr std::chrono::milliseconds removal_grace{500};
 /// Maximum deleted users handled in one scan of a shard. Further users wait for
 /// the next scan.
-inline constexpr std::size_t sweep_people_max = 100;
+inline constexpr std::size_t sweep_users_max = 100;
 /// Maximum database rows read and Raft commands produced per step of an account
 /// deletion scan.
 inline constexpr std::size_t sweep_step_rows = 500;

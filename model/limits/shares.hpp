@@ -63,7 +63,7 @@ inline constexpr std::size_t pending_evictions_max = 8;
 inline constexpr fair_share large_body_share{1024, 4};
 /// The quota per client IP prefix for concurrent SSO logins. Exceeding the
 /// limit returns HTTP 429.
-inline constexpr fair_share sign_on_share{sign_ons_max, 4};
+inline constexpr fair_share sso_share{sso_requests_max, 4};
 /// In resource pools that keep a reserve, such as file transfers, each client
 /// IP prefix may use this many slots even if it is over quota.
 inline constexpr std::size_t reserved_slots_per_ip_prefix = 2;

@@ -11,11 +11,11 @@ using namespace std::chrono_literals;
 
 /// Maximum concurrent SSO logins per node. Exceeding the limit returns
 /// `unavailable`.
-inline constexpr std::size_t sign_ons_max = 256;
+inline constexpr std::size_t sso_requests_max = 256;
 /// Maximum pages of user search results that are checked for an existing
 /// account on a user's first SSO login. Above this limit, the user needs an
 /// activation link to claim the account.
-inline constexpr std::size_t sign_on_search_pages_max = 100;
+inline constexpr std::size_t sso_search_pages_max = 100;
 /// A request to the identity provider fails with `unavailable` after this time.
 inline constexpr auto oidc_timeout = 5s;
 /// Maximum size of an identity provider response. A larger one fails the login.

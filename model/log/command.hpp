@@ -203,12 +203,12 @@ struct append_message {
   /// The link preview. It is dropped if the text lacks its URL. Its image is
   /// dropped unless it is an upload by the sender that is not attached to
   /// anything yet.
-  std::optional<link_card> card{};
+  std::optional<link_preview_data> preview{};
   message_id reply_to_id{};  // if non-zero, the message must have this id
   bool is_in_thread = false; // only with `reply_to`
 
   static constexpr std::tuple added_fields{
-    added_field{&append_message::card, 3},
+    added_field{&append_message::preview, 3},
     added_field{&append_message::from_text, 3},
     added_field{&append_message::mentions_all, 3},
     added_field{&append_message::is_thread_only, 3},
@@ -344,7 +344,7 @@ struct pin_message {
 /// Adds users to a group. `users` must be sorted and unique. In a public group,
 /// any user may join and any member may add users. Otherwise only admins may
 /// add users.
-struct add_people {
+struct add_group_members {
   static constexpr unsigned wire_id = 14;
 
   conv_id conv{};
@@ -362,20 +362,20 @@ struct add_people {
   bool is_automatic = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&add_people::rights, 3},
-    added_field{&add_people::is_automatic, 3}};
+    added_field{&add_group_members::rights, 3},
+    added_field{&add_group_members::is_automatic, 3}};
 };
 
 /// The user whose quota for adding others to groups is charged. Empty for API
 /// clients and admins.
-[[nodiscard]] inline user_id adder_of(const add_people& command) {
+[[nodiscard]] inline user_id adder_of(const add_group_members& command) {
   return command.privileged ? user_id{} : command.from;
 }
 
 /// Removes users from a group. `users` must be sorted and unique. Any member
 /// may leave, admins may remove regular members, and only owners may remove
 /// admins. Fails with `conflict` if no owner would remain.
-struct remove_people {
+struct remove_group_members {
   static constexpr unsigned wire_id = 38;
 
   conv_id conv{};
@@ -546,7 +546,7 @@ struct grant_tokens {
 /// the account was created or its role changed. Fails with `user_exists` if an
 /// unrelated account has the username, or with `forbidden` if the account is
 /// disabled.
-struct sign_on {
+struct sso_login {
   static constexpr unsigned wire_id = 65;
 
   user_id user{};
@@ -567,8 +567,10 @@ struct sign_on {
   unix_ms invited_ms = 0; // creation time of the activation link, or 0
 
   static constexpr std::tuple added_fields{
-    added_field{&sign_on::provenance, 3}, added_field{&sign_on::group_level, 4},
-    added_field{&sign_on::jwt_issuer, 4}, added_field{&sign_on::invited_ms, 4}};
+    added_field{&sso_login::provenance, 3},
+    added_field{&sso_login::group_level, 4},
+    added_field{&sso_login::jwt_issuer, 4},
+    added_field{&sso_login::invited_ms, 4}};
 };
 
 /// Links an SSO identity to an account, unless it is already linked. With an
@@ -982,16 +984,16 @@ struct start_directory {
 using commands_of_accounts
   = type_list<create_user, put_user, grant_tokens, end_all_tokens, end_token,
               set_password, rehash_password, log_out_user, start_reset,
-              finish_reset, sign_on, bind_identity, register_device,
+              finish_reset, sso_login, bind_identity, register_device,
               unregister_device, fence_key, revoke_grants, reserve_names,
-              try_code, set_second_factor, remove_second_factor, set_identity>;
+              try_code, set_two_factor, remove_two_factor, set_identity>;
 using commands_of_control
   = type_list<admit_node, set_node_state, set_node_address, place_shards,
               set_setting, raise_version, forget_node>;
 using commands_of_conversations
   = type_list<create_conversation, finish_outbox, trim_feed, stop_feed,
-              delete_conversation, add_people, remove_people, mute_member,
-              set_roles, update_conversation>;
+              delete_conversation, add_group_members, remove_group_members,
+              mute_member, set_roles, update_conversation>;
 using commands_of_directory = type_list<set_profile, start_directory>;
 using commands_of_jobs = type_list<advance_job, start_purge>;
 using commands_of_messages

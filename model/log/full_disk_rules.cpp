@@ -18,7 +18,7 @@ struct full_disk_rules {
   bool operator()(
     const one_of<create_conversation, create_invite, reserve_invite,
                  report_message, append_message, import_messages, edit_message,
-                 add_people, add_contact, register_device, begin_file,
+                 add_group_members, add_contact, register_device, begin_file,
                  charge_file> auto&) const {
     return false;
   }
@@ -34,7 +34,7 @@ struct full_disk_rules {
   bool operator()(
     const one_of<delete_conversation, revoke_invite, settle_invite,
                  hide_invite_code, hide_hook_token, close_reports,
-                 delete_message, remove_people, remove_contact,
+                 delete_message, remove_group_members, remove_contact,
                  unregister_device, end_token, end_all_tokens, set_password,
                  choose_status, set_last_seen, count_bytes, finish_outbox,
                  finish_push, note_notification, note_pushed, finish_unpushed,
@@ -91,8 +91,8 @@ struct full_disk_rules {
 
   // Allowed on a full disk: the 2FA commands only overwrite a small database
   // row, and logins may need the first two.
-  bool operator()(const one_of<try_code, set_second_factor,
-                               remove_second_factor> auto&) const {
+  bool operator()(
+    const one_of<try_code, set_two_factor, remove_two_factor> auto&) const {
     return true;
   }
 
@@ -102,7 +102,7 @@ struct full_disk_rules {
   operator()(const one_of<record_login, end_login, expire_logins> auto&) const {
     return true;
   }
-  bool operator()(const sign_on& command) const { return !command.creates; }
+  bool operator()(const sso_login& command) const { return !command.creates; }
   bool operator()(const set_identity& command) const {
     return command.after.empty();
   }

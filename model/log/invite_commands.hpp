@@ -8,7 +8,7 @@
 namespace caucus {
 
 // -- commands applied in the shard that stores the invite link ----------------
-// Users join through `add_people`. Each `code` field matches
+// Users join through `add_group_members`. Each `code` field matches
 // `invite_row::code`; the proposer has already verified the secret.
 
 /// Stores an invite, unless its code already exists. The creator must have

@@ -31,7 +31,7 @@ struct try_code {
 /// account owner. Enabling requires a confirmed one-time code (`step`), and
 /// revokes all tokens. Fails with `conflict` if all tokens were revoked, or the
 /// TOTP secret has changed, since the owner authenticated.
-struct set_second_factor {
+struct set_two_factor {
   static constexpr unsigned wire_id = 191;
   static constexpr version_number added_in = 3;
 
@@ -47,7 +47,7 @@ struct set_second_factor {
 
 /// Disables 2FA on behalf of an operator, and revokes all tokens. Changes
 /// nothing if 2FA was not enabled.
-struct remove_second_factor {
+struct remove_two_factor {
   static constexpr unsigned wire_id = 192;
   static constexpr version_number added_in = 3;
 

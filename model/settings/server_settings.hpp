@@ -32,7 +32,7 @@ struct server_settings {
   invite_policy invites{};
   directory_mode directory = directory_mode::all;
   right_set denied_rights{};
-  second_factor_rule second_factor = second_factor_rule::optional;
+  two_factor_rule two_factor = two_factor_rule::optional;
   std::chrono::seconds session_lifetime = limits::session_lifetime_default;
   notify_level group_level = notify_level::all; // for new users
   bool restricts_provider_users = false;

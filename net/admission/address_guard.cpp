@@ -61,20 +61,20 @@ address_guard::begin_request(std::string_view peer, std::string_view forwarded,
                    : admission{};
   if (request.wait_ms != 0)
     return request;
-  request.payer = who;
+  request.charged_prefix = who;
   if (!has_shares_)
     return request;
   if (needs.has_large_body && !(request.body = large_bodies_.acquire(who)))
     return {crowded_wait_ms};
-  if (needs.is_sign_on && !(request.sign_on = sign_ons_.acquire(who)))
+  if (needs.is_sso && !(request.sso_slot = sso_requests_.acquire(who)))
     return {crowded_wait_ms};
   return request;
 }
 
 void address_guard::charge(const admission& request, std::size_t bytes,
                            time now) {
-  if (request.payer != 0)
-    owe(request.payer,
+  if (request.charged_prefix != 0)
+    owe(request.charged_prefix,
         static_cast<std::uint32_t>(1 + bytes / read_bytes_per_unit), now);
 }
 

@@ -14,7 +14,7 @@ namespace caucus::net {
 struct request_needs {
   bool is_upgrade = false;
   bool has_large_body = false;
-  bool is_sign_on = false;
+  bool is_sso = false;
 };
 
 /// Limits connections, requests and login attempts per client IP address.
@@ -49,8 +49,8 @@ public:
     // The fields below apply to HTTP requests, so only `begin_request` sets
     // them.
     ip_prefix_slots::slot body{};
-    ip_prefix_slots::slot sign_on{};
-    address_key payer = 0;
+    ip_prefix_slots::slot sso_slot{};
+    address_key charged_prefix = 0;
   };
 
   address_guard(address_rules rules, const client_limits& limits,
@@ -78,13 +78,13 @@ public:
 
   /// Charges a cost of `units` to the request rate limit of the IP prefix.
   /// Returns false, and charges nothing, if the prefix is throttled.
-  [[nodiscard]] bool try_charge(address_key payer, std::uint32_t units,
+  [[nodiscard]] bool try_charge(address_key charged_prefix, std::uint32_t units,
                                 time now) {
-    return requests_.use(ip_prefix_of(payer), now, units) == 0;
+    return requests_.use(ip_prefix_of(charged_prefix), now, units) == 0;
   }
 
-  void owe(address_key payer, std::uint32_t units, time now) {
-    requests_.owe(ip_prefix_of(payer), now, units);
+  void owe(address_key charged_prefix, std::uint32_t units, time now) {
+    requests_.owe(ip_prefix_of(charged_prefix), now, units);
   }
 
   /// The client IP address of a request, even if it is exempt from limits.
@@ -114,7 +114,7 @@ private:
   table requests_{quota{}}; // keyed by IP prefix
   ip_prefix_slots connections_;
   ip_prefix_slots large_bodies_{limits::large_body_share};
-  ip_prefix_slots sign_ons_{limits::sign_on_share};
+  ip_prefix_slots sso_requests_{limits::sso_share};
   ip_prefix_slots transfers_{limits::transfer_share,
                              limits::reserved_transfers};
 };

@@ -25,7 +25,7 @@ struct credentials {
 };
 
 /// A user's request to change their own 2FA configuration.
-struct second_factor_change : credentials {
+struct two_factor_change : credentials {
   enum class kind : std::uint8_t { enable, disable, renew };
 
   kind action = kind::enable;
@@ -51,7 +51,7 @@ struct hook_request {
 };
 
 /// A request to start or finish an SSO login.
-struct sign_on_request {
+struct sso_request {
   std::string redirect_uri{};
   std::string verifier{};
   std::string state{}; // `oidc.start` only
@@ -75,7 +75,7 @@ struct invite_preview {
   bool may_register = false;
 };
 
-struct second_factor_facts {
+struct two_factor_facts {
   bool is_enabled = false;
   bool is_available = false;
   bool is_required = false;
@@ -102,7 +102,7 @@ struct account_response {
   invite_preview invite{};
   std::vector<login_state> logins{};
   std::uint64_t own_login = 0; // id of the caller's session in `logins`
-  second_factor_facts second_factor{};
+  two_factor_facts two_factor{};
 };
 
 } // namespace caucus::net

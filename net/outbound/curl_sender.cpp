@@ -120,8 +120,9 @@ int http_version(const request& request) {
 void set_trusted_authorities(transfer& call) {
   if (const char* file = std::getenv("SSL_CERT_FILE"); file && *file)
     set(call, CURLOPT_CAINFO, file);
-  if (const char* folder = std::getenv("SSL_CERT_DIR"); folder && *folder)
-    set(call, CURLOPT_CAPATH, folder);
+  if (const char* directory = std::getenv("SSL_CERT_DIR");
+      directory && *directory)
+    set(call, CURLOPT_CAPATH, directory);
 }
 
 /// Limits the response size, including trailers and chunk extensions, which

@@ -58,8 +58,8 @@ std::string encode_check_request(const append_message& command,
       put("mentions_all", to_string(*command.mentions_all));
     if (!command.files.empty())
       put.list("files", command.files, write_file);
-    if (command.card)
-      put("link_preview", raw_json{encode_object(*command.card)});
+    if (command.preview)
+      put("link_preview", raw_json{encode_object(*command.preview)});
     if (command.buttons)
       put.list("actions", command.buttons->actions,
                [](json_fields& put_action, const button& action) {

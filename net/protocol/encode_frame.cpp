@@ -35,8 +35,8 @@ void write(std::string& out, const message_entry& message) {
     put("reply_to_user", message.reply_to_user);
   if (!message.files.empty())
     field_encoder{out}.required("files", message.files);
-  if (message.card)
-    field_encoder{out}.required("link_preview", *message.card);
+  if (message.preview)
+    field_encoder{out}.required("link_preview", *message.preview);
   if (!message.hook.empty())
     put("hook", message.hook);
   if (!message.hook_creator.value().empty())
@@ -103,9 +103,10 @@ std::size_t size_hint(const conv_id& conv, const conv_entry& entry) {
     return 0;
   auto size = message->body.size() + message->cid.size() + conv.value().size()
               + entry.from.value().size() + message->mentions.size() * 24 + 176;
-  if (const auto& card = message->card)
-    size += card->url.size() + card->host.size() + card->title.size()
-            + card->description.size() + card->picture.value().size() + 80;
+  if (const auto& preview = message->preview)
+    size += preview->url.size() + preview->host.size() + preview->title.size()
+            + preview->description.size() + preview->picture.value().size()
+            + 80;
   if (const auto& buttons = message->buttons) {
     size += buttons->allowed.size() * 24 + 40;
     for (const auto& action : buttons->actions)

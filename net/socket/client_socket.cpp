@@ -150,7 +150,7 @@ void client_socket::read_later(asio::mutable_buffer into, any_handler handler) {
   if (session_ != nullptr)
     session_->measure_buffers();
   pause_ = std::make_unique<asio::steady_timer>(socket_.get_executor(),
-                                                limits::unpaid_input_pause);
+                                                limits::uncharged_input_pause);
   pause_->async_wait(
     [this, into, handler = std::move(handler)](error_code error) mutable {
       if (error)

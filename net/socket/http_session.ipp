@@ -112,8 +112,9 @@ private:
     }
   };
 
-  void set_payer(address_key payer) {
-    stream_.meter().set_payer(context_.guard, context_.io, payer);
+  void set_charged_prefix(address_key charged_prefix) {
+    stream_.meter().set_charged_prefix(context_.guard, context_.io,
+                                       charged_prefix);
   }
 
   std::size_t count_header_lines() const {
@@ -176,7 +177,7 @@ private:
   }
 
   void read() {
-    set_payer(peer_);
+    set_charged_prefix(peer_);
     parser_.emplace();
     parser_->on_chunk_header(on_chunk_);
     parser_->header_limit(limits::http_header_bytes_max);
@@ -217,9 +218,9 @@ private:
       address, forwarded,
       {.is_upgrade = boost::beast::websocket::is_upgrade(parser_->get()),
        .has_large_body = !is_small && bytes > limits::small_body_bytes_max,
-       .is_sign_on = declared_cost(head) == http_ops::rate_class::sign_on},
+       .is_sso = declared_cost(head) == http_ops::rate_class::sso},
       now());
-    set_payer(admitted_.payer);
+    set_charged_prefix(admitted_.charged_prefix);
     if (admitted_.held)
       allow_eviction(false);
     if (admitted_.wait_ms == 0
@@ -227,7 +228,7 @@ private:
       return on_request(http::error::header_limit, 0);
     // The request's rate-limit cost already covers normal-sized headers and the
     // body.
-    stream_.meter().exempt(std::min(size, limits::unpaid_input_bytes_max));
+    stream_.meter().exempt(std::min(size, limits::uncharged_input_bytes_max));
     stream_.meter().exempt(parser_->content_length().value_or(0));
     if (admitted_.wait_ms != 0 || !reads_body)
       return on_request({}, 0);
@@ -629,7 +630,7 @@ private:
     auto& meter = stream_.meter();
     // Do not charge for the headers of a rejected request. Otherwise a
     // throttled client's retries could extend its throttling indefinitely.
-    if (admitted_.payer == 0)
+    if (admitted_.charged_prefix == 0)
       meter.reset();
     else if (const auto lines = count_header_lines();
              lines > limits::http_header_lines_max)

@@ -152,8 +152,8 @@ def heavy_below(root, target, seen):
 
 def library_of(path):
     """The innermost directory in MAY_INCLUDE that contains PATH, or None."""
-    folders = map(str, pathlib.PurePath(path).parents)
-    return next((folder for folder in folders if folder in MAY_INCLUDE), None)
+    directories = map(str, pathlib.PurePath(path).parents)
+    return next((folder for folder in directories if folder in MAY_INCLUDE), None)
 
 
 def may_include_within(home, path, target):

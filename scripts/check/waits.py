@@ -23,8 +23,8 @@ def is_statement(code, wait):
 
 
 def find_faults(root):
-    for folder in ("actors", "apps", "tests"):
-        for path in sorted((root / folder).rglob("*.[ch]pp")):
+    for directory in ("actors", "apps", "tests"):
+        for path in sorted((root / directory).rglob("*.[ch]pp")):
             code = COMMENT_OR_LITERAL.sub("", path.read_text(encoding="utf-8"))
             for wait in WAIT.finditer(code):
                 if not is_statement(code, wait):

@@ -73,7 +73,7 @@ expected<void> check_may_update(const user_row& row,
   return {};
 }
 
-otp_result use_code(second_factor_row& factor, const try_code& command) {
+otp_result use_code(two_factor_row& factor, const try_code& command) {
   if (command.attempt == factor.last_attempt)
     return {.is_accepted = true};
   // Recovery codes cannot be guessed, so they are not throttled. This also
@@ -97,13 +97,13 @@ otp_result use_code(second_factor_row& factor, const try_code& command) {
   return {.is_accepted = true};
 }
 
-bool needs_second_factor(second_factor_rule rule, const user_row& row,
-                         const credentials_row& credentials) {
+bool needs_two_factor(two_factor_rule rule, const user_row& row,
+                      const credentials_row& credentials) {
   // For accounts without a password, 2FA is the responsibility of the identity
   // provider or backend.
   return !credentials.password_hash.empty()
-         && (rule == second_factor_rule::all
-             || (rule == second_factor_rule::admins
+         && (rule == two_factor_rule::all
+             || (rule == two_factor_rule::admins
                  && row.role == user_role::admin));
 }
 

@@ -34,20 +34,19 @@ expected<void> check_may_update(const user_row& row,
 
 // -- two-factor authentication (2FA) ------------------------------------------
 
-inline constexpr std::string_view second_factor_has_changed
+inline constexpr std::string_view two_factor_has_changed
   = "The account was changed by another request. Try again.";
-inline constexpr std::string_view token_lacks_second_factor
+inline constexpr std::string_view token_lacks_two_factor
   = "This server requires two-factor authentication (2FA). Log in again to set "
     "it up.";
 
 /// Consumes a valid one-time code, or records a failed attempt.
-[[nodiscard]] otp_result use_code(second_factor_row& factor,
+[[nodiscard]] otp_result use_code(two_factor_row& factor,
                                   const try_code& command);
 
 /// Whether 2FA is mandatory for the user. If so, the user's tokens are rejected
 /// until 2FA is set up.
-[[nodiscard]] bool needs_second_factor(second_factor_rule rule,
-                                       const user_row& row,
-                                       const credentials_row& credentials);
+[[nodiscard]] bool needs_two_factor(two_factor_rule rule, const user_row& row,
+                                    const credentials_row& credentials);
 
 } // namespace caucus::storage

@@ -148,7 +148,7 @@ struct account_rows {
         && command.invited_ms
              > std::max(credentials.reset_ms, credentials.invited_ms);
     // Claiming the account through an identity provider would bypass its 2FA.
-    if (credentials.second_factor && command.password_hash.empty())
+    if (credentials.two_factor && command.password_hash.empty())
       return false;
     return command.claims && !row.disabled
            && (row.unclaimed || is_invited_again);
@@ -444,7 +444,7 @@ struct account_commands : state_machine {
     if (!account.credentials.password_hash.empty())
       return rejected(errc::forbidden, "this user logs in with a password");
     // Without this check, a backend could bypass 2FA by removing the password.
-    if (account.credentials.second_factor)
+    if (account.credentials.two_factor)
       return rejected(errc::forbidden,
                       "this user has 2FA enabled; an operator can remove it");
     if (rule.disabled)
@@ -525,9 +525,9 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    auto& factor = account.credentials.second_factor;
+    auto& factor = account.credentials.two_factor;
     if (!factor || factor->secret != command.secret)
-      return rejected(errc::conflict, std::string{second_factor_has_changed});
+      return rejected(errc::conflict, std::string{two_factor_has_changed});
     const auto before = *factor;
     const auto result = use_code(*factor, command);
     if (*factor != before)
@@ -535,18 +535,18 @@ struct account_commands : state_machine {
     return {.fresh = *factor != before, .content = result};
   }
 
-  apply_result on(const set_second_factor& command) {
+  apply_result on(const set_two_factor& command) {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    auto& factor = account.credentials.second_factor;
-    auto next = factor.value_or(second_factor_row{});
+    auto& factor = account.credentials.two_factor;
+    auto next = factor.value_or(two_factor_row{});
     if (next.secret == command.after
         && next.recovery_hashes == command.recovery_hashes)
       return {}; // recovery codes are random, so this must be a retry
     if (account.credentials.tokens.epoch != command.epoch
         || next.secret != command.before)
-      return rejected(errc::conflict, std::string{second_factor_has_changed});
+      return rejected(errc::conflict, std::string{two_factor_has_changed});
     if (!factor)
       next.follows_key
         = std::ranges::count(account.row.grants, grant_kind::password,
@@ -568,13 +568,13 @@ struct account_commands : state_machine {
 
   /// Disables 2FA. Also revokes all tokens, because a lost 2FA phone may still
   /// be logged in.
-  apply_result on(const remove_second_factor& command) {
+  apply_result on(const remove_two_factor& command) {
     account_rows account;
     if (!load(command.user, account))
       return {.error = errc::user_not_found};
-    if (!account.credentials.second_factor)
+    if (!account.credentials.two_factor)
       return {};
-    account.credentials.second_factor.reset();
+    account.credentials.two_factor.reset();
     account.end_all_tokens(command.now_ms);
     return {.fresh = true, .outbox_rows = store(command.user, account)};
   }
@@ -642,7 +642,7 @@ struct account_commands : state_machine {
   // -- single sign-on ---------------------------------------------------------
 
   /// SSO never modifies an operator, because operators must have a password.
-  apply_result on(const sign_on& command) {
+  apply_result on(const sso_login& command) {
     if (command.identity.empty())
       return {.error = errc::bad_request};
     account_rows account;
@@ -673,7 +673,7 @@ struct account_commands : state_machine {
     return {.fresh = true, .feed_only = true};
   }
 
-  apply_result create_for_identity(const sign_on& command) {
+  apply_result create_for_identity(const sso_login& command) {
     const auto& user = command.user;
     create_user row{.user = user,
                     .name = command.name.empty() ? user.value() : command.name,
@@ -721,7 +721,7 @@ struct account_commands : state_machine {
     account.end_all_tokens(command.after.empty() ? command.now_ms
                                                  : command.now_ms - 1000);
     account.replace_password({}, command.now_ms);
-    login.second_factor.reset();
+    login.two_factor.reset();
     login.identity = command.after;
     login.tokens.issuer = login.jwt_issuer = 0;
     if (!command.after.empty())
@@ -875,7 +875,7 @@ struct account_commands : state_machine {
       account.end_all_tokens(command.now_ms);
     if (made(grant_kind::password)) {
       account.replace_password({}, command.now_ms);
-      if (auto& factor = account.credentials.second_factor;
+      if (auto& factor = account.credentials.two_factor;
           factor && factor->follows_key)
         factor.reset();
     }

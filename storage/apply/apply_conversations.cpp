@@ -28,7 +28,7 @@ bool well_formed(const std::vector<user_id>& users) {
 
 /// Validates the user list of a command that changes members or roles.
 bool well_formed_change(const std::vector<user_id>& users) {
-  return users.size() <= limits::people_change_max && well_formed(users);
+  return users.size() <= limits::user_change_max && well_formed(users);
 }
 
 bool well_formed(const create_conversation& command) {
@@ -63,8 +63,8 @@ std::vector<user_id> users_in(const std::vector<member_row>& members) {
 
 /// Whether `user` would have read-only access as a regular member. Per-user
 /// permissions are available only for the command's sender.
-bool is_silenced(const conversation_row& group, const add_people& command,
-                 const user_id& user) {
+bool is_silenced(const conversation_row& group,
+                 const add_group_members& command, const user_id& user) {
   return is_read_only_for(group, member_role::member)
          || !rights_in(group,
                        user == command.from ? command.rights : std::nullopt,
@@ -242,7 +242,7 @@ struct conversation_commands : state_machine {
 
   // -- members ---------------------------------------------------------------
 
-  apply_result on(const add_people& command) {
+  apply_result on(const add_group_members& command) {
     if (!well_formed_change(command.users))
       return {.error = errc::bad_request};
     const auto at
@@ -286,7 +286,7 @@ struct conversation_commands : state_machine {
 
   /// Joining a large group adds no system message. Only backends are notified,
   /// through the event feed.
-  apply_result note_joins(const add_people& command,
+  apply_result note_joins(const add_group_members& command,
                           apply_view::cached_conversation& group,
                           std::vector<member_row> members) {
     group.row.changed_at = stamp(); // so that `sync` reports the member count
@@ -302,7 +302,7 @@ struct conversation_commands : state_machine {
             .content = written_rows{group.row, std::move(members)}};
   }
 
-  apply_result on(const remove_people& command) {
+  apply_result on(const remove_group_members& command) {
     if (!well_formed_change(command.users))
       return {.error = errc::bad_request};
     const auto at
@@ -338,7 +338,7 @@ struct conversation_commands : state_machine {
     return result;
   }
 
-  apply_result check_add(const add_people& command, const context& at) {
+  apply_result check_add(const add_group_members& command, const context& at) {
     const bool joins
       = command.users.size() == 1 && command.users.front() == command.from;
     if (!at.is_group())
@@ -362,7 +362,8 @@ struct conversation_commands : state_machine {
 
   /// Enforces bans and moderation timeouts for every way of entering a group:
   /// joining, using an invite link, and being added.
-  apply_result check_newcomers(const add_people& command, const context& at) {
+  apply_result check_newcomers(const add_group_members& command,
+                               const context& at) {
     if (at.privileged)
       return {};
     if (is_abandoned(at.conv->row)) // older versions left such groups public
@@ -390,7 +391,7 @@ struct conversation_commands : state_machine {
   /// Fails if a ban, moderation timeout or rejoin limit applies, so that only
   /// an admin may add the user. The error is the end of an error message.
   expected<void> check_may_rejoin(const conversation_row& group,
-                                  const add_people& command,
+                                  const add_group_members& command,
                                   const user_id& user) {
     const auto now_ms = time_of_entry(command);
     mute_row former;
@@ -413,7 +414,8 @@ struct conversation_commands : state_machine {
   /// remove the last owner. So may an account deletion, which has already tried
   /// to appoint a successor. An owner in a moderation timeout may leave,
   /// because they cannot appoint a successor.
-  apply_result check_remove(const remove_people& command, const context& at) {
+  apply_result check_remove(const remove_group_members& command,
+                            const context& at) {
     if (at.error != errc::none)
       return {.error = at.error};
     if (!at.is_group())
@@ -455,7 +457,7 @@ struct conversation_commands : state_machine {
   }
 
   /// New members start with no unread messages.
-  std::vector<member_row> add_members(const add_people& command,
+  std::vector<member_row> add_members(const add_group_members& command,
                                       const context& at, bool has_notice) {
     auto& row = at.conv->row;
     const message_seq next{row.head.value() + 1};
@@ -482,7 +484,7 @@ struct conversation_commands : state_machine {
     return fresh;
   }
 
-  std::vector<user_id> remove_members(const remove_people& command,
+  std::vector<user_id> remove_members(const remove_group_members& command,
                                       const context& at) {
     auto& row = at.conv->row;
     const bool by_admin = at.is_admin(); // the loop may erase `at.self`
@@ -577,14 +579,15 @@ struct conversation_commands : state_machine {
   /// Whether the command may store bans of users unknown to the group. A group
   /// admin's command may not, because the daily write quota does not limit
   /// removals.
-  [[nodiscard]] bool bans_unknown_users(const remove_people& command) const {
+  [[nodiscard]] bool
+  bans_unknown_users(const remove_group_members& command) const {
     return version_ >= version_1_1 && command.privileged;
   }
 
   /// Returns a user who makes the removal fail by being neither a current nor a
   /// known former member, or null. The group has no record of authors of
   /// imported messages, or of members who left under 1.0.0-rc.1.
-  const user_id* find_unbannable(const remove_people& command) {
+  const user_id* find_unbannable(const remove_group_members& command) {
     const auto is_unknown = [&](const user_id& user) {
       return user != command.from
              && view_.member(keys_, command.conv, user) == nullptr
@@ -601,7 +604,7 @@ struct conversation_commands : state_machine {
   /// Records that a user left the chat group, so that leaving neither ends a
   /// moderation timeout nor evades a ban. `member` is null if the user has
   /// already left, or has never joined.
-  void note_departure(const remove_people& command, const user_id& user,
+  void note_departure(const remove_group_members& command, const user_id& user,
                       const apply_view::cached_member* member, bool by_admin) {
     const auto key = keys_.mute(command.conv, user);
     mute_row former;
@@ -621,8 +624,8 @@ struct conversation_commands : state_machine {
 
   /// Lifts any ban on a new member. Returns the end of their moderation
   /// timeout, or 0.
-  unix_ms note_arrival(const conversation_row& group, const add_people& command,
-                       const user_id& user) {
+  unix_ms note_arrival(const conversation_row& group,
+                       const add_group_members& command, const user_id& user) {
     const auto key = keys_.mute(group.conv, user);
     mute_row former;
     if (!view_.read(key, former))

@@ -322,23 +322,24 @@ void state_machine::release_files(const std::vector<attachment>& files) {
       commands.release(*file, index_);
 }
 
-std::optional<link_card>
-state_machine::attach_card(const append_message& command, message_seq seq) {
-  auto card = command.card;
-  if (!card || !has_link(command.body, card->url))
+std::optional<link_preview_data>
+state_machine::attach_link_preview(const append_message& command,
+                                   message_seq seq) {
+  auto preview = command.preview;
+  if (!preview || !has_link(command.body, preview->url))
     return std::nullopt;
-  const std::vector files{file_ref{card->picture}};
-  if (card->picture != file_id{}
+  const std::vector files{file_ref{preview->picture}};
+  if (preview->picture != file_id{}
       && check_files(files, {command.conv, command.from}).error == errc::none)
     attach_files(files, seq);
   else
-    card->picture = {};
-  return card;
+    preview->picture = {};
+  return preview;
 }
 
-void state_machine::release_card(const message_entry& message) {
-  if (message.card && message.card->picture != file_id{})
-    release_files({attachment{message.card->picture}});
+void state_machine::release_link_preview(const message_entry& message) {
+  if (message.preview && message.preview->picture != file_id{})
+    release_files({attachment{message.preview->picture}});
 }
 
 apply_result state_machine::set_avatar(file_id& avatar,

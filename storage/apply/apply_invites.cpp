@@ -204,7 +204,7 @@ void state_machine::erase_invites_of(const user_id& creator) {
     invites.erase_invite(invite);
 }
 
-apply_result state_machine::use_invite(const add_people& command,
+apply_result state_machine::use_invite(const add_group_members& command,
                                        unix_ms now_ms) {
   const auto& user = command.from;
   if (command.users != std::vector{user})

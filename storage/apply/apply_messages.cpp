@@ -183,7 +183,7 @@ struct message_commands : state_machine {
       .files = attach_files(command.files, next_seq(conv.head)),
       .hook = command.hook,
       .mentions_all = command.mentions_all};
-    message.card = attach_card(command, next_seq(conv.head));
+    message.preview = attach_link_preview(command, next_seq(conv.head));
     target_bytes
       += bytes_per_unit
          * take_text_mentions(command.conv, message, command.from_text);
@@ -348,7 +348,7 @@ struct message_commands : state_machine {
     if (version_ >= version_1_0) {
       participants = find_participants(conv.conv, root ? *root : original);
       add_participant(participants, original.from);
-      add_people_of(participants, entry);
+      add_users_of(participants, entry);
     }
     if (root) {
       auto& thread = thread_of(*root);
@@ -421,7 +421,7 @@ struct message_commands : state_machine {
                          written_rows& changes) {
     auto& row = conv.row;
     std::vector<outbox_row> memberships;
-    for (const auto& user : sorted_unique(people_in(row.conv))) {
+    for (const auto& user : sorted_unique(participants_of(row.conv))) {
       if (view_.member(keys_, row.conv, user) == nullptr)
         view_.put(keys_.member(row.conv, user),
                   changes.members.emplace_back(member_row{.user = user}));
@@ -561,11 +561,11 @@ struct message_commands : state_machine {
       return {};
     if (version_ >= version_1_1)
       keep_approved_body(message, old_body);
-    change.removes_card
-      = message.card && !has_link(message.body, message.card->url);
-    if (change.removes_card) {
-      release_card(message);
-      message.card.reset();
+    change.removes_link_preview
+      = message.preview && !has_link(message.body, message.preview->url);
+    if (change.removes_link_preview) {
+      release_link_preview(message);
+      message.preview.reset();
     }
     auto& conv = at.conv->row;
     const bool adds_mentions = change_mentions(conv, before, target, change);

@@ -206,7 +206,7 @@ void state_machine::erase_draft(const conv_id& conv, const user_id& user,
 }
 
 bool state_machine::has_block(const conv_id& conv) {
-  return std::ranges::any_of(people_in(conv), [&](const user_id& user) {
+  return std::ranges::any_of(participants_of(conv), [&](const user_id& user) {
     block_copy_row copy;
     return view_.read(keys_.block_copy(user, peer_in(conv, user)), copy)
            && copy.on;

@@ -384,7 +384,7 @@ state_machine::follow_by_reply(const conversation_row& conv,
   // `reply_to_user` does not make that user a follower again: clients of 1.0.0
   // set it in every reply, so the root message's author could never unfollow.
   auto users = is_new ? participants : std::vector<user_id>{};
-  add_people_of(users, reply);
+  add_users_of(users, reply);
   threads.prune_followers(root);
   const auto followers = threads.add_followers(root, users).followers;
   // Non-members, such as a backend's bots, remain participants although they

@@ -215,7 +215,7 @@ struct owner_cascade : state_machine {
       const auto* message = entry.as<message_entry>();
       if (message == nullptr)
         continue;
-      release_card(*message);
+      release_link_preview(*message);
       if (!message->files.empty() && !is_evidence(gone.row.conv, entry.seq))
         release_files(message->files);
     }
@@ -280,8 +280,8 @@ void state_machine::cascade(const expired_messages& expired) {
   owner_cascade{*this}.follow_rules<&ownership::expired_message>(expired);
 }
 
-void state_machine::cascade(const start_sweep& person) {
-  owner_cascade{*this}.follow_rules<&ownership::person>(person);
+void state_machine::cascade(const start_sweep& sweep) {
+  owner_cascade{*this}.follow_rules<&ownership::user>(sweep);
 }
 
 } // namespace caucus::storage

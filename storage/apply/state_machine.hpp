@@ -326,7 +326,7 @@ protected:
   bool is_fenced(const key_list& provenance);
   /// Checks the command's invite link, and counts the use. Unless this fails,
   /// the caller must add the user.
-  apply_result use_invite(const add_people& command, unix_ms now_ms);
+  apply_result use_invite(const add_group_members& command, unix_ms now_ms);
   void erase_invites_of(const user_id& creator);
   /// Checks that the incoming webhook that posts this message is still active.
   apply_result check_hook(const append_message& command);
@@ -373,11 +373,11 @@ protected:
   void release_held_files(const release_files_job& work, job_row& job);
   /// Returns the link preview for the new message `seq`, and attaches its
   /// image.
-  std::optional<link_card> attach_card(const append_message& command,
-                                       message_seq seq);
+  std::optional<link_preview_data>
+  attach_link_preview(const append_message& command, message_seq seq);
   /// Marks the link preview's image for garbage collection, even if the message
   /// has an open abuse report.
-  void release_card(const message_entry& message);
+  void release_link_preview(const message_entry& message);
   /// Replaces `avatar` with `wanted`. If that changed it
   /// (`apply_result::fresh`), the caller must store `avatar`. `seq` is 0 for a
   /// user's avatar.
@@ -404,7 +404,7 @@ protected:
   void cascade(const gone_conversation& gone);
   void cascade(const gone_messages& deleted);
   void cascade(const expired_messages& expired);
-  void cascade(const start_sweep& person);
+  void cascade(const start_sweep& sweep);
 
   // The thread functions below are in apply_threads.cpp.
   //

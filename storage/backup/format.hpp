@@ -87,7 +87,7 @@ struct manifest {
   cluster_format format{};
   /// The highest timestamp that any node's message id generator had reserved
   /// (its high-water mark).
-  unix_ms horizon_ms = 0;
+  unix_ms high_water_mark_ms = 0;
   object_list shards{};           // a shard_index for each Raft group
   std::vector<shard_id> behind{}; // shards backed up without their leader
   std::uint64_t missing_files = 0;

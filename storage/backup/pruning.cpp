@@ -76,7 +76,7 @@ struct pruning {
   manifest load_manifest(const std::string& name) const {
     on_progress();
     try {
-      return target.load<manifest>(manifests_folder + name);
+      return target.load<manifest>(manifests_directory + name);
     } catch (const damage& found) {
       if (found.is_missing)
         throw;
@@ -86,8 +86,9 @@ struct pruning {
 
   /// Deletes older objects that are not in `used`. Returns the paths in `used`
   /// that do not exist.
-  path_set remove_unused(const std::string& folder, path_set used) const {
-    for (const auto& place : {folder, folder + files::drafts_folder + '/'})
+  path_set remove_unused(const std::string& directory, path_set used) const {
+    for (const auto& place :
+         {directory, directory + files::unfinished_directory + '/'})
       for (const auto& name : target.list(place)) {
         on_progress();
         const auto sender = leading_number(name);
@@ -107,8 +108,8 @@ struct pruning {
         for (const auto& shards : kept)
           if (!shards.empty())
             indexes.push_back(shards.at(i));
-        const auto lost
-          = remove_unused(folder_of(shard), find_used(target, shard, indexes));
+        const auto lost = remove_unused(directory_of(shard),
+                                        find_used(target, shard, indexes));
         if (!lost.empty())
           last_damage.emplace(*lost.begin(), true);
       } catch (const damage& found) {
@@ -121,15 +122,15 @@ struct pruning {
   /// Returns the paths of the pinned manifests, and deletes expired pins.
   path_set collect_pins(unix_ms now) const {
     path_set pinned;
-    for (const auto& pin : target.list(manifests_folder, pin_prefix)) {
+    for (const auto& pin : target.list(manifests_directory, pin_prefix)) {
       std::string_view rest = pin;
       (void)take_part(rest, '-');
       const auto since
         = parse_number<unix_ms>(take_part(rest, '-')).value_or(0);
       if (std::abs(now - since) < in_ms(limits::backup_pin_time))
-        pinned.insert(manifests_folder + std::string{rest});
+        pinned.insert(manifests_directory + std::string{rest});
       else
-        target.remove(manifests_folder + pin);
+        target.remove(manifests_directory + pin);
     }
     return pinned;
   }
@@ -150,19 +151,19 @@ struct pruning {
         continue;
       const auto root = load_manifest(name);
       for (const auto& backup : root.kept)
-        used.insert(manifests_folder + backup.name);
+        used.insert(manifests_directory + backup.name);
       if (!root.kept.empty()
           && root.began_ms() / day != newest.began_ms() / day)
         collects_garbage = true;
     }
-    if (!used.contains(manifests_folder + newest.name()))
+    if (!used.contains(manifests_directory + newest.name()))
       throw damage{newest.name(), false};
-    remove_unused(manifests_folder, used);
+    remove_unused(manifests_directory, used);
     if (!collects_garbage)
       return;
     std::vector<object_list> kept;
     for (const auto& name : names)
-      if (used.contains(manifests_folder + name))
+      if (used.contains(manifests_directory + name))
         kept.push_back(load_manifest(name).shards);
     collect_garbage(kept);
   }
@@ -183,7 +184,7 @@ void prune(repository& target, const manifest& newest, const policy& rules,
 
 backup_pin::backup_pin(repository& target, const std::string& backup,
                        unix_ms now)
-  : target_(target), path_(std::string{manifests_folder} + pin_prefix
+  : target_(target), path_(std::string{manifests_directory} + pin_prefix
                            + std::to_string(now) + '-' + backup) {
   target_.write(path_, "");
 }
@@ -199,8 +200,8 @@ backup_pin::~backup_pin() {
 void check_objects(repository& target, shard_id shard,
                    const object_ref& index) {
   auto used = find_used(target, shard, {index});
-  for (const auto& name : target.list(folder_of(shard)))
-    used.erase(folder_of(shard) + name);
+  for (const auto& name : target.list(directory_of(shard)))
+    used.erase(directory_of(shard) + name);
   if (!used.empty())
     throw damage{*used.begin(), true};
 }

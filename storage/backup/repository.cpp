@@ -74,12 +74,12 @@ std::string encode_list(const std::vector<Item>& list) {
 template std::string encode_list(const object_list&);
 template std::string encode_list(const file_list&);
 
-std::string folder_of(shard_id shard) {
+std::string directory_of(shard_id shard) {
   return "shard-" + std::to_string(shard.value()) + '/';
 }
 
 std::string path_of(shard_id shard, const object_ref& object) {
-  return folder_of(shard) + prefix_of(object.number) + to_hex(object.hash);
+  return directory_of(shard) + prefix_of(object.number) + to_hex(object.hash);
 }
 
 std::string prefix_of(std::uint64_t number) {
@@ -146,11 +146,11 @@ void repository::remove(const std::string& path) {
   throw_if_failed(store_->remove(root_ + path));
 }
 
-std::vector<std::string> repository::list(const std::string& folder,
+std::vector<std::string> repository::list(const std::string& directory,
                                           const std::string& prefix) {
   std::vector<std::string> names;
-  throw_if_failed(store_->list(root_ + folder, prefix, names));
-  std::erase(names, files::drafts_folder);
+  throw_if_failed(store_->list(root_ + directory, prefix, names));
+  std::erase(names, files::unfinished_directory);
   std::ranges::sort(names);
   return names;
 }
@@ -213,7 +213,7 @@ void repository::for_each_file(
 }
 
 std::vector<std::string> repository::list_manifests() {
-  auto names = list(manifests_folder);
+  auto names = list(manifests_directory);
   std::erase_if(names, [](auto& name) { return leading_number(name) == 0; });
   return names;
 }
@@ -222,7 +222,7 @@ std::optional<manifest>
 repository::load_newest(const std::vector<std::string>& names) {
   for (auto name = names.rbegin(); name != names.rend(); ++name)
     try {
-      return load<manifest>(manifests_folder + *name);
+      return load<manifest>(manifests_directory + *name);
     } catch (const damage& found) {
       if (found.is_missing) // pruned in the meantime
         throw;
@@ -237,23 +237,23 @@ repository::load_newest(const std::vector<std::string>& names) {
 }
 
 erasure_list repository::load_erasures() {
-  const auto names = list(erasures_folder);
+  const auto names = list(erasures_directory);
   if (names.empty())
-    throw damage{describe(erasures_folder), true};
+    throw damage{describe(erasures_directory), true};
   erasure_list all;
   for (const auto& name : names)
     decode_each<remove_user>(
-      describe(erasures_folder + name), read(erasures_folder + name),
+      describe(erasures_directory + name), read(erasures_directory + name),
       [&all](remove_user one) { push_checked(all, std::move(one)); });
   return without_repeats(std::move(all));
 }
 
 bool repository::has_erasures() {
   try {
-    const auto names = list(erasures_folder);
+    const auto names = list(erasures_directory);
     for (const auto& name : names)
-      decode_each<remove_user>(describe(erasures_folder + name),
-                               read(erasures_folder + name),
+      decode_each<remove_user>(describe(erasures_directory + name),
+                               read(erasures_directory + name),
                                [](const remove_user&) {});
     return !names.empty();
   } catch (const damage&) {
@@ -262,13 +262,13 @@ bool repository::has_erasures() {
 }
 
 void repository::add_erasures(erasure_list found) {
-  const auto names = list(erasures_folder);
+  const auto names = list(erasures_directory);
   std::string hash_before;
   for (const auto& name : names)
     try {
-      const auto known = read(erasures_folder + name);
+      const auto known = read(erasures_directory + name);
       decode_each<remove_user>(
-        describe(erasures_folder + name), known,
+        describe(erasures_directory + name), known,
         [&found](remove_user one) { push_checked(found, std::move(one)); });
       hash_before = key_.hash(known);
     } catch (const damage&) {
@@ -279,9 +279,9 @@ void repository::add_erasures(erasure_list found) {
   const auto after = encode_list(without_repeats(std::move(found)));
   if (names.size() == 1 && key_.hash(after) == hash_before)
     return;
-  write(erasures_folder + files::random_hex(), after);
+  write(erasures_directory + files::random_hex(), after);
   for (const auto& name : names)
-    remove(erasures_folder + name);
+    remove(erasures_directory + name);
 }
 
 } // namespace caucus::backups

@@ -21,11 +21,11 @@ struct damage : std::runtime_error {
   bool is_missing;
 };
 
-inline constexpr const char* manifests_folder = "backups/";
-inline constexpr const char* erasures_folder = "erasures/";
+inline constexpr const char* manifests_directory = "backups/";
+inline constexpr const char* erasures_directory = "erasures/";
 inline constexpr const char* claim_path = "claim";
 
-[[nodiscard]] std::string folder_of(shard_id shard);
+[[nodiscard]] std::string directory_of(shard_id shard);
 [[nodiscard]] std::string path_of(shard_id shard, const object_ref& object);
 /// The name prefix of all objects that backup `number` uploads. It is
 /// zero-padded, so names sort by backup number.
@@ -54,9 +54,9 @@ public:
   void write(const std::string& path, std::string_view bytes);
   void write_compressed(const std::string& path, std::string_view bytes);
   void remove(const std::string& path);
-  /// Returns the sorted names in `folder`, without the temporary files
+  /// Returns the sorted names in `directory`, without the temporary files
   /// directory.
-  [[nodiscard]] std::vector<std::string> list(const std::string& folder,
+  [[nodiscard]] std::vector<std::string> list(const std::string& directory,
                                               const std::string& prefix = {});
 
   /// `read` and `load` throw `damage` if the object is missing or corrupt. `T`

@@ -116,7 +116,7 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
     }
   if (const auto layout = db.state().cluster().files; !layout.empty())
     if (const auto written = files::write_marker(
-          *files::open_folder(uploads), {layout.back().id, files::no_owner});
+          *files::open_directory(uploads), {layout.back().id, files::no_owner});
         !written.ok())
       stop_with(written.problem);
 }

@@ -76,21 +76,21 @@ public:
   shard_writer(backup_run& run, shard_id shard) : run_(run), shard_(shard) {}
 
   /// Backs up the shard, stores its new `shard_index`, and adds that to the
-  /// manifest `draft`. `earlier` is the previous backup's `shard_index`.
-  void write(const object_ref& earlier, manifest& draft) {
+  /// manifest `new_manifest`. `earlier` is the previous backup's `shard_index`.
+  void write(const object_ref& earlier, manifest& new_manifest) {
     index_ = run_.target.load<shard_index>(shard_, earlier);
     reuse({earlier, index_.rows, index_.files});
     if (!run_.absent.contains(shard_))
-      update(std::ranges::count(draft.behind, shard_) > 0);
+      update(std::ranges::count(new_manifest.behind, shard_) > 0);
     else if (earlier.number == 0 && shard_ != control_shard)
       throw std::runtime_error{"no reachable node has shard "
                                + std::to_string(shard_.value())};
     if (const auto& ids = index_.missing_files; !ids.empty())
       require_memory(2 * ids.size() * ids.front().value().size());
-    draft.shards.push_back(put(to_bytes(index_)));
-    draft.missing_files += index_.missing_files.size();
-    draft.lost_files += lost_files_;
-    draft.bytes += index_.bytes;
+    new_manifest.shards.push_back(put(to_bytes(index_)));
+    new_manifest.missing_files += index_.missing_files.size();
+    new_manifest.lost_files += lost_files_;
+    new_manifest.bytes += index_.bytes;
     run_.applied.push_back(index_.applied);
   }
 
@@ -372,11 +372,11 @@ private:
   /// Whether an earlier, failed attempt has already uploaded the object. Only a
   /// large object justifies listing the store to find out.
   bool was_sent(const std::string& path, std::size_t bytes) {
-    const auto folder = folder_of(shard_);
+    const auto directory = directory_of(shard_);
     if (!sent_ && bytes >= limits::backup_chunk_bytes)
-      sent_ = run_.target.list(folder, prefix_of(run_.number));
+      sent_ = run_.target.list(directory, prefix_of(run_.number));
     return sent_
-           && std::ranges::binary_search(*sent_, path.substr(folder.size()));
+           && std::ranges::binary_search(*sent_, path.substr(directory.size()));
   }
 
   backup_run& run_;
@@ -393,34 +393,34 @@ private:
 /// Backs up one shard. Periodically verifies the previous backup too, because
 /// later incremental backups would inherit any corruption.
 void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
-                 manifest& draft) {
-  const bool is_behind = std::ranges::count(draft.behind, shard) > 0;
+                 manifest& new_manifest) {
+  const bool is_behind = std::ranges::count(new_manifest.behind, shard) > 0;
   try {
     if (!is_behind && run.number % run.rules.keep == 0)
       check_objects(run.target, shard, earlier);
     if (!is_behind && run.number % limits::raft_group_count == shard.value())
       read_back(run.target, shard, earlier, run.number);
-    shard_writer{run, shard}.write(earlier, draft);
+    shard_writer{run, shard}.write(earlier, new_manifest);
   } catch (const damage& found) {
     if (is_behind) // a full backup from a lagging replica could lose data
       throw;
     run.found_damage = found.what();
-    shard_writer{run, shard}.write({}, draft);
+    shard_writer{run, shard}.write({}, new_manifest);
   }
 }
 
 /// Takes the snapshots for the shards from `next` onwards.
-void freeze_from(backup_run& run, shard_id next, manifest& draft) {
-  auto behind = draft.behind;
-  run.absent = run.from.freeze(draft);
+void freeze_from(backup_run& run, shard_id next, manifest& new_manifest) {
+  auto behind = new_manifest.behind;
+  run.absent = run.from.freeze(new_manifest);
   std::erase_if(behind, [next](shard_id shard) { return shard >= next; });
-  for (const auto shard : draft.behind)
+  for (const auto shard : new_manifest.behind)
     if (shard >= next)
       behind.push_back(shard);
-  draft.behind = std::move(behind);
-  run.version = std::max(run.version, draft.format.version);
-  draft.format.version = run.version;
-  if (run.needs_all_erasures && run.number > 1 && !draft.behind.empty())
+  new_manifest.behind = std::move(behind);
+  run.version = std::max(run.version, new_manifest.format.version);
+  new_manifest.format.version = run.version;
+  if (run.needs_all_erasures && run.number > 1 && !new_manifest.behind.empty())
     throw std::runtime_error{
       "the backup's list of deleted accounts is lost, and rebuilding it "
       "requires a leader for every shard"};
@@ -430,16 +430,16 @@ void freeze_from(backup_run& run, shard_id next, manifest& draft) {
 /// and reuses its uploaded chunks. The finished shards remain valid, because a
 /// restore reconciles shards from different times.
 void write_shards(backup_run& run, const object_list& earlier,
-                  manifest& draft) {
-  freeze_from(run, shard_id{0}, draft);
+                  manifest& new_manifest) {
+  freeze_from(run, shard_id{0}, new_manifest);
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    for (unsigned attempt = 1; draft.shards.size() == i; ++attempt)
+    for (unsigned attempt = 1; new_manifest.shards.size() == i; ++attempt)
       try {
-        write_shard(run, shard_id{i}, earlier.at(i), draft);
+        write_shard(run, shard_id{i}, earlier.at(i), new_manifest);
       } catch (const snapshot_lost&) {
         if (attempt == limits::backup_shard_attempts)
           throw;
-        freeze_from(run, shard_id{i}, draft);
+        freeze_from(run, shard_id{i}, new_manifest);
       }
 }
 
@@ -469,13 +469,13 @@ bool began_before(const std::string& name, unix_ms time) {
 }
 
 written_backup write_backup(repository& target, const source& from,
-                            manifest draft, const policy& rules) {
+                            manifest new_manifest, const policy& rules) {
   const auto began = from.now();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
   // Copy the token signing keys from the previous backup, because this node may
   // have missed a rotation.
-  draft.token_key = parent.token_key;
+  new_manifest.token_key = parent.token_key;
   backup_run run{target,
                  from,
                  rules,
@@ -488,23 +488,25 @@ written_backup write_backup(repository& target, const source& from,
   // those of any other.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
-  write_shards(run, parent.shards, draft);
+  write_shards(run, parent.shards, new_manifest);
   if (run.has_rolled_back)
     parent.kept.at(0).precedes_rollback = true;
-  draft.kept = {
-    {make_name(run.number, began, draft.writer), began, !draft.behind.empty()}};
+  new_manifest.kept = {{make_name(run.number, began, new_manifest.writer),
+                        began, !new_manifest.behind.empty()}};
   for (const auto& earlier : parent.kept)
     if (std::ranges::binary_search(names, earlier.name))
-      draft.kept.push_back(earlier);
-  draft.kept = rules.choose_kept(draft.kept);
-  draft.horizon_ms = std::max(draft.horizon_ms, parent.horizon_ms);
+      new_manifest.kept.push_back(earlier);
+  new_manifest.kept = rules.choose_kept(new_manifest.kept);
+  new_manifest.high_water_mark_ms
+    = std::max(new_manifest.high_water_mark_ms, parent.high_water_mark_ms);
   if (!target.key().has_key())
-    draft.token_key.clear();
+    new_manifest.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(std::move(run.erasures));
   // Manifests are not compressed, so that every release can read their version.
-  target.write(manifests_folder + draft.name(), to_bytes(draft));
-  return {std::move(draft), std::move(run.file_problem),
+  target.write(manifests_directory + new_manifest.name(),
+               to_bytes(new_manifest));
+  return {std::move(new_manifest), std::move(run.file_problem),
           std::move(run.found_damage), std::move(run.applied)};
 }
 

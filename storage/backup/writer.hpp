@@ -50,13 +50,14 @@ writers_of(const std::vector<std::string>& names);
 [[nodiscard]] bool began_before(const std::string& name, unix_ms time);
 
 /// Writes one backup. The caller sets the manifest fields `writer`, `format`,
-/// `horizon_ms` and `behind`, either in `draft` or in the callback
-/// `source::freeze`. That callback also adds to the signing keys (`token_key`)
-/// inherited from the previous backup. An unreachable shard is carried over
-/// from that backup. After a failure, earlier backups remain intact, and the
-/// next call reuses the objects that were already uploaded.
+/// `high_water_mark_ms` and `behind`, either in `new_manifest` or in the
+/// callback `source::freeze`. That callback also adds to the signing keys
+/// (`token_key`) inherited from the previous backup. An unreachable shard is
+/// carried over from that backup. After a failure, earlier backups remain
+/// intact, and the next call reuses the objects that were already uploaded.
 [[nodiscard]] written_backup write_backup(repository& target,
-                                          const source& from, manifest draft,
+                                          const source& from,
+                                          manifest new_manifest,
                                           const policy& rules);
 
 } // namespace caucus::backups

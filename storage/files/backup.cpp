@@ -17,15 +17,15 @@ result restore_files(const std::vector<upload_source>& copies,
   bool has_any = false;
   bool has_last = false;
   for (const auto& copy : copies) {
-    const auto from = copy.dir + '/' + local_folder;
+    const auto from = copy.dir + '/' + local_directory;
     marker found;
-    if (auto read = read_marker(*open_folder(from), found);
+    if (auto read = read_marker(*open_directory(from), found);
         read.code == outcome::failed)
       return read;
     if (std::ranges::count(layout, found.id, &store_row::id) == 0)
       continue;
     if (auto copied
-        = copy_objects(from, data + '/' + local_folder, copy.is_wanted);
+        = copy_objects(from, data + '/' + local_directory, copy.is_wanted);
         !copied.ok())
       return copied;
     has_any = true;

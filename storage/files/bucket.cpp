@@ -101,10 +101,10 @@ public:
     return removed.code == outcome::missing ? result{} : removed;
   }
 
-  result list(const std::string& folder, const std::string& prefix,
+  result list(const std::string& directory, const std::string& prefix,
               std::vector<std::string>& names) override {
     const auto path
-      = (parts_.value_or(bucket_url{}).prefix + '/' + folder).substr(1);
+      = (parts_.value_or(bucket_url{}).prefix + '/' + directory).substr(1);
     std::string next;
     do {
       s3_call call{"GET", {}};
@@ -180,8 +180,9 @@ private:
     // OpenSSL reads these variables, but libcurl does not.
     if (const auto file = read_variable("SSL_CERT_FILE"); !file.empty())
       curl_easy_setopt(curl, CURLOPT_CAINFO, file.c_str());
-    if (const auto folder = read_variable("SSL_CERT_DIR"); !folder.empty())
-      curl_easy_setopt(curl, CURLOPT_CAPATH, folder.c_str());
+    if (const auto directory = read_variable("SSL_CERT_DIR");
+        !directory.empty())
+      curl_easy_setopt(curl, CURLOPT_CAPATH, directory.c_str());
   }
 
   [[nodiscard]] bool uses_proxy() const {
@@ -256,7 +257,7 @@ object_store_ptr open_store(const std::string& url,
                             const std::atomic<bool>& stopping,
                             const outbound_proxy& proxy) {
   return is_bucket(url) ? open_bucket({url}, stopping, proxy)
-                        : open_folder(url);
+                        : open_directory(url);
 }
 
 } // namespace caucus::files

@@ -18,15 +18,15 @@ namespace {
 
 namespace fs = std::filesystem;
 
-result catch_errors(const std::string& folder,
+result catch_errors(const std::string& directory,
                     const std::function<void()>& work) {
   try {
     work();
     return {};
   } catch (const std::system_error& error) {
-    return failure(folder + ": " + error.code().message());
+    return failure(directory + ": " + error.code().message());
   } catch (const memory_shortage& error) {
-    return failure(folder + ": " + error.what());
+    return failure(directory + ": " + error.what());
   }
 }
 
@@ -35,14 +35,14 @@ fd open_path(const fs::path& path, int flags = O_RDONLY) {
     checked(::open(path.c_str(), flags | O_CLOEXEC, 0666), "open"))};
 }
 
-void create_private_folder(const fs::path& folder) {
-  if (folder.empty() || fs::is_directory(folder))
+void create_private_directory(const fs::path& directory) {
+  if (directory.empty() || fs::is_directory(directory))
     return;
-  create_private_folder(folder.parent_path());
-  if (!fs::create_directory(folder))
+  create_private_directory(directory.parent_path());
+  if (!fs::create_directory(directory))
     return;
-  fs::permissions(folder, fs::perms::owner_all);
-  sync_path(folder / "..");
+  fs::permissions(directory, fs::perms::owner_all);
+  sync_path(directory / "..");
 }
 
 void link_or_copy(const fs::path& from, const fs::path& to) {
@@ -55,22 +55,24 @@ bool is_object_name(std::string_view name) {
          && name.find_first_not_of("0123456789abcdef") >= sha256_digits;
 }
 
-class folder_store final : public object_store {
+class directory_store final : public object_store {
 public:
   using object_store::object_store;
 
   result put(const std::string& name, const local_file& source) override {
-    return install(
-      name, [&](const fs::path& draft) { link_or_copy(source.path, draft); });
+    return install(name, [&](const fs::path& temp_file) {
+      link_or_copy(source.path, temp_file);
+    });
   }
 
   result write(const std::string& name, const std::string& text) override {
     if (auto made = catch_errors(
-          url(), [&] { create_private_folder((root_ / name).parent_path()); });
+          url(),
+          [&] { create_private_directory((root_ / name).parent_path()); });
         !made.ok())
       return made;
-    return install(name, [&](const fs::path& draft) {
-      const auto file = open_path(draft, O_WRONLY | O_CREAT | O_EXCL);
+    return install(name, [&](const fs::path& temp_file) {
+      const auto file = open_path(temp_file, O_WRONLY | O_CREAT | O_EXCL);
       write_all(file, text);
     });
   }
@@ -101,21 +103,22 @@ public:
 
   result remove(const std::string& name) override {
     return catch_errors(url(), [&] {
-      if (fs::exists(drafts_)) // a crash during a put leaves a temporary file
-        for (const auto& draft : fs::directory_iterator{drafts_})
-          if (draft.path().stem() == name && fs::remove(draft.path()))
-            sync_path(drafts_);
+      if (fs::exists(
+            temp_files_)) // a crash during a put leaves a temporary file
+        for (const auto& temp_file : fs::directory_iterator{temp_files_})
+          if (temp_file.path().stem() == name && fs::remove(temp_file.path()))
+            sync_path(temp_files_);
       fs::remove(root_ / name);
       sync_path((root_ / name).parent_path());
     });
   }
 
-  result list(const std::string& folder, const std::string& prefix,
+  result list(const std::string& directory, const std::string& prefix,
               std::vector<std::string>& names) override {
     return catch_errors(url(), [&] {
-      if (!fs::exists(root_ / folder))
+      if (!fs::exists(root_ / directory))
         return;
-      for (const auto& entry : fs::directory_iterator{root_ / folder})
+      for (const auto& entry : fs::directory_iterator{root_ / directory})
         if (auto name = entry.path().filename().string();
             name.starts_with(prefix))
           push_checked(names, std::move(name));
@@ -126,35 +129,35 @@ private:
   result install(const std::string& name,
                  const std::function<void(const fs::path&)>& fill) {
     const auto path = root_ / name;
-    const auto draft = path.parent_path() / drafts_folder
-                       / (path.filename().string() + '.' + random_hex());
+    const auto temp_file = path.parent_path() / unfinished_directory
+                           / (path.filename().string() + '.' + random_hex());
     auto installed = catch_errors(url(), [&] {
-      fs::create_directory(draft.parent_path());
-      fill(draft);
-      sync_path(draft);
-      fs::rename(draft, path);
+      fs::create_directory(temp_file.parent_path());
+      fill(temp_file);
+      sync_path(temp_file);
+      fs::rename(temp_file, path);
       sync_path(path.parent_path());
     });
     // Unlink even after success: rename(2) does nothing if both paths are hard
     // links to the same file.
-    ::unlink(draft.c_str());
+    ::unlink(temp_file.c_str());
     return installed;
   }
 
   const fs::path root_{url()};
-  const fs::path drafts_{root_ / drafts_folder};
+  const fs::path temp_files_{root_ / unfinished_directory};
 };
 
 } // namespace
 
-object_store_ptr open_folder(std::string path) {
-  return std::make_shared<folder_store>(std::move(path));
+object_store_ptr open_directory(std::string path) {
+  return std::make_shared<directory_store>(std::move(path));
 }
 
-result list_objects(const std::string& folder, std::size_t limit,
+result list_objects(const std::string& directory, std::size_t limit,
                     std::vector<std::string>& names) {
-  return catch_errors(folder, [&] {
-    for (const auto& entry : fs::directory_iterator{folder}) {
+  return catch_errors(directory, [&] {
+    for (const auto& entry : fs::directory_iterator{directory}) {
       if (names.size() >= limit)
         return;
       if (auto name = entry.path().filename().string(); is_object_name(name))
@@ -170,7 +173,7 @@ void sync_path(const fs::path& path) {
 result copy_objects(const std::string& from, const std::string& to,
                     const object_filter& is_wanted) {
   return catch_errors(from + " to " + to, [&] {
-    create_private_folder(to);
+    create_private_directory(to);
     for (const auto& entry : fs::directory_iterator{from}) {
       const auto name = entry.path().filename();
       if (!is_object_name(name.string()) || fs::exists(to / name)

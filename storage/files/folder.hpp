@@ -10,13 +10,13 @@
 namespace caucus::files {
 
 /// The subdirectory for uploaded files in a data directory or a backup.
-inline constexpr const char* local_folder = "files";
+inline constexpr const char* local_directory = "files";
 /// A file store's subdirectory for temporary files that are still being
 /// written.
-inline constexpr const char* drafts_folder = "unfinished";
+inline constexpr const char* unfinished_directory = "unfinished";
 
 /// Appends up to `limit` object names, in any order. Ignores other files.
-result list_objects(const std::string& folder, std::size_t limit,
+result list_objects(const std::string& directory, std::size_t limit,
                     std::vector<std::string>& names);
 
 /// Calls fsync on a file or directory. Throws std::system_error.

@@ -34,10 +34,10 @@ public:
   /// not.
   virtual result write(const std::string& name, const std::string& text) = 0;
 
-  /// Appends the names of the objects and subdirectories in `folder` that begin
-  /// with `prefix`. `folder` is empty or ends with a slash, and need not exist.
-  /// Fails if the names do not fit in memory.
-  virtual result list(const std::string& folder, const std::string& prefix,
+  /// Appends the names of the objects and subdirectories in `directory` that
+  /// begin with `prefix`. `directory` is empty or ends with a slash, and need
+  /// not exist. Fails if the names do not fit in memory.
+  virtual result list(const std::string& directory, const std::string& prefix,
                       std::vector<std::string>& names)
     = 0;
 
@@ -49,7 +49,7 @@ using object_store_ptr = std::shared_ptr<object_store>;
 
 /// The `open_*` functions do no I/O. Bucket requests fail once `stopping` is
 /// set; the flag must outlive them.
-[[nodiscard]] object_store_ptr open_folder(std::string path);
+[[nodiscard]] object_store_ptr open_directory(std::string path);
 [[nodiscard]] object_store_ptr open_bucket(const store_access& access,
                                            const std::atomic<bool>& stopping,
                                            const outbound_proxy& proxy);

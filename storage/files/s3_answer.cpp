@@ -44,15 +44,15 @@ std::string make_list_query(std::string_view prefix, std::string_view next) {
 }
 
 expected<s3_listing> read_s3_listing(std::string_view body,
-                                     std::string_view folder) {
+                                     std::string_view directory) {
   auto paths = find_elements(body, "Key");
-  for (const auto subfolder : find_elements(body, "CommonPrefixes"))
-    for (const auto path : find_elements(subfolder, "Prefix"))
+  for (const auto subdirectory : find_elements(body, "CommonPrefixes"))
+    for (const auto path : find_elements(subdirectory, "Prefix"))
       paths.push_back(path.substr(0, path.size() - 1));
   s3_listing listing;
   for (const auto path : paths)
-    if (path.starts_with(folder) && path != folder)
-      listing.names.emplace_back(path.substr(folder.size()));
+    if (path.starts_with(directory) && path != directory)
+      listing.names.emplace_back(path.substr(directory.size()));
   const auto truncated = find_elements(body, "IsTruncated");
   const auto tokens = find_elements(body, "NextContinuationToken");
   const bool is_last = !truncated.empty() && truncated.front() == "false";

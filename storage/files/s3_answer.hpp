@@ -28,6 +28,6 @@ struct s3_listing {
 
 /// Fails if the body is not a listing, or is truncated without a token.
 expected<s3_listing> read_s3_listing(std::string_view body,
-                                     std::string_view folder);
+                                     std::string_view directory);
 
 } // namespace caucus::files

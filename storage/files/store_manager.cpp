@@ -100,7 +100,7 @@ store_layout store_manager::step(const cluster_facts& facts) {
 
 object_store_ptr store_manager::open(const store_access& access) const {
   if (!is_bucket(access.url))
-    return open_folder(access.url);
+    return open_directory(access.url);
   // After a restore without token.key, the stored S3 secret cannot be
   // decrypted. Fall back to the credentials in the environment.
   const auto secret
@@ -116,7 +116,7 @@ std::vector<object_store_ptr>
 store_manager::candidates(const store_row& row) const {
   if (row.is_local())
     return row.node == options_.self
-             ? std::vector{open_folder(options_.local_path)}
+             ? std::vector{open_directory(options_.local_path)}
              : std::vector<object_store_ptr>{};
   const auto& url = options_.option_url;
   if (url.empty() || url == row.access.url)
@@ -366,18 +366,18 @@ void store_manager::advance_move(const cluster_facts& facts,
 /// Migrates one batch of files. The source directory's remaining files are the
 /// only progress state, so a crash loses nothing.
 result store_manager::move_batch(const found_store& from, bool& is_empty) {
-  const auto& folder = from.objects->url();
+  const auto& directory = from.objects->url();
   // Mark the old directory as owned by no cluster first, so that no node
   // acknowledges further uploads to it.
   auto step = write_marker(*from.objects, {from.row.id, no_owner});
   std::vector<std::string> names;
   if (step.ok())
-    step = list_objects(folder, limits::store_move_batch, names);
+    step = list_objects(directory, limits::store_move_batch, names);
   is_empty = step.ok() && names.empty();
   const auto until
     = std::chrono::steady_clock::now() + limits::store_move_slice;
   for (const auto& name : names) {
-    const auto path = folder + '/' + name;
+    const auto path = directory + '/' + name;
     const auto file = measure_file(path);
     step = file ? store_->put(name, *file) : failure("cannot read " + path);
     if (step.ok())
@@ -387,7 +387,8 @@ result store_manager::move_batch(const found_store& from, bool& is_empty) {
       break;
   }
   if (std::error_code ignored; is_empty) // temporary files hold user data too
-    std::filesystem::remove_all(folder + '/' + drafts_folder, ignored);
+    std::filesystem::remove_all(directory + '/' + unfinished_directory,
+                                ignored);
   return step;
 }
 

@@ -96,7 +96,7 @@ void add_inner_terms(std::set<std::string>& terms, std::string_view name,
 listing_row listing_of(const user_row& user) {
   const bool is_shown
     = !user.disabled && user.role != user_role::service && !user.restricted;
-  return {is_shown ? directory_section::people : directory_section::other_users,
+  return {is_shown ? directory_section::users : directory_section::other_users,
           user.name};
 }
 

@@ -58,7 +58,7 @@ struct ownership {
   owner_rule conversation{};
   owner_rule deleted_message{};
   owner_rule expired_message{};
-  owner_rule person{};
+  owner_rule user{};
   bool of_shard = false; // the rows belong only to the shard
   purged purge = purged::with_text;
 };
@@ -110,10 +110,10 @@ constexpr bool has_all_rules(const ownership& owners,
   const bool has_conv = (std::is_same_v<Parts, conv_id> || ...);
   const bool has_user = (std::is_same_v<Parts, user_id> || ...);
   const bool has_seq = (std::is_convertible_v<message_seq, Parts> || ...);
-  const bool has_owner = owners.conversation.is_set() || owners.person.is_set();
+  const bool has_owner = owners.conversation.is_set() || owners.user.is_set();
   return has_owner != owners.of_shard
          && (!has_conv || owners.conversation.is_set())
-         && (!has_user || owners.person.is_set())
+         && (!has_user || owners.user.is_set())
          && (!has_seq
              || (owners.deleted_message.is_set()
                  && owners.expired_message.is_set()));

@@ -61,7 +61,7 @@ struct credentials_row {
   /// logged in since.
   bool lists_all_logins = false;
   /// The 2FA state. If set, every valid token was issued with a one-time code.
-  std::optional<second_factor_row> second_factor{};
+  std::optional<two_factor_row> two_factor{};
   /// Set if an external JWT created this SSO account: the hash of the issuer,
   /// whose JWTs without `sub` can also access the account by username.
   std::uint64_t jwt_issuer = 0;
@@ -71,13 +71,13 @@ struct credentials_row {
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
     added_field{&credentials_row::lists_all_logins, 3},
-    added_field{&credentials_row::second_factor, 3},
+    added_field{&credentials_row::two_factor, 3},
     added_field{&credentials_row::jwt_issuer, 4},
     added_field{&credentials_row::awaits_default_groups, 4}};
 
   /// Fills in the fields of `row` that derive from the credentials.
   void fill_login_fields(user_row& row) const {
-    row.has_second_factor = second_factor.has_value();
+    row.has_two_factor = two_factor.has_value();
     row.is_jwt_only
       = !row.removal && tokens.issuer != 0 && tokens.issuer != key_issuer();
   }
@@ -394,7 +394,7 @@ message_hash(std::string_view body, const std::vector<user_id>& mentions,
 /// visibility, so that a search never scans rows that it must hide. The values
 /// are stored: never renumber them.
 enum class directory_section : std::uint8_t {
-  people = 0,
+  users = 0,
   other_users = 1, // disabled, restricted and service users
   open_groups = 2,
   other_groups = 3,
@@ -404,7 +404,7 @@ enum class directory_section : std::uint8_t {
 /// The searchable data of a user or chat group, from which its search terms are
 /// derived.
 struct listing_row {
-  directory_section section = directory_section::people;
+  directory_section section = directory_section::users;
   std::string name{};
 
   bool operator==(const listing_row&) const = default;

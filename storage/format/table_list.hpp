@@ -16,7 +16,7 @@ CAUCUS_TABLE(2, conversation, conversation_row, (conv_id conv),
   .conversation = by_command,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the creator, `mentioned_by`, and the users of a direct conversation"),
+  .user = kept("the creator, `mentioned_by`, and the users of a direct conversation"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(25, former, former_row, (conv_id conv),
   .conversation = kept("a new conversation with the same id continues from this row"))
@@ -25,21 +25,21 @@ CAUCUS_TABLE(55, expiring_group, expiring_group_row, (conv_id conv),
 CAUCUS_TABLE(3, member, member_row, (conv_id conv, user_id user),
   .conversation = by_handler,
   .deleted_message = by_handler,
-  .person = by_sweep.except("in direct conversations, `mentioned_by` and `unread_replies`"),
+  .user = by_sweep.except("in direct conversations, `mentioned_by` and `unread_replies`"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(63, mute, mute_row, (conv_id conv, user_id user),
   .conversation = erased,
-  .person = by_sweep)
+  .user = by_sweep)
 CAUCUS_TABLE(4, message, conv_entry, (conv_id conv, message_seq seq),
   .conversation = by_handler,
   .deleted_message = by_command.except("a tombstone"),
   .expired_message = erased,
-  .person = by_sweep.except("the user id, and the messages in `keep` mode"))
+  .user = by_sweep.except("the user id, and the messages in `keep` mode"))
 CAUCUS_TABLE(32, change, conv_entry, (conv_id conv, message_seq seq),
   .conversation = with(data_table::message),
   .deleted_message = with(data_table::reaction).except("entries without text"),
   .expired_message = erased,
-  .person = by_sweep.except("the user id and approval decisions, and reactions and votes in `keep` mode"))
+  .user = by_sweep.except("the user id and approval decisions, and reactions and votes in `keep` mode"))
 CAUCUS_TABLE(76, reaction, reaction_index_row,
   (conv_id conv, message_seq target, message_seq seq),
   .conversation = erased,
@@ -51,7 +51,7 @@ CAUCUS_TABLE(95, vote, vote_row,
   .conversation = erased.since(version_1_0),
   .deleted_message = with(data_table::reaction),
   .expired_message = with(data_table::reaction),
-  .person = by_sweep.except("all rows in `keep` mode"))
+  .user = by_sweep.except("all rows in `keep` mode"))
 CAUCUS_TABLE(33, reply, reply_row,
   (conv_id conv, message_seq root, message_seq seq),
   .conversation = erased,
@@ -63,20 +63,20 @@ CAUCUS_TABLE(104, thread, thread_row, (conv_id conv, message_seq root),
   .conversation = erased.since(version_1_1),
   .deleted_message = by_handler.since(version_1_1).except("while the thread has replies"),
   .expired_message = by_handler.since(version_1_1).except("while the thread has replies"),
-  .person = kept("the user id, until the next reply"),
+  .user = kept("the user id, until the next reply"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(105, follow, follow_row,
   (conv_id conv, user_id user, message_seq root),
   .conversation = with(data_table::member),
   .deleted_message = with(data_table::thread),
   .expired_message = with(data_table::thread),
-  .person = with(data_table::member).except("in direct conversations"),
+  .user = with(data_table::member).except("in direct conversations"),
   .purge = purged::never)
 // `position` sorts a user's threads unread first (see follow_position.hpp).
 CAUCUS_TABLE(106, follow_index, follow_index_row,
   (conv_id conv, user_id user, key_text position),
   .conversation = with(data_table::follow),
-  .person = with(data_table::follow).except("in direct conversations"),
+  .user = with(data_table::follow).except("in direct conversations"),
   .purge = purged::never)
 // `position` sorts a user's mentions newest first (see mention_position.hpp).
 CAUCUS_TABLE(88, mention, mention_row,
@@ -84,13 +84,13 @@ CAUCUS_TABLE(88, mention, mention_row,
   .conversation = erased,
   .deleted_message = by_handler,
   .expired_message = by_handler,
-  .person = kept("the user id also stays in the message"),
+  .user = kept("the user id also stays in the message"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(64, stream, stream_row, (conv_id conv, message_seq seq),
   .conversation = erased,
   .deleted_message = erased,
   .expired_message = erased,
-  .person = with(data_table::message))
+  .user = with(data_table::message))
 CAUCUS_TABLE(65, stream_chunk, stream_chunk_row,
   (conv_id conv, message_seq seq, uint64_t number),
   .conversation = erased,
@@ -104,7 +104,7 @@ CAUCUS_TABLE(5, dedupe, dedupe_row, (conv_id conv, user_id from, key_text cid),
   .conversation = erased,
   .deleted_message = by_handler.since(version_1_0).except("the row without its hash, so that a retry cannot recreate the message"),
   .expired_message = by_handler.except("while a retry is still possible"),
-  .person = kept("expires"),
+  .user = kept("expires"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(102, last_edit, last_edit_row, (conv_id conv, message_seq seq),
   .conversation = erased.since(version_1_0),
@@ -116,78 +116,78 @@ CAUCUS_TABLE(103, authors, authors_row, (conv_id conv, message_seq last),
   .conversation = erased,
   .deleted_message = kept("the row covers other messages too"),
   .expired_message = erased,
-  .person = kept("a hash of the user id"),
+  .user = kept("a hash of the user id"),
   .purge = purged::never)
 
 // -- users --------------------------------------------------------------------
 
 CAUCUS_TABLE(7, user, user_row, (user_id user),
-  .person = by_command.except("an empty row that reserves the user id"))
+  .user = by_command.except("an empty row that reserves the user id"))
 CAUCUS_TABLE(8, credentials, credentials_row, (user_id user),
-  .person = by_command.except("a row that rejects all tokens"))
+  .user = by_command.except("a row that rejects all tokens"))
 CAUCUS_TABLE(101, logins, logins_row, (user_id user),
-  .person = erased)
+  .user = erased)
 CAUCUS_TABLE(45, identity, identity_row, (key_text hash),
-  .person = kept("prevents evading sanctions with a new account"))
+  .user = kept("prevents evading sanctions with a new account"))
 CAUCUS_TABLE(72, reserved_name, reserved_name_row, (user_id user),
-  .person = erased)
+  .user = erased)
 CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
-  .person = by_sweep)
+  .user = by_sweep)
 CAUCUS_TABLE(22, written, written_row, (user_id user),
-  .person = erased,
+  .user = erased,
   .purge = purged::never)
 CAUCUS_TABLE(10, online, online_row, (user_id user),
-  .person = kept("until the user's connections have closed"),
+  .user = kept("until the user's connections have closed"),
   .purge = purged::never)
 CAUCUS_TABLE(9, user_conversation, membership_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
-  .person = with(data_table::member).except("direct conversations, and the user id in `adder`"),
+  .user = with(data_table::member).except("direct conversations, and the user id in `adder`"),
   .purge = purged::when_erased)
 // Drafts are stored in the conversation's shard, not in the user's.
 CAUCUS_TABLE(94, draft, draft_row, (user_id user, conv_id conv),
   .conversation = with(data_table::member),
-  .person = by_handler)
+  .user = by_handler)
 CAUCUS_TABLE(82, large_group, large_group_row, (user_id user, conv_id conv),
   .conversation = with(data_table::user_conversation),
-  .person = with(data_table::user_conversation))
+  .user = with(data_table::user_conversation))
 CAUCUS_TABLE(30, left_conversation, membership_row,
   (user_id user, conv_id conv),
   .conversation = kept("the row's version rejects delayed commands"),
-  .person = erased.since(version_1_0).except("the user id in other users' rows"))
+  .user = erased.since(version_1_0).except("the user id in other users' rows"))
 CAUCUS_TABLE(31, adder, adder_row, (user_id user, user_id adder),
-  .person = with(data_table::user_conversation).except("rows whose membership is kept"),
+  .user = with(data_table::user_conversation).except("rows whose membership is kept"),
   .purge = purged::never)
 CAUCUS_TABLE(15, contact, contact_row, (user_id user, user_id contact),
-  .person = by_sweep.except("the user id in other users' contacts"))
+  .user = by_sweep.except("the user id in other users' contacts"))
 CAUCUS_TABLE(16, watcher, watcher_row, (user_id user, user_id watcher),
-  .person = kept("the row's version rejects delayed commands"))
+  .user = kept("the row's version rejects delayed commands"))
 CAUCUS_TABLE(42, block, block_row, (user_id user, user_id blocked),
-  .person = kept("a block still applies to retained messages"))
+  .user = kept("a block still applies to retained messages"))
 CAUCUS_TABLE(43, blocker, block_row, (user_id user, user_id blocker),
-  .person = kept("a block still applies to retained messages"))
+  .user = kept("a block still applies to retained messages"))
 CAUCUS_TABLE(44, block_copy, block_copy_row, (user_id user, user_id blocked),
-  .person = kept("the row's version rejects delayed commands"))
+  .user = kept("the row's version rejects delayed commands"))
 
 // -- push notifications -------------------------------------------------------
 
 CAUCUS_TABLE(17, devices, devices_row, (user_id user),
   .conversation = kept("in the list of recently failed push notifications"),
-  .person = erased)
+  .user = erased)
 CAUCUS_TABLE(18, push, push_row, (user_id user, conv_id conv),
   .conversation = kept("until the push worker processes the row"),
-  .person = erased.since(version_1_0),
+  .user = erased.since(version_1_0),
   .purge = purged::never)
 CAUCUS_TABLE(84, pushed, pushed_row, (user_id user, conv_id conv),
   .conversation = with(data_table::user_conversation),
-  .person = erased,
+  .user = erased,
   .purge = purged::never)
 CAUCUS_TABLE(19, reach, reach_row, (conv_id conv, user_id user),
   .conversation = erased,
-  .person = with(data_table::member).except("in direct conversations"),
+  .user = with(data_table::member).except("in direct conversations"),
   .purge = purged::when_erased)
 CAUCUS_TABLE(20, unpushed, unpushed_row, (conv_id conv),
   .conversation = erased,
-  .person = kept("until the push worker processes the row"),
+  .user = kept("until the push worker processes the row"),
   .purge = purged::never)
 
 // -- files --------------------------------------------------------------------
@@ -200,19 +200,19 @@ CAUCUS_TABLE(49, held_file, file_index_row,
   .conversation = by_handler,
   .deleted_message = by_handler.except("while the message has open reports"),
   .expired_message = by_handler.except("while the message has open reports"),
-  .person = by_handler)
+  .user = by_handler)
 CAUCUS_TABLE(48, file, file_row, (file_id id),
   .conversation = with(data_table::held_file),
   .deleted_message = with(data_table::held_file),
   .expired_message = with(data_table::held_file),
-  .person = with(data_table::held_file))
+  .user = with(data_table::held_file))
 CAUCUS_TABLE(53, file_cid, file_index_row,
   (user_id owner, conv_id conv, key_text cid, file_id id),
   .conversation = with(data_table::file),
-  .person = with(data_table::file))
+  .user = with(data_table::file))
 // The row with an empty `id` holds the total size of the user's files.
 CAUCUS_TABLE(52, file_usage, file_usage_row, (user_id user, file_id id),
-  .person = with(data_table::file),
+  .user = with(data_table::file),
   .purge = purged::when_erased)
 CAUCUS_TABLE(50, expiring_file, file_index_row, (unix_ms at_ms, file_id id),
   .of_shard = true)
@@ -223,38 +223,38 @@ CAUCUS_TABLE(51, released_file, file_index_row, (log_index cause, file_id id),
 
 CAUCUS_TABLE(35, invite, invite_row, (key_text id),
   .conversation = kept("the invite is shown to its creator as revoked"),
-  .person = with(data_table::invite_index))
+  .user = with(data_table::invite_index))
 // `owner` is the invite link's creator, or the chat group that it invites to.
 CAUCUS_TABLE(36, invite_index, invite_index_row, (key_text owner, key_text id),
   .conversation = kept("as long as the invite"),
-  .person = by_handler)
+  .user = by_handler)
 CAUCUS_TABLE(67, hook, hook_row, (key_text id),
   .conversation = with(data_table::hook_index),
-  .person = by_sweep)
+  .user = by_sweep)
 CAUCUS_TABLE(68, hook_index, hook_index_row, (conv_id conv, key_text id),
   .conversation = by_handler,
-  .person = with(data_table::hook))
+  .user = with(data_table::hook))
 CAUCUS_TABLE(37, report, report_row,
   (conv_id conv, terminated_seq seq, user_id reporter),
   .conversation = erased,
   .deleted_message = by_command.except("if the deleting user lacks permission to close reports"),
   .expired_message = by_handler.except("if only the group's own retention period has passed"),
-  .person = by_sweep.except("reports filed by the user, and all reports if users delete their own account"))
+  .user = by_sweep.except("reports filed by the user, and all reports if users delete their own account"))
 CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
   .conversation = kept("until the user's next report"),
-  .person = by_handler)
+  .user = by_handler)
 
 // -- user and group directory (directory_terms.hpp) ---------------------------
 
 // `id` is a user id or a group id.
 CAUCUS_TABLE(40, listing, listing_row, (key_text id),
   .conversation = by_handler,
-  .person = with(data_table::user).except("the user id, visible to admins"),
+  .user = with(data_table::user).except("the user id, visible to admins"),
   .purge = purged::always)
 CAUCUS_TABLE(39, term, directory_row,
   (directory_section section, key_text position),
   .conversation = with(data_table::listing),
-  .person = with(data_table::listing).except("the user id, visible to admins"),
+  .user = with(data_table::listing).except("the user id, visible to admins"),
   .purge = purged::with_key)
 CAUCUS_TABLE(41, directory, directory_row, (key_text mark), .of_shard = true)
 
@@ -264,7 +264,7 @@ CAUCUS_TABLE(6, outbox, outbox_row, (uint64_t row), .of_shard = true,
   .purge = purged::never)
 CAUCUS_TABLE(24, feed, feed_row, (feed_position position),
   .conversation = kept("expires"),
-  .person = kept("expires"),
+  .user = kept("expires"),
   .purge = purged::never)
 CAUCUS_TABLE(26, feed_bounds, feed_bounds, (), .of_shard = true,
   .purge = purged::never)

@@ -19,8 +19,8 @@ struct repair_report {
 
 /// Reads the data directory `from` without modifying it, and writes the
 /// repaired database to `to`, which must not exist. The caller must hold the
-/// folder_lock of `from`. Blocks until all data has been read. After a failure,
-/// do not use the repaired copy.
+/// directory_lock of `from`. Blocks until all data has been read. After a
+/// failure, do not use the repaired copy.
 ///
 /// Use the result only as a single node: a replica that has lost entries must
 /// never vote in a cluster.

@@ -315,7 +315,7 @@ private:
   void rebuild_direct(conversation_row& conv) {
     conv.kind = conv_kind::direct;
     conv.member_count = 0;
-    for (const auto& user : people_in(conv.conv)) {
+    for (const auto& user : participants_of(conv.conv)) {
       ++conv.member_count;
       if (const auto key = keys_.member(conv.conv, user);
           !find<member_row>(handles_, handles_.data, key))

@@ -225,7 +225,7 @@ public:
     put_file_total(owner, total);
   }
 
-  void repair_sign_on_links() {
+  void repair_sso_links() {
     store_.scan<data_table::credentials>(
       [this](const names& key, const credentials_row& login) {
         if (!login.identity.empty()) // never replaces an existing SSO mapping
@@ -357,7 +357,7 @@ void reconcile_shards(offline_store& store, unix_ms now_ms) {
   work.delete_lost_conversations(now_ms);
   work.revoke_fenced_keys(now_ms);
   work.repair_each_kind(outbox_row{}.work);
-  work.repair_sign_on_links();
+  work.repair_sso_links();
   work.recount_file_usage();
 }
 

@@ -67,7 +67,7 @@ struct wrong_version : rejection {
   throw rejection{"is damaged: " + why + ". " + std::string{damage_advice}};
 }
 
-void lock_or_throw(folder_lock& lock, const std::filesystem::path& dir) {
+void lock_or_throw(directory_lock& lock, const std::filesystem::path& dir) {
   const auto locked = lock.take(dir);
   if (locked)
     return;
@@ -333,7 +333,7 @@ struct database::parts {
   /// Throws `rejection` if the database cannot be opened.
   void open(const database_options& options, rocksdb::Env* env);
 
-  folder_lock lock;
+  directory_lock lock;
   sync_mark mark;
   std::unique_ptr<rocksdb::Env> memory;
   std::unique_ptr<rocksdb::Env> ordered;
@@ -378,7 +378,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     // Check the version first, because even locking writes a file.
     if (const auto compatible = check_data_version(dir); !compatible)
       throw rejection{compatible.error()};
-    if (!options.read_only || folder_lock::was_taken(dir))
+    if (!options.read_only || directory_lock::was_taken(dir))
       lock_or_throw(lock, dir);
   } else if (env == nullptr) {
     memory.reset(rocksdb::NewMemEnv(rocksdb::Env::Default()));

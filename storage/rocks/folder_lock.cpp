@@ -25,8 +25,8 @@ std::string holder_of(int file) {
 
 } // namespace
 
-expected<void, folder_lock::failure>
-folder_lock::take(const std::filesystem::path& dir) {
+expected<void, directory_lock::failure>
+directory_lock::take(const std::filesystem::path& dir) {
   std::error_code error;
   std::filesystem::create_directories(dir, error);
   if (error && !std::filesystem::is_directory(dir))
@@ -56,7 +56,7 @@ folder_lock::take(const std::filesystem::path& dir) {
   return {};
 }
 
-bool folder_lock::was_taken(const std::filesystem::path& dir) {
+bool directory_lock::was_taken(const std::filesystem::path& dir) {
   std::error_code error;
   return std::filesystem::exists(dir / lock_file_name, error);
 }

@@ -12,7 +12,7 @@ namespace caucus::storage {
 /// Holds an flock(2) on `caucus.lock` in the data directory. The OS releases it
 /// when the process exits or crashes. Unlike RocksDB's own lock, it reports why
 /// locking failed, and proves that the directory is writable.
-class folder_lock {
+class directory_lock {
 public:
   struct failure {
     /// Whether the lock has another holder. If not, the directory is

@@ -75,7 +75,7 @@ node_index::node_index(storage::state_store& store, index_options options)
 node_index::~node_index() = default;
 
 std::filesystem::path node_index::path_of(std::string_view name) const {
-  return options_.folder / (std::string{name} + ".sqlite");
+  return options_.directory / (std::string{name} + ".sqlite");
 }
 
 void node_index::begin_round(bool may_defer) {
@@ -90,7 +90,7 @@ void node_index::begin_round(bool may_defer) {
       locked.discard();
   }
   if (std::error_code ignored; !is_on)
-    std::filesystem::remove(options_.folder, ignored);
+    std::filesystem::remove(options_.directory, ignored);
 }
 
 bool node_index::step() {

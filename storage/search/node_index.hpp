@@ -14,10 +14,10 @@ class state_store;
 namespace caucus::search {
 
 /// The data directory's subdirectory for the search indexes.
-inline constexpr std::string_view folder_name = "search";
+inline constexpr std::string_view directory_name = "search";
 
 struct index_options {
-  std::filesystem::path folder{};
+  std::filesystem::path directory{};
   /// Each index needs two file descriptors. Indexes beyond this limit are
   /// closed after each use.
   std::size_t open_files_max = SIZE_MAX;

@@ -73,9 +73,9 @@ TEST_CASE("the usable keys of a JWK set are loaded") {
   CHECK(keys[1].kind == signature_kind::es256);
   CHECK(keys[2].kind == signature_kind::hs256);
   const auto who = with(keys);
-  CHECK(judge(who, signed_by(rsa(), JWT_ALG_RS256)) == errc::none);
-  CHECK(judge(who, signed_by(ec(), JWT_ALG_ES256)) == errc::none);
-  CHECK(judge(who, token_text{}) == errc::none);
+  CHECK(verify_token(who, signed_by(rsa(), JWT_ALG_RS256)) == errc::none);
+  CHECK(verify_token(who, signed_by(ec(), JWT_ALG_ES256)) == errc::none);
+  CHECK(verify_token(who, token_text{}) == errc::none);
 }
 
 TEST_CASE("text that is not a JWK set gives no key") {

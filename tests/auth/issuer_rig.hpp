@@ -96,7 +96,7 @@ inline issuer with(std::vector<issuer_key> keys) {
   return {"idp", "chat", "sub", std::move(keys)};
 }
 
-inline errc judge(const issuer& who, const token_text& token) {
+inline errc verify_token(const issuer& who, const token_text& token) {
   claims ignored;
   token_rejection why;
   return verify_external({who}, token.make(), now, ignored, why);

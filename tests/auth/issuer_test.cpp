@@ -21,15 +21,15 @@ TEST_CASE("a token of an external issuer names its user") {
 }
 
 TEST_CASE("all three algorithms are supported") {
-  CHECK(judge(with({{"", signature_kind::rs256, rsa().pem(false)}}),
-              signed_by(rsa(), JWT_ALG_RS256))
+  CHECK(verify_token(with({{"", signature_kind::rs256, rsa().pem(false)}}),
+                     signed_by(rsa(), JWT_ALG_RS256))
         == errc::none);
-  CHECK(judge(with({{"", signature_kind::es256, ec().pem(false)}}),
-              signed_by(ec(), JWT_ALG_ES256))
+  CHECK(verify_token(with({{"", signature_kind::es256, ec().pem(false)}}),
+                     signed_by(ec(), JWT_ALG_ES256))
         == errc::none);
   const key_pair other{EVP_EC_gen("P-256")};
-  CHECK(judge(with({{"", signature_kind::es256, other.pem(false)}}),
-              signed_by(ec(), JWT_ALG_ES256))
+  CHECK(verify_token(with({{"", signature_kind::es256, other.pem(false)}}),
+                     signed_by(ec(), JWT_ALG_ES256))
         == errc::bad_token);
 }
 
@@ -37,44 +37,44 @@ TEST_CASE("a public key is never used as a shared secret") {
   const auto pem = rsa().pem(false);
   token_text forged; // signed with the public key, which everybody knows
   forged.key = pem;
-  CHECK(judge(with({{"", signature_kind::rs256, pem}}), forged)
+  CHECK(verify_token(with({{"", signature_kind::rs256, pem}}), forged)
         == errc::bad_token);
-  CHECK(judge(with({{"", signature_kind::es256, pem}}), forged)
+  CHECK(verify_token(with({{"", signature_kind::es256, pem}}), forged)
         == errc::bad_token);
 }
 
 TEST_CASE("an algorithm without a key is refused") {
   const auto who = with({{"", signature_kind::rs256, rsa().pem(false)}});
-  CHECK(judge(who, signed_by(rsa(), JWT_ALG_RS512)) == errc::bad_token);
+  CHECK(verify_token(who, signed_by(rsa(), JWT_ALG_RS512)) == errc::bad_token);
   token_text hs512;
   hs512.algorithm = JWT_ALG_HS512;
-  CHECK(judge(with({{"", signature_kind::hs256, shared}}), hs512)
+  CHECK(verify_token(with({{"", signature_kind::hs256, shared}}), hs512)
         == errc::bad_token);
   token_text none;
   none.algorithm = JWT_ALG_NONE;
   none.key.clear();
   for (const auto& issuer : {who, with({{"", signature_kind::hs256, shared}})})
-    CHECK(judge(issuer, none) == errc::bad_token);
+    CHECK(verify_token(issuer, none) == errc::bad_token);
 }
 
 TEST_CASE("a claim with a wrong type is refused, not ignored") {
   const auto who = with({{"", signature_kind::hs256, shared}});
-  const auto judge_with = [&who](const std::string& claims) {
+  const auto verify_with = [&who](const std::string& claims) {
     const auto text = R"({"iss":"idp","sub":"ann",)" + claims + '}';
     token_text token;
     token.claims = text.c_str();
-    return judge(who, token);
+    return verify_token(who, token);
   };
   const std::string good = R"("aud":"chat","exp":1800000060)";
-  CHECK(judge_with(good) == errc::none);
+  CHECK(verify_with(good) == errc::none);
   for (const auto* claim :
        {R"("nbf":"1900000000")", R"("nbf":null)", R"("nbf":[1])",
         R"("nbf":true)", R"("iat":"now")", R"("jti":5)"}) {
     CAPTURE(claim);
-    CHECK(judge_with(good + ',' + claim) == errc::bad_token);
+    CHECK(verify_with(good + ',' + claim) == errc::bad_token);
   }
-  CHECK(judge_with(R"("aud":"chat","exp":"1800000060")") == errc::bad_token);
-  CHECK(judge_with(R"("aud":["chat",5],"exp":1800000060)") == errc::bad_token);
+  CHECK(verify_with(R"("aud":"chat","exp":"1800000060")") == errc::bad_token);
+  CHECK(verify_with(R"("aud":["chat",5],"exp":1800000060)") == errc::bad_token);
 }
 
 TEST_CASE("a token needs a past `iat`, a verified address, and the group") {
@@ -85,7 +85,7 @@ TEST_CASE("a token needs a past `iat`, a verified address, and the group") {
                       + claim + '}';
     token_text token;
     token.claims = text.c_str();
-    return judge(who, token) == errc::none;
+    return verify_token(who, token) == errc::none;
   };
   CHECK(accepts(R"("iat":1800000060)"));
   CHECK_FALSE(accepts(R"("iat":1800000061)"));
@@ -134,7 +134,7 @@ TEST_CASE("issuer, audience, user and times are checked") {
     CAPTURE(claims);
     token_text token;
     token.claims = claims;
-    CHECK(judge(who, token) == code);
+    CHECK(verify_token(who, token) == code);
   }
 }
 
@@ -154,7 +154,7 @@ TEST_CASE(
 TEST_CASE("a token with critical headers is refused") {
   token_text token;
   token.critical = R"({"crit":["b64"]})";
-  CHECK(judge(with({{"", signature_kind::hs256, shared}}), token)
+  CHECK(verify_token(with({{"", signature_kind::hs256, shared}}), token)
         == errc::bad_token);
 }
 
@@ -163,11 +163,11 @@ TEST_CASE("the key id selects the key") {
   const auto who = with({{"a", signature_kind::hs256, other},
                          {"b", signature_kind::hs256, shared}});
   token_text token;
-  CHECK(judge(who, token) == errc::none);
+  CHECK(verify_token(who, token) == errc::none);
   token.kid = "b";
-  CHECK(judge(who, token) == errc::none);
+  CHECK(verify_token(who, token) == errc::none);
   token.kid = "a";
-  CHECK(judge(who, token) == errc::bad_token);
+  CHECK(verify_token(who, token) == errc::bad_token);
 }
 
 TEST_CASE("internal and external tokens are verified by their own rules") {

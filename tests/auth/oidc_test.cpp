@@ -23,8 +23,8 @@ struct with_provider {
 
   /// Verifies an otherwise valid ID token, with `before` replaced by `after` in
   /// its claims.
-  expected<person, id_token_error> check(const std::string& before = "",
-                                         const std::string& after = "") const {
+  expected<identity_claims, id_token_error>
+  check(const std::string& before = "", const std::string& after = "") const {
     auto claims = R"({"iss":"https://id.example","sub":"7","aud":"chat",)"
                   R"("azp":"chat","exp":1800000060,"name":"Ann","nonce":")"
                   + url.substr(url.find("nonce=") + 6, 43) + "\"}";
@@ -34,7 +34,7 @@ struct with_provider {
     return check_id_token(settings, keys, login, token.make(), rig::now);
   }
 
-  person userinfo(const std::string& fields) const {
+  identity_claims userinfo(const std::string& fields) const {
     return add_userinfo(settings, {"7"}, R"({"sub":"7",)" + fields + '}')
       .value();
   }

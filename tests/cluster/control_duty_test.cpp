@@ -6,15 +6,15 @@
 
 #include <doctest/doctest.h>
 
-namespace control_duty_test {
+namespace control_planner_test {
 
 using namespace caucus;
 using namespace caucus::cluster;
 
 namespace {
 
-duty_facts facts_of(node_id self) {
-  duty_facts known;
+control_facts facts_of(node_id self) {
+  control_facts known;
   known.self = self;
   known.said[self] = {"a:1", "http://a"};
   known.plan.reachable = {node_id{0}, node_id{1}};
@@ -42,13 +42,14 @@ cluster_map placed_on_both() {
 TEST_CASE("a new cluster first gets the highest version of its first node") {
   auto known = facts_of(node_id{4});
   known.program = {3, 5, 32};
-  const auto first = get<raise_version>(next_duty({}, known).value());
+  const auto first
+    = get<raise_version>(next_control_command({}, known).value());
   CHECK(first.format == cluster_format{5, 32});
 }
 
 TEST_CASE("then the leading controller adds its own node to the map") {
-  const auto next
-    = next_duty({.format = {newest_version, 64}}, facts_of(node_id{4}));
+  const auto next = next_control_command({.format = {newest_version, 64}},
+                                         facts_of(node_id{4}));
   REQUIRE(next);
   const auto& admit = get<admit_node>(*next);
   CHECK(admit.wanted == node_id{4});
@@ -60,19 +61,19 @@ TEST_CASE("next it updates nodes that have moved, unless they were removed") {
   auto map = two_nodes();
   auto known = facts_of(node_id{0});
   known.said[node_id{1}] = {"b:2", "http://b"};
-  const auto next = next_duty(map, known);
+  const auto next = next_control_command(map, known);
   REQUIRE(next);
   CHECK(get<set_node_address>(*next).node == node_id{1});
   map.nodes[1].state = node_state::removed;
-  CHECK(holds_alternative<place_shards>(*next_duty(map, known)));
+  CHECK(holds_alternative<place_shards>(*next_control_command(map, known)));
 }
 
 TEST_CASE("then it places shards until the plan is reached") {
   auto map = two_nodes();
-  const auto next = next_duty(map, facts_of(node_id{0}));
+  const auto next = next_control_command(map, facts_of(node_id{0}));
   REQUIRE(next);
   CHECK(get<place_shards>(*next).rows.size() == limits::raft_group_count);
-  CHECK_FALSE(next_duty(placed_on_both(), facts_of(node_id{0})));
+  CHECK_FALSE(next_control_command(placed_on_both(), facts_of(node_id{0})));
 }
 
 TEST_CASE(
@@ -94,7 +95,8 @@ TEST_CASE("a long-dead node leaves the map only if nothing depends on it") {
   known.plan.overdue = {lost};
   for (const auto& row : map.placement)
     known.plan.led[row.shard] = {row.nodes.front(), row.nodes};
-  CHECK(get<forget_node>(next_duty(map, known).value()).node == lost);
+  CHECK(get<forget_node>(next_control_command(map, known).value()).node
+        == lost);
   SUBCASE("it still votes") {
     known.plan.led[shard_id{3}].voters.push_back(lost);
   }
@@ -107,7 +109,7 @@ TEST_CASE("a long-dead node leaves the map only if nothing depends on it") {
   SUBCASE("it has just returned") {
     known.plan.reachable.insert(lost);
   }
-  CHECK_FALSE(next_duty(map, known));
+  CHECK_FALSE(next_control_command(map, known));
 }
 
 TEST_CASE("an operator cannot remove the last node or an unknown one") {
@@ -181,4 +183,4 @@ TEST_CASE("a node that may have the only copy of a shard cannot be removed") {
   CHECK(validate_admin_op(admin_op::remove, facts).code == errc::none);
 }
 
-} // namespace control_duty_test
+} // namespace control_planner_test

@@ -55,11 +55,13 @@ command make(const std::uint8_t* bytes, std::uint64_t index) {
 }
 
 constexpr decltype(&make<append_message>) makers[]
-  = {make<create_conversation>, make<append_message>, make<edit_message>,
-     make<delete_message>,      make<react_message>,  make<pin_message>,
-     make<advance_mark>,        make<add_people>,     make<remove_people>,
-     make<set_roles>,           make<expire_entries>, make<delete_conversation>,
-     make<mark_replies>,        make<set_following>};
+  = {make<create_conversation>,  make<append_message>,
+     make<edit_message>,         make<delete_message>,
+     make<react_message>,        make<pin_message>,
+     make<advance_mark>,         make<add_group_members>,
+     make<remove_group_members>, make<set_roles>,
+     make<expire_entries>,       make<delete_conversation>,
+     make<mark_replies>,         make<set_following>};
 
 } // namespace
 

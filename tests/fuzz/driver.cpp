@@ -34,9 +34,9 @@ void tell_current() {
                static_cast<unsigned long long>(current));
 }
 
-std::vector<std::string> read_seeds(const char* folder) {
+std::vector<std::string> read_seeds(const char* directory) {
   std::vector<std::filesystem::path> paths;
-  for (const auto& one : std::filesystem::directory_iterator{folder})
+  for (const auto& one : std::filesystem::directory_iterator{directory})
     paths.push_back(one.path());
   std::sort(paths.begin(), paths.end());
   std::vector<std::string> seeds;

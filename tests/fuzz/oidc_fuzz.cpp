@@ -22,8 +22,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (header.find_first_of("\r\n") != std::string::npos
       || oidc::check_id_token(settings, {}, {}, text, 1))
     std::abort();
-  const auto person = oidc::add_userinfo(settings, {"1"}, text).value_or({});
-  for (const auto& id : oidc::describe_newcomer(settings, person).ids)
+  const auto user = oidc::add_userinfo(settings, {"1"}, text).value_or({});
+  for (const auto& id : oidc::describe_newcomer(settings, user).ids)
     if (!caucus::valid_user_id(id.value()))
       std::abort();
   return 0;

@@ -17,17 +17,17 @@ using namespace caucus;
 
 namespace {
 
-std::vector<command> commands_about_people(const user_id& ann,
-                                           const user_id& bob,
-                                           const conv_id& conv) {
+std::vector<command> commands_about_users(const user_id& ann,
+                                          const user_id& bob,
+                                          const conv_id& conv) {
   return {
-    sign_on{ann, "1f", "Ann", user_role::admin, true, true, 5},
+    sso_login{ann, "1f", "Ann", user_role::admin, true, true, 5},
     bind_identity{"1f", ann},
     set_identity{ann, "1f", "2e", true, 5},
     rehash_password{ann, "old", "new"},
     try_code{ann, "box", 7, "hash", true, 9, 5},
-    set_second_factor{ann, 2, "old", "new", {"hash"}, 7, 5},
-    remove_second_factor{ann, 5},
+    set_two_factor{ann, 2, "old", "new", {"hash"}, 7, 5},
+    remove_two_factor{ann, 5},
     record_login{
       ann, {7, 4, 5, 6, "192.0.2.1", "curl"}, 1, token_facts{7, 1, 4, 0, 2}},
     end_login{ann, 7, 5, true},
@@ -104,7 +104,7 @@ std::vector<command> one_of_each() {
     edit_message{conv, ann, message_seq{1}, "{}", message_id{2}},
     react_message{conv, ann, message_seq{1}, "+1", true, message_id{2}},
     click_button{conv, ann, message_seq{1}, "yes", 5, "c", message_id{2}},
-    add_people{conv, ann, {ann, bob}, message_id{2}},
+    add_group_members{conv, ann, {ann, bob}, message_id{2}},
     set_roles{conv, ann, {bob}, member_role::admin, message_id{2}},
     update_conversation{conv, ann, "title", false, message_id{2}},
     add_contact{ann, bob},
@@ -133,14 +133,14 @@ std::vector<command> one_of_each() {
     raise_version{{2, 64}, 9},
     forget_node{node_id{2}, 9},
     delete_message{conv, ann, message_seq{1}, message_id{2}},
-    remove_people{conv, ann, {ann, bob}, message_id{2}},
+    remove_group_members{conv, ann, {ann, bob}, message_id{2}},
     remove_contact{ann, bob},
     end_all_tokens{ann, 5},
     unregister_device{ann, "phone", "https://p"},
     finish_unpushed{conv, message_seq{4}},
     stop_feed{},
   };
-  for (auto& one : commands_about_people(ann, bob, conv))
+  for (auto& one : commands_about_users(ann, bob, conv))
     all.push_back(std::move(one));
   return all;
 }

@@ -11,7 +11,7 @@ namespace {
 
 const conv_id tea{"g:1"};
 
-std::vector<user_id> people(std::size_t count) {
+std::vector<user_id> make_users(std::size_t count) {
   return std::vector<user_id>(count, user_id{"ann"});
 }
 
@@ -30,11 +30,11 @@ TEST_CASE("a declaration is found by its command and by its name") {
 
 TEST_CASE("a command costs more with more names and bytes") {
   CHECK(frame::msg_send{tea, "c", "{}", {}}.cost().units == 1);
-  CHECK(frame::conv_create{conv_kind::group, people(5000), ""}.cost().units
+  CHECK(frame::conv_create{conv_kind::group, make_users(5000), ""}.cost().units
         == 5001);
-  CHECK(frame::conv_add{tea, people(100)}.cost().units == 102);
+  CHECK(frame::conv_add{tea, make_users(100)}.cost().units == 102);
   CHECK(frame::msg_send{tea, "c", std::string(limits::body_bytes_max, 'x'),
-                        people(50)}
+                        make_users(50)}
           .cost()
           .units
         == 15);
@@ -53,8 +53,8 @@ TEST_CASE("commands that store data are charged, and commands that undo them "
   CHECK(bytes(frame::msg_react{tea, {}, "+1", false}) == 0);
   CHECK(bytes(frame::msg_delete{tea, {}}) == 0);
   CHECK(bytes(frame::conv_update{tea, {}, false}) == 0);
-  CHECK(bytes(frame::conv_remove{tea, people(9)}) == 0);
-  CHECK(bytes(frame::conv_roles{tea, people(9), member_role::member}) == 0);
+  CHECK(bytes(frame::conv_remove{tea, make_users(9)}) == 0);
+  CHECK(bytes(frame::conv_roles{tea, make_users(9), member_role::member}) == 0);
 }
 
 TEST_CASE("the presence of the busiest user costs a fraction of a second") {

@@ -53,15 +53,15 @@ TEST_CASE("a direct conversation's id contains its users") {
   const user_id ann{"ann"};
   const user_id bob{"bob"};
   const auto pair = direct_conv_id(bob, ann);
-  CHECK(people_in(pair) == std::vector{ann, bob});
+  CHECK(participants_of(pair) == std::vector{ann, bob});
   CHECK(peer_in(pair, ann) == bob);
   CHECK(peer_in(pair, bob) == ann);
   CHECK(peer_in(pair, user_id{"eve"}) == user_id{});
-  CHECK(people_in(direct_conv_id(ann, ann)) == std::vector{ann});
+  CHECK(participants_of(direct_conv_id(ann, ann)) == std::vector{ann});
   CHECK(peer_in(direct_conv_id(ann, ann), ann) == ann);
   for (const auto* other : {"g:ann:bob", "d:ann", "d:", "g:1", ""}) {
     CAPTURE(other);
-    CHECK(people_in(conv_id{other}).empty());
+    CHECK(participants_of(conv_id{other}).empty());
     CHECK(peer_in(conv_id{other}, ann) == user_id{});
   }
 }

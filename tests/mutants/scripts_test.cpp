@@ -28,15 +28,15 @@ bool bad_with(mutant mutant, script run, std::uint64_t seeds) {
     .has_value();
 }
 
-using people = std::vector<replication::member>;
+using member_list = std::vector<replication::member>;
 
-bool propose(sim_raft& sim, std::size_t at, const people& who) {
+bool propose(sim_raft& sim, std::size_t at, const member_list& who) {
   return sim.submit(at, entry_kind::change,
                     replication::encode_configuration(who));
 }
 
 /// Starts four voters and a non-voting standby, all with the same Raft log.
-std::optional<std::size_t> four_and_a_standby(sim_raft& sim, people& who) {
+std::optional<std::size_t> four_and_a_standby(sim_raft& sim, member_list& who) {
   for (std::uint64_t id = 1; id <= 5; ++id)
     who.push_back({replica_id{id}, id < 5});
   auto leader = sim.elect();
@@ -61,7 +61,7 @@ void cut_both_ways(sim_raft& sim, std::size_t one, std::size_t other) {
 /// entry. Then both leaders have a quorum in their own configuration.
 bool two_changes_at_once(std::uint64_t seed) {
   sim_raft sim{seed, {.voters = 4, .others = 1}};
-  people who;
+  member_list who;
   const auto old = four_and_a_standby(sim, who);
   if (!old)
     return false;
@@ -130,7 +130,7 @@ struct follower {
   }
 
   static log_entry change(std::uint64_t index, std::uint64_t term,
-                          const people& who) {
+                          const member_list& who) {
     return {log_index{index}, log_term{term}, entry_kind::change,
             std::make_shared<const std::string>(
               replication::encode_configuration(who))};
@@ -147,7 +147,7 @@ struct follower {
 /// whether the follower omits voter 3 when it requests votes.
 bool committed_change_undone(std::uint64_t /*seed*/) {
   follower it;
-  people who{
+  member_list who{
     {replica_id{1}, true}, {replica_id{2}, true}, {replica_id{3}, true}};
   replication::message append{
     .term = log_term{5}, .index = log_index{1}, .index_term = log_term{1}};

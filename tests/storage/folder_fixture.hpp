@@ -16,7 +16,7 @@ namespace caucus::test {
 using storage::database;
 using storage::rocks_handles;
 
-struct folder {
+struct directory_fixture {
   expected<std::unique_ptr<database>> open() const {
     return database::open({.dir = dir.path()});
   }

@@ -7,7 +7,7 @@ import { showRemoval } from "../people/removal.js";
 import { formerMember } from "../state/profiles.js";
 import { botBadge, disabledBadge } from "../people/label.js";
 import { ask } from "../ui/ask.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { field, showDialog } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
@@ -40,41 +40,41 @@ function roleBadge(role) {
   return h("span", { class: "role" }, names[role]);
 }
 
-function showChanged(person, { list }) {
-  list.update(rows => rows.map(row => (row.user === person.user ? person : row)));
+function showChanged(user, { list }) {
+  list.update(rows => rows.map(row => (row.user === user.user ? user : row)));
 }
 
 async function change({ user }, tab, fields) {
   showChanged(await tab.client.putUser(user, fields), tab);
 }
 
-async function setRole(person, tab, role) {
+async function setRole(user, tab, role) {
   if (
-    role === roleOf(person) ||
+    role === roleOf(user) ||
     !(await ask({
-      title: roleQuestion(role, { name: person.name, username: `@${person.user}` }),
+      title: roleQuestion(role, { name: user.name, username: `@${user.user}` }),
       text: roles()[role].text,
       button: t("Change role"),
     }))
   )
     return;
   await change(
-    person,
+    user,
     tab,
-    role === "operator" ? { operator: true } : { role, ...(person.operator && { operator: false }) },
+    role === "operator" ? { operator: true } : { role, ...(user.operator && { operator: false }) },
   );
 }
 
-async function toggleDisabled(person, tab) {
+async function toggleDisabled(user, tab) {
   if (
-    person.disabled ||
+    user.disabled ||
     (await ask({
-      title: t("Disable {name}?", { name: person.name }),
+      title: t("Disable {name}?", { name: user.name }),
       button: t("Disable"),
       text: t("The user will be logged out and cannot log in again. Their messages are kept."),
     }))
   )
-    await change(person, tab, { disabled: !person.disabled });
+    await change(user, tab, { disabled: !user.disabled });
 }
 
 async function resetPassword({ user, name, claimed }, { client }) {
@@ -110,8 +110,8 @@ async function endSessions({ user, name }, { client, store }) {
   store.emit("problem", { text: t("{name} is logged out everywhere.", { name }) });
 }
 
-async function removeSecondFactor(person, { operate, store, list }) {
-  const { user, name } = person;
+async function removeTwoFactor(profile, { operate, store, list }) {
+  const { user, name } = profile;
   if (
     !(await ask({
       title: t("Reset two-factor authentication for {name}?", { name }),
@@ -121,7 +121,7 @@ async function removeSecondFactor(person, { operate, store, list }) {
   )
     return;
   const { removed } = await operate("DELETE", `admin/users/${encodeURIComponent(user)}/second-factor`);
-  showChanged({ ...person, second_factor: false }, { list });
+  showChanged({ ...profile, second_factor: false }, { list });
   store.emit("problem", {
     text: removed
       ? t("Two-factor authentication is now off for {name}.", { name })
@@ -153,16 +153,16 @@ async function eraseMessages({ user }, tab) {
  * Renders the list row of a deleted account. While it is in the DOM, it polls the deletion's progress until that
  * completes.
  */
-function removedRowOf(person, tab) {
+function removedRowOf(profile, tab) {
   const {
     user,
     removal: { messages, done, total },
-  } = person;
+  } = profile;
   const hasEnded = done === total;
   const row = h(
     "li",
     { "data-user": user },
-    personAvatar(user, tab.store),
+    userAvatar(user, tab.store),
     recordText(
       formerMember(),
       `@${user}`,
@@ -176,76 +176,76 @@ function removedRowOf(person, tab) {
     hasEnded &&
       messages === "keep" &&
       iconButton("trash", t("Erase the messages of {username}", { username: `@${user}` }), () =>
-        tab.list.attempt(() => eraseMessages(person, tab)),
+        tab.list.attempt(() => eraseMessages(profile, tab)),
       ),
   );
   async function refresh() {
     if (row.isConnected)
       // On an error, re-render the unchanged row, which schedules the next poll.
-      showChanged(await tab.client.user(user).catch(() => ({ ...person })), tab);
+      showChanged(await tab.client.user(user).catch(() => ({ ...profile })), tab);
   }
   if (!hasEnded) setTimeout(refresh, PROGRESS_POLL_MS);
   return row;
 }
 
-function menuOf(person, tab) {
+function menuOf(user, tab) {
   const { operator } = tab.client.hello;
   const run =
     (action, ...more) =>
     () =>
-      tab.list.attempt(() => action(person, tab, ...more));
-  const canLogIn = person.claimed && !person.disabled;
+      tab.list.attempt(() => action(user, tab, ...more));
+  const canLogIn = user.claimed && !user.disabled;
   return [
     ...Object.entries(roles()).map(
       ([role, { label }]) =>
-        (operator || role !== "operator") && { label, checked: role === roleOf(person), run: run(setRole, role) },
+        (operator || role !== "operator") && { label, checked: role === roleOf(user), run: run(setRole, role) },
     ),
     "-",
     canLogIn &&
-      (operator || person.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
+      (operator || user.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator &&
-      !person.claimed &&
-      !person.disabled && { label: t("Create password link"), icon: "key", run: run(resetPassword) },
-    operator && person.claimed && { label: t("Reset 2FA"), icon: "lock", run: run(removeSecondFactor) },
+      !user.claimed &&
+      !user.disabled && { label: t("Create password link"), icon: "key", run: run(resetPassword) },
+    operator && user.claimed && { label: t("Reset 2FA"), icon: "lock", run: run(removeTwoFactor) },
     canLogIn && { label: t("End sessions"), icon: "devices", run: run(endSessions) },
-    { label: person.disabled ? t("Enable") : t("Disable"), icon: "block", run: run(toggleDisabled) },
-    !person.operator && { label: t("Remove"), icon: "trash", run: run(deleteAccount) },
+    { label: user.disabled ? t("Enable") : t("Disable"), icon: "block", run: run(toggleDisabled) },
+    !user.operator && { label: t("Remove"), icon: "trash", run: run(deleteAccount) },
   ];
 }
 
-function rowOf(person, tab) {
-  if (person.removal) return removedRowOf(person, tab);
-  const { user, name, role, disabled, last_seen } = person;
+function rowOf(profile, tab) {
+  if (profile.removal) return removedRowOf(profile, tab);
+  const { user, name, role, disabled, last_seen } = profile;
   const isMe = user === tab.store.me;
-  const mayManage = !isMe && role !== "service" && !person.bot && (tab.client.hello.operator || !person.operator);
+  const mayManage = !isMe && role !== "service" && !profile.bot && (tab.client.hello.operator || !profile.operator);
   const label = t("Manage {name}", { name });
   return h(
     "li",
     { "data-user": user },
-    personAvatar(user, tab.store),
+    userAvatar(user, tab.store),
     recordText(
       name,
       `@${user}`,
       isMe ? t("you") : last_seen > 0 && t("last seen {time}", { time: shortTimeOf(last_seen) }),
     ),
     disabled && disabledBadge(),
-    !disabled && !person.claimed && h("span", { class: "role" }, t("Unclaimed")),
-    person.second_factor && h("span", { class: "role" }, t("2FA")),
-    person.bot && botBadge(),
-    role !== "member" && roleBadge(roleOf(person)),
+    !disabled && !profile.claimed && h("span", { class: "role" }, t("Unclaimed")),
+    profile.second_factor && h("span", { class: "role" }, t("2FA")),
+    profile.bot && botBadge(),
+    role !== "member" && roleBadge(roleOf(profile)),
     mayManage &&
-      iconButton("more", label, ({ currentTarget }) => openMenu(currentTarget, label, menuOf(person, tab)), {
+      iconButton("more", label, ({ currentTarget }) => openMenu(currentTarget, label, menuOf(profile, tab)), {
         "aria-haspopup": "menu",
       }),
   );
 }
 
-export function peopleTab({ client, store, operate }) {
+export function usersTab({ client, store, operate }) {
   const search = h("input", { type: "search", maxlength: 64, autocomplete: "off", onInput: () => list.reloadSoon() });
   const list = new PagedList({
     label: t("People"),
     empty: t("No users found."),
-    rowOf: person => rowOf(person, { client, store, operate, list }),
+    rowOf: user => rowOf(user, { client, store, operate, list }),
     load: async after => {
       const { users, next } = await client.users({ text: search.value.trim() || undefined, after });
       await store.profiles.load(users.map(({ user }) => user));

@@ -55,11 +55,11 @@ function reportedFile(file, store) {
 
 function describeAuthor(message, profiles) {
   const { from, hook, hook_creator } = message;
-  const person = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
-  if (!hook) return person(from);
+  const user = user => `${isolate(profiles.bareNameOf(user))} (${isolate(`@${user}`)})`;
+  if (!hook) return user(from);
   // Name the incoming webhook's creator first, because whoever posts can choose any display name.
   const bot = profiles.authorOf(message);
-  return hook_creator ? t("{name} via {bot}", { name: person(hook_creator), bot }) : bot;
+  return hook_creator ? t("{name} via {bot}", { name: user(hook_creator), bot }) : bot;
 }
 
 function rowOf(report, store, list) {

@@ -8,7 +8,7 @@ import { clusterTab } from "./cluster.js";
 import { groupsTab } from "./groups.js";
 import { invitesTab } from "./invites.js";
 import { keysTab } from "./keys.js";
-import { peopleTab } from "./people.js";
+import { usersTab } from "./people.js";
 import { reportBadge } from "./report_badge.js";
 import { reportsTab } from "./reports.js";
 import { settingsTab } from "./settings/tab.js";
@@ -17,7 +17,7 @@ import { webhooksTab } from "./webhooks.js";
 /** `build({client, store, operate, signal})` returns the tab's element. `signal` aborts when the tab closes. A form
  * with unsaved changes sets the attribute `data-unsaved` to its label. */
 const listTabs = () => [
-  { hash: "#people", label: t("People"), build: peopleTab },
+  { hash: "#people", label: t("People"), build: usersTab },
   { hash: "#invites", label: t("Invite links"), build: invitesTab },
   { hash: "#reports", label: t("Reports"), build: reportsTab, badge: reportBadge },
   { hash: "#groups", label: t("Groups"), build: groupsTab },

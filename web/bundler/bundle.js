@@ -147,11 +147,11 @@ async function makeWorker(names) {
   ].join("\n");
 }
 
-function readLicence(folder) {
-  const file = readdirSync(join(WEB, folder)).find(name => /licen[cs]e/i.test(name));
-  if (file) return read(join(folder, file));
-  const notice = MIT_NOTICES[basename(folder)];
-  if (!notice) throw new Error(`${folder} has no licence file`);
+function readLicence(directory) {
+  const file = readdirSync(join(WEB, directory)).find(name => /licen[cs]e/i.test(name));
+  if (file) return read(join(directory, file));
+  const notice = MIT_NOTICES[basename(directory)];
+  if (!notice) throw new Error(`${directory} has no licence file`);
   return read("../LICENSE").replace(/^Copyright .*/m, notice); // reuses the text of Caucus's MIT licence
 }
 
@@ -159,17 +159,17 @@ function readLicence(folder) {
 function collectLicences() {
   const { packages } = JSON.parse(read("package-lock.json"));
   const texts = Object.entries(packages)
-    .filter(([folder, { dev }]) => folder && !dev)
-    .map(([folder, { version }]) => `${basename(folder)} ${version}\n\n${readLicence(folder)}`);
+    .filter(([directory, { dev }]) => directory && !dev)
+    .map(([directory, { version }]) => `${basename(directory)} ${version}\n\n${readLicence(directory)}`);
   return [`Caucus\n\n${read("../LICENSE")}`, ...texts].join("\n----\n\n");
 }
 
-function writeOutputs(folder) {
-  rmSync(folder, { recursive: true, force: true });
-  mkdirSync(folder, { recursive: true });
-  for (const [name, content] of outputs) writeFileSync(join(folder, name), content);
-  const paths = [`${join(folder, "index.html")}:`, ...sources];
-  writeFileSync(`${folder}.d`, `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
+function writeOutputs(directory) {
+  rmSync(directory, { recursive: true, force: true });
+  mkdirSync(directory, { recursive: true });
+  for (const [name, content] of outputs) writeFileSync(join(directory, name), content);
+  const paths = [`${join(directory, "index.html")}:`, ...sources];
+  writeFileSync(`${directory}.d`, `${paths.map(path => path.replace(/[ #]/g, "\\$&")).join(" ")}\n`);
 }
 
 outputs.set("push_worker.js", await makeWorker(await bundlePage("index.html")));

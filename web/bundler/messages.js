@@ -32,10 +32,10 @@ export const placeholdersOf = text => text.match(/\{\w+\}/g) ?? [];
 export const isTranslation = node => node.type === "CallExpression" && ARGUMENTS.has(node.callee.name);
 
 /** Lists the web client's scripts, excluding the symbolic links to the SDK. */
-function listScripts(folder = "") {
-  return readdirSync(join(WEB, folder), { withFileTypes: true })
+function listScripts(directory = "") {
+  return readdirSync(join(WEB, directory), { withFileTypes: true })
     .flatMap(entry => {
-      const path = join(folder, entry.name);
+      const path = join(directory, entry.name);
       if (entry.isDirectory()) return ["node_modules", "bundler"].includes(path) ? [] : listScripts(path);
       return entry.isFile() && path.endsWith(".js") ? path : [];
     })

@@ -37,7 +37,7 @@ class Entry {
   #session;
   #expired;
   #hasJustSignedOn = false;
-  #signOnProblem = "";
+  #ssoProblem = "";
   #guard = new StaleGuard();
   #done = new AbortController();
 
@@ -65,7 +65,7 @@ class Entry {
         this.#session = await takeProviderResponse();
         this.#hasJustSignedOn = true;
       } catch (error) {
-        this.#signOnProblem = errorText(error);
+        this.#ssoProblem = errorText(error);
       }
     }
     await this.#draw();
@@ -104,7 +104,7 @@ class Entry {
   async #view() {
     const link = entryLinkIn(location.hash);
     // The saved session may have expired or been revoked, so verify it first.
-    if (this.#session && (link || this.#signOnProblem) && (await whySessionEnded(this.#session))) this.#session = null;
+    if (this.#session && (link || this.#ssoProblem) && (await whySessionEnded(this.#session))) this.#session = null;
     switch (link?.kind) {
       case "setup":
         return this.#setup(link.code);
@@ -127,7 +127,7 @@ class Entry {
       server: server ?? { registration: "open" },
       onSession: this.#finish,
       activation: activationOf(location.hash),
-      signOnProblem: this.#signOnProblem,
+      ssoProblem: this.#ssoProblem,
       ...(this.#expired && { user: this.#expired.user, notice }),
     });
     if (!server) this.#refreshWhenOnline(view);
@@ -194,7 +194,7 @@ class Entry {
         onJoin: () => join(this.#session),
         onSkip: this.#skipLink,
       });
-    return loginView({ server, invite, onSession: join, signOnProblem: this.#signOnProblem });
+    return loginView({ server, invite, onSession: join, ssoProblem: this.#ssoProblem });
   }
 
   /** `conv` is set if registration has already added the user to the group. */

@@ -2,12 +2,12 @@
 
 import { t, tn } from "../i18n/i18n.js";
 import { GroupSearch } from "../people/group_search.js";
-import { PeopleSearch } from "../people/search.js";
+import { UserSearch } from "../people/search.js";
 import { contextOf } from "../search/context.js";
 import { MessageSearch } from "../search/message_search.js";
 import { statusOf } from "../search/results.js";
 import { parseSender } from "../search/sender.js";
-import { authorAvatar, avatarOf, personAvatar } from "../ui/avatar.js";
+import { authorAvatar, avatarOf, userAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
@@ -25,7 +25,7 @@ function bestOf(items, wanted, textOf) {
 export class Switcher {
   #store;
   #handlers;
-  #people;
+  #users;
   #groups;
   #messages;
   /** The search results, as [{key, name, hint, face(), pick()}]. `face` renders the avatar. */
@@ -52,7 +52,7 @@ export class Switcher {
   constructor(store, handlers) {
     this.#store = store;
     this.#handlers = handlers;
-    this.#people = new PeopleSearch(store, () => this.#draw());
+    this.#users = new UserSearch(store, () => this.#draw());
     this.#groups = new GroupSearch(store.client, () => this.#draw());
     this.#messages = new MessageSearch(store, () => this.#draw());
   }
@@ -68,7 +68,7 @@ export class Switcher {
     this.#dialog.classList.add("switcher");
     this.#dialog.setAttribute("closedby", "any");
     this.#dialog.addEventListener("close", () => {
-      this.#people.reset();
+      this.#users.reset();
       this.#groups.find("");
       this.#messages.stop();
     });
@@ -92,10 +92,10 @@ export class Switcher {
       textOf,
     );
     const open = find => this.#finish(async () => this.#handlers.onOpen(await find()));
-    const people =
+    const users =
       !text || !store.may("start")
         ? []
-        : this.#people.find(text, {
+        : this.#users.find(text, {
             limit: ROWS_MAX,
             skip: user => found.some(({ peer }) => peer === user),
           });
@@ -107,7 +107,7 @@ export class Switcher {
         face: () => avatarOf(one, store, "small"),
         pick: () => open(() => one),
       })),
-      ...people.map(user =>
+      ...users.map(user =>
         this.#userChoice(user, () => open(() => store.client.create({ kind: "direct", members: [user] }))),
       ),
       ...bestOf(groups, wanted, textOf).map(group => ({
@@ -125,7 +125,7 @@ export class Switcher {
       key: `@${user}`,
       name: this.#store.profiles.bareNameOf(user),
       hint: `@${user}`,
-      face: () => personAvatar(user, this.#store, { size: "small" }),
+      face: () => userAvatar(user, this.#store, { size: "small" }),
       pick,
     };
   }

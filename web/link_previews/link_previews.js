@@ -25,8 +25,8 @@ function hostsOf({ url, host }) {
   );
 }
 
-function cardOf(card, store) {
-  const { url, title, description, picture } = card;
+function previewOf(preview, store) {
+  const { url, title, description, picture } = preview;
   // Excluded from the tab order, because the message text contains the same link.
   return h(
     "a",
@@ -34,7 +34,7 @@ function cardOf(card, store) {
     h(
       "span",
       { class: "link-words" },
-      hostsOf(card),
+      hostsOf(preview),
       h("strong", { dir: "auto" }, title),
       description && h("span", { dir: "auto" }, description),
     ),
@@ -54,9 +54,9 @@ function findLinks(text) {
  * Renders a preview only if the message really links to its URL. The server does not parse Markdown, so it also accepts
  * a URL that appears only as the label of a different link.
  */
-export function drawCard(box, { link_preview: card, body }, store) {
-  box.hidden = !findLinks(body.text).map(normalized).includes(normalized(card.url));
-  if (!box.firstChild) box.append(cardOf(card, store));
+export function drawPreview(box, { link_preview: preview, body }, store) {
+  box.hidden = !findLinks(body.text).map(normalized).includes(normalized(preview.url));
+  if (!box.firstChild) box.append(previewOf(preview, store));
 }
 
 /** Returns the link to preview. Links to this server are never previewed, because they may contain secrets. */
@@ -73,7 +73,7 @@ export async function fetchPreview({ conv, text }, store) {
   return response?.card && response;
 }
 
-class DraftCard {
+class DraftPreview {
   #bar;
   #store;
   #draft = {}; // {conv, key, text, url, fetching, isSent}
@@ -86,7 +86,7 @@ class DraftCard {
     this.#store = store;
     bar.className = "link-bar";
     bar.role = "status";
-    bar.takeCard = () => this.#take();
+    bar.take = () => this.#take();
   }
 
   update() {
@@ -111,7 +111,7 @@ class DraftCard {
     if (draft !== this.#draft) return this.#deletePicture(response);
     this.#response = response;
     this.#bar.replaceChildren(
-      cardOf(response.card, this.#store),
+      previewOf(response.card, this.#store),
       iconButton("close", t("Remove preview"), () => this.#remove()),
     );
   }
@@ -147,9 +147,9 @@ class DraftCard {
   }
 }
 
-const draftCards = new WeakMap();
+const draftPreviews = new WeakMap();
 
 export function updateBar(bar, store) {
-  if (!draftCards.has(bar)) draftCards.set(bar, new DraftCard(bar, store));
-  draftCards.get(bar).update();
+  if (!draftPreviews.has(bar)) draftPreviews.set(bar, new DraftPreview(bar, store));
+  draftPreviews.get(bar).update();
 }

@@ -29,11 +29,11 @@ function inProse(text, names) {
 }
 
 /**
- * Turns "@Anna Lee" into "@alee". `people` maps user id -> display name. Returns {text, ambiguous}, where `ambiguous`
+ * Turns "@Anna Lee" into "@alee". `users` maps user id -> display name. Returns {text, ambiguous}, where `ambiguous`
  * is the first typed name that matches several users.
  */
-export function withIds(text, people) {
-  const find = nameFinder(people);
+export function withIds(text, users) {
+  const find = nameFinder(users);
   const found = nameStarts(text).map(({ start, rest }) => ({ start, ...find(rest) }));
   const typed = ({ start, length }) => text.slice(start, start + length);
   const names = inProse(
@@ -135,19 +135,19 @@ export class MentionResolver {
   #read(conv, typed, found = [], warn = text => this.#store.emit("problem", { text })) {
     if (!/[@＠]/.test(typed)) return { text: typed };
     const store = this.#store;
-    const people = new Map([
+    const users = new Map([
       ...[...(store.membersOf(conv)?.keys() ?? [])].map(user => [user, store.profiles.loadedNameOf(user)]),
       ...(found ?? []).map(({ user, name = "" }) => [user, name]),
     ]);
-    people.delete(store.me);
-    const { text, ambiguous } = withIds(typed, people);
+    users.delete(store.me);
+    const { text, ambiguous } = withIds(typed, users);
     // Unverified ids are safe to send, because the server ignores mentions of non-members.
-    const mayBeMember = id => people.has(id) || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
+    const mayBeMember = id => users.has(id) || (!this.#knowsAllMembers(conv) && isUserId(id) && /[a-z\d]$/i.test(id));
     const named = mentionsIn(text, id => MENTION_SCOPES.has(id) || mayBeMember(id));
     const all = ["everyone", "here"].find(scope => named.some(id => MENTION_SCOPES.get(id) === scope));
     const isAllowed = this.mayMentionAll(conv);
     const unknown = mentionsIn(text, () => true).find(
-      id => !people.has(id) && !MENTION_SCOPES.has(id) && id !== store.me,
+      id => !users.has(id) && !MENTION_SCOPES.has(id) && id !== store.me,
     );
     if (ambiguous)
       warn(
@@ -164,7 +164,7 @@ export class MentionResolver {
     else if (all && !isAllowed && !conv.startsWith("d:")) warn(t("You cannot mention all members of this group."));
     return {
       text,
-      mentions: named.filter(id => people.has(id) || !MENTION_SCOPES.has(id)),
+      mentions: named.filter(id => users.has(id) || !MENTION_SCOPES.has(id)),
       mentions_all: isAllowed ? all : undefined,
     };
   }

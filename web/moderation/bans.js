@@ -1,7 +1,7 @@
 // The list in which a group's admins see and lift bans.
 
 import { t } from "../i18n/i18n.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
@@ -22,13 +22,7 @@ export function bansTab(store, conv) {
     const button = textButton(t("Unban"), () => list.attempt(() => unban(user)));
     button.setAttribute("aria-label", t("Unban {name}", { name }));
     const timeout = muted_until && t("Timed out until {time}", { time: shortTimeOf(muted_until) });
-    return h(
-      "li",
-      {},
-      personAvatar(user, store),
-      recordText(name, removed && t("Removed by an admin"), timeout),
-      button,
-    );
+    return h("li", {}, userAvatar(user, store), recordText(name, removed && t("Removed by an admin"), timeout), button);
   }
 
   const list = new PagedList({

@@ -2,7 +2,7 @@
 
 import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { summaryOf } from "../ui/markdown.js";
@@ -36,7 +36,7 @@ export function showBlocked(store) {
       h(
         "li",
         {},
-        personAvatar(user, store),
+        userAvatar(user, store),
         recordText(profiles.bareNameOf(user), `@${user}`),
         textButton(t("Unblock"), () => attempt(() => blocks.remove(user))),
       ),

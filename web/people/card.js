@@ -2,7 +2,7 @@
 
 import { avatarField } from "../files/avatar_field.js";
 import { isolate, t, tc } from "../i18n/i18n.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
@@ -40,7 +40,7 @@ export async function editProfile(store) {
     me &&
     avatarField(store, {
       conv: null,
-      face: personAvatar(me, store),
+      face: userAvatar(me, store),
       findId: () => profiles.get(me).avatar,
       save: avatar => profiles.setOwn({ avatar }),
     });
@@ -104,7 +104,7 @@ export function showCard(store, user, onTalk) {
     title.textContent = profiles.bareNameOf(user);
     about.textContent = profiles.get(user).about;
     facts.replaceChildren(
-      personAvatar(user, store),
+      userAvatar(user, store),
       h("span", { class: "person-text" }, h("strong", {}, isolate(`@${user}`)), h("span", {}, status)),
       profiles.get(user).bot ? botBadge() : "",
     );

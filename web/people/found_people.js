@@ -1,16 +1,15 @@
 // The user results of the sidebar search.
 
 import { h, reconcile } from "../ui/dom.js";
-import { personLabel } from "./label.js";
-import { PeopleSearch } from "./search.js";
+import { userLabel } from "./label.js";
+import { UserSearch } from "./search.js";
 
 /** Returns a button with a user's avatar and name, as a row for `reconcile`. */
-export function personRow(user, store, onClick) {
+export function userRow(user, store, onClick) {
   return {
     key: user,
     version: [store.profiles.bareNameOf(user), store.presenceOf(user)?.status].join(),
-    build: () =>
-      h("li", {}, h("button", { type: "button", class: "mention-option", onClick }, personLabel(user, store))),
+    build: () => h("li", {}, h("button", { type: "button", class: "mention-option", onClick }, userLabel(user, store))),
   };
 }
 
@@ -18,8 +17,8 @@ export function personRow(user, store, onClick) {
  * Returns {element, draw(text, conversations)}. `draw` omits users whose direct conversation is already listed in
  * `conversations`. Calls `onTalk(conversation)` when a user is selected, and `redraw()` when results arrive.
  */
-export function foundPeople(store, { onTalk, redraw }) {
-  const search = new PeopleSearch(store, redraw);
+export function foundUsers(store, { onTalk, redraw }) {
+  const search = new UserSearch(store, redraw);
   const element = h("ul", { class: "rows found-people" });
   const talkTo = user =>
     store.attempt(async () => onTalk(await store.client.create({ kind: "direct", members: [user] })));
@@ -30,7 +29,7 @@ export function foundPeople(store, { onTalk, redraw }) {
     element.hidden = users.length === 0;
     reconcile(
       element,
-      users.map(user => personRow(user, store, () => talkTo(user))),
+      users.map(user => userRow(user, store, () => talkTo(user))),
     );
   }
   return { element, draw };

@@ -1,7 +1,7 @@
 // Renders a user in a suggestion list: avatar, display name and username.
 
 import { isolate, t } from "../i18n/i18n.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 
 export function botBadge() {
@@ -12,11 +12,11 @@ export function disabledBadge() {
   return h("span", { class: "role disabled" }, t("Disabled"));
 }
 
-export function personLabel(user, store) {
+export function userLabel(user, store) {
   const name = store.profiles.bareNameOf(user);
   const status = store.presenceOf(user)?.status;
   return [
-    personAvatar(user, store, { size: "small", status }),
+    userAvatar(user, store, { size: "small", status }),
     h("bdi", { class: "person-name" }, name),
     ...(name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))]),
     ...(store.profiles.get(user).bot ? [botBadge()] : []),

@@ -3,8 +3,8 @@
 import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { begunAt } from "../ui/mentions.js";
-import { personLabel } from "./label.js";
-import { PeopleSearch } from "./search.js";
+import { userLabel } from "./label.js";
+import { UserSearch } from "./search.js";
 
 const scopeHints = () => ({ everyone: t("All members"), here: t("Online members") });
 
@@ -23,14 +23,14 @@ function scopeOptions(begun) {
  * results arrive from the server.
  */
 export function mentionSource(store, findConv, onChange) {
-  const search = new PeopleSearch(store, onChange);
+  const search = new UserSearch(store, onChange);
   return (text, caret) => {
     const conv = findConv();
     const mention = conv && begunAt(text, caret);
     if (!mention) return null;
     const options = search
       .find(mention.begun, { conv })
-      .map(user => ({ text: `@${user}`, label: personLabel(user, store) }));
+      .map(user => ({ text: `@${user}`, label: userLabel(user, store) }));
     if (store.mentions.mayMentionAll(conv)) options.push(...scopeOptions(mention.begun));
     return {
       start: mention.start,

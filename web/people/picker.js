@@ -2,16 +2,16 @@
 // usernames, because the directory does not list every user.
 
 import { t } from "../i18n/i18n.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { isComposing } from "../ui/keys.js";
 import { isUserId, namesIn } from "../ui/names.js";
-import { personLabel } from "./label.js";
-import { PeopleSearch } from "./search.js";
+import { userLabel } from "./label.js";
+import { UserSearch } from "./search.js";
 
 const SUGGESTIONS_MAX = 5;
 
-export class PeoplePicker {
+export class UserPicker {
   /** The ids of the selected users. */
   users = [];
   #store;
@@ -33,7 +33,7 @@ export class PeoplePicker {
     const { id, label, button } = options;
     this.#store = store;
     this.#options = options;
-    this.#search = new PeopleSearch(store, () => this.draw());
+    this.#search = new UserSearch(store, () => this.draw());
     this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true, "aria-label": t("Suggestions") });
     this.input = h("input", {
       id,
@@ -180,7 +180,7 @@ export class PeoplePicker {
     return h(
       "span",
       { class: "chip" },
-      personAvatar(user, this.#store, { size: "tiny" }),
+      userAvatar(user, this.#store, { size: "tiny" }),
       h("bdi", { class: "person-name" }, name),
       h(
         "button",
@@ -201,7 +201,7 @@ export class PeoplePicker {
         onMousedown: event => event.preventDefault(),
         onClick: () => this.#add([user]),
       },
-      personLabel(user, this.#store),
+      userLabel(user, this.#store),
     );
   }
 }

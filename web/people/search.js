@@ -8,7 +8,7 @@ const FRESH_MS = 30_000;
 /** The maximum length of a display name or user id. */
 const TEXT_MAX = 64;
 
-export class PeopleSearch {
+export class UserSearch {
   #store;
   #redraw;
   #guard = new StaleGuard();
@@ -38,7 +38,7 @@ export class PeopleSearch {
     const text = typed.trim().replace(/^@/, "");
     this.#askSoon(text, conv, asAuthors);
     if (text && !conv) store.loadAllConversations(); // for the peers of older direct conversations
-    const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownPeople();
+    const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownUsers();
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
     const matching = users => suggestions(text, [...users].filter(isWanted), user => store.profiles.get(user).name);
     const found = this.#query.answer ? this.#found.filter(isWanted) : matching(this.#found);

@@ -2,7 +2,7 @@
 
 import { isLargeGroup } from "../client/conversation.js";
 import { t } from "../i18n/i18n.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 import { openPopover } from "../ui/menu.js";
 import { PagedList } from "../ui/paged_list.js";
@@ -16,11 +16,11 @@ export function receiptsOf(store) {
   return isLargeGroup(one) ? undefined : store.membersOf(one?.conv);
 }
 
-function personRow(user, store) {
-  return h("li", {}, personAvatar(user, store, { size: "tiny" }), h("bdi", {}, store.profiles.nameOf(user)));
+function userRow(user, store) {
+  return h("li", {}, userAvatar(user, store, { size: "tiny" }), h("bdi", {}, store.profiles.nameOf(user)));
 }
 
-function peopleList(title, users, store) {
+function userList(title, users, store) {
   return users.length === 0
     ? []
     : [
@@ -28,7 +28,7 @@ function peopleList(title, users, store) {
         h(
           "ul",
           { "aria-label": title },
-          users.map(user => personRow(user, store)),
+          users.map(user => userRow(user, store)),
         ),
       ];
 }
@@ -39,7 +39,7 @@ function pagedReaders(seq, store) {
   const list = new PagedList({
     label: t("Read by"),
     empty: t("Nobody yet."),
-    rowOf: user => personRow(user, store),
+    rowOf: user => userRow(user, store),
     load: async after => {
       const { members, next } = await client.members(openConv, { after, limit: PAGE });
       const items = members.filter(({ user, read }) => user !== me && read >= seq).map(({ user }) => user);
@@ -57,8 +57,8 @@ function knownReaders(seq, store) {
   const hasRead = user => receipts.get(user).read >= seq;
   if (others.length === 0) return [h("p", {}, receipts ? t("Nobody else is here.") : t("Loading…"))];
   return [
-    ...peopleList(t("Read by"), others.filter(hasRead), store),
-    ...peopleList(
+    ...userList(t("Read by"), others.filter(hasRead), store),
+    ...userList(
       t("Not read yet"),
       others.filter(user => !hasRead(user)),
       store,

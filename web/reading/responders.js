@@ -1,7 +1,7 @@
 // The dialogs that show who reacted to a message, and who voted in a poll. Neither list updates while it is open.
 
 import { numberText, t, tn } from "../i18n/i18n.js";
-import { personLabel } from "../people/label.js";
+import { userLabel } from "../people/label.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { PagedList } from "../ui/paged_list.js";
@@ -17,7 +17,7 @@ function showSections(title, sections, store) {
     const list = new PagedList({
       label,
       empty: t("Nobody yet."),
-      rowOf: user => h("li", {}, personLabel(user, store)),
+      rowOf: user => h("li", {}, userLabel(user, store)),
       load: async after => {
         const page = await load(after, after ? PAGE : FIRST_PAGE);
         if (store.client.state === "online") await store.profiles.load(page.items);

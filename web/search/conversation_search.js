@@ -5,7 +5,7 @@ import { hasCodes } from "../emoji/table.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
 import { t, tc } from "../i18n/i18n.js";
-import { PeoplePicker } from "../people/picker.js";
+import { UserPicker } from "../people/picker.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -40,7 +40,7 @@ export class ConversationSearch {
   constructor(store) {
     this.#store = store;
     this.#results = resultList(store, { rowOf: message => this.#rowOf(message), input: this.#text });
-    this.#author = new PeoplePicker(store, {
+    this.#author = new UserPicker(store, {
       id: uniqueId(),
       label: tc("author", "Sender"),
       authorIn: () => this.#conv,

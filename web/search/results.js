@@ -2,7 +2,7 @@
 
 import { hasCodes } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
-import { personRow } from "../people/found_people.js";
+import { userRow } from "../people/found_people.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h, reconcile } from "../ui/dom.js";
@@ -114,7 +114,7 @@ export function resultList(store, { rowOf, input, title = "" }) {
     heading.hidden = !heading.textContent;
     reconcile(
       senders,
-      choices.map(({ user, text }) => ({ ...personRow(user, store, () => retype(text)), key: text })),
+      choices.map(({ user, text }) => ({ ...userRow(user, store, () => retype(text)), key: text })),
     );
     rows.draw(search.shown);
     const statusText = query ? statusOf(search) : "";

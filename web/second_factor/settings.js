@@ -60,7 +60,7 @@ async function turnOff({ store }) {
 }
 
 /** Opens the 2FA settings dialog. `page` is {store, session, onNewToken}. */
-export async function showSecondFactor(page) {
+export async function showTwoFactor(page) {
   const state = await secondFactor(nodes, { token: page.session.token });
   if (!state.available) throw new Error(t("Two-factor authentication is only available for accounts with a password."));
   if (!state.enabled) return setUp(page, false);

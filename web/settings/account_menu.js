@@ -4,7 +4,7 @@ import { ADMIN_URL } from "../admin/admin_page.js";
 import { t } from "../i18n/i18n.js";
 import { showInvites } from "../invites/invites.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
-import { personAvatar } from "../ui/avatar.js";
+import { userAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
 
 const statuses = () => [
@@ -95,7 +95,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
     drawn = `${shown} ${ownName}`;
     name.textContent = ownName;
     statusText.textContent = online ? statuses().find(([known]) => known === status)[1] : t("Not connected");
-    face.replaceChildren(personAvatar(user, store, { status: shown }));
+    face.replaceChildren(userAvatar(user, store, { status: shown }));
     for (const option of options) option.setAttribute("aria-checked", String(option.dataset.status === status));
   }
   return { button, menu, draw };

@@ -39,7 +39,7 @@ function languageField(store) {
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
-function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLogoutEverywhere, onExport, onRemove }) {
+function sectionsOf(store, { alerts, onPassword, onTwoFactor, onLogins, onLogoutEverywhere, onExport, onRemove }) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
@@ -56,7 +56,7 @@ function sectionsOf(store, { alerts, onPassword, onSecondFactor, onLogins, onLog
     section(
       t("Security"),
       endsTokens && onPassword && link("key", t("Change password"), onPassword),
-      endsTokens && onPassword && link("lock", t("Two-factor authentication"), onSecondFactor),
+      endsTokens && onPassword && link("lock", t("Two-factor authentication"), onTwoFactor),
       endsTokens && link("devices", t("Active sessions"), onLogins),
       endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere),
     ),

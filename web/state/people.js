@@ -13,7 +13,7 @@ import { Blocks } from "./blocks.js";
 import { Contacts } from "./contacts.js";
 import { Profiles } from "./profiles.js";
 
-export class People extends Emitter {
+export class Users extends Emitter {
   contacts;
   profiles;
   blocks;
@@ -76,7 +76,7 @@ export class People extends Emitter {
   }
 
   /** Opens a user's profile dialog. */
-  showPerson(user) {
+  showUser(user) {
     this.emit("person", user);
   }
 
@@ -121,11 +121,11 @@ export class People extends Emitter {
   }
 
   /** Users for autocompletion: contacts, direct-message peers and loaded group members. */
-  knownPeople() {
-    const people = new Set(this.contacts.users);
-    for (const { peer } of this.#client.conversations.values()) people.add(peer);
-    for (const { rows } of this.#users.members.lists.values()) for (const user of rows.keys()) people.add(user);
-    return [...people].filter(user => user && user !== this.me);
+  knownUsers() {
+    const users = new Set(this.contacts.users);
+    for (const { peer } of this.#client.conversations.values()) users.add(peer);
+    for (const { rows } of this.#users.members.lists.values()) for (const user of rows.keys()) users.add(user);
+    return [...users].filter(user => user && user !== this.me);
   }
 
   /** Loads the first page of members, unless it is up to date. */

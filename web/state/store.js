@@ -10,7 +10,7 @@ import { t } from "../i18n/i18n.js";
 import { Reading } from "../reading/reading.js";
 import { convOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
 import { Drafts } from "./drafts.js";
-import { People } from "./people.js";
+import { Users } from "./people.js";
 import { Pins } from "./pins.js";
 import { MentionResolver } from "../mentions/resolver.js";
 
@@ -28,7 +28,7 @@ const GROWTH_DRAW_MS = 80;
  * - `draft` (key): another device changed a draft.
  * - `unsentReply`: the user chose to edit an unsent reply in its thread.
  * - `navigate` (hash): a view requests navigation, for example to "#/". */
-export class Store extends People {
+export class Store extends Users {
   /** The id of the open conversation, or null. */
   openConv = null;
   /** Whether the Threads view is shown in place of a conversation. */

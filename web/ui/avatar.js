@@ -30,7 +30,7 @@ function withPicture(face, store, findId) {
 }
 
 /** The colour is derived from the user id, so it survives a change of display name. */
-export function personAvatar(user, store, options = {}) {
+export function userAvatar(user, store, options = {}) {
   const { profiles, blocks } = store;
   return withPicture(
     avatar(profiles.bareNameOf(user), { ...options, id: user }),
@@ -40,7 +40,7 @@ export function personAvatar(user, store, options = {}) {
 }
 
 export function authorAvatar({ from, hook }, store, options) {
-  return hook ? avatar(hook, { ...options, shape: "group", id: from }) : personAvatar(from, store, options);
+  return hook ? avatar(hook, { ...options, shape: "group", id: from }) : userAvatar(from, store, options);
 }
 
 /** Only members may load a group's avatar image. Non-members see its initials. */
@@ -53,5 +53,5 @@ export function avatarOf(conversation, store, size = "") {
       () => store.client.conversations.get(conversation.conv)?.avatar,
     );
   const status = store.presenceOf(conversation.peer)?.status;
-  return personAvatar(conversation.peer, store, { size, status });
+  return userAvatar(conversation.peer, store, { size, status });
 }

@@ -34,7 +34,7 @@ function ownText({ ev, until, role }, name) {
   return role === "admin" ? t("{name} made you an admin", { name }) : t("{name} made you a member", { name });
 }
 
-function peopleText({ ev, from, members }, name, people) {
+function usersText({ ev, from, members }, name, people) {
   const isOnly = user => members.length === 1 && members[0] === user;
   if (ev !== "conv.member_added") {
     if (isOnly(from)) return name ? t("{name} left", { name }) : t("You left");
@@ -160,7 +160,7 @@ export function noticeText(entry, me, earlier, nameOf = id => id) {
   if (name && entry.members?.length === 1 && entry.members[0] === me) return ownText(entry, name);
   const people = entry.members && namesOf(entry, me, nameOf);
   if (entry.ev === "conv.member_muted") return muteText(entry, name, people);
-  if (entry.ev !== "conv.updated") return peopleText(entry, name, people);
+  if (entry.ev !== "conv.updated") return usersText(entry, name, people);
   if (entry.avatar !== undefined) return pictureText(entry, name);
   if (entry.topic !== undefined) return topicText(entry, name);
   if (entry.role === undefined) return policyText(entry, name, earlier) ?? groupText(entry, name, earlier);

@@ -65,13 +65,13 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const replies = newRepliesBar(store);
   const alone = aloneBar(store);
   const blocked = blockedBar(store);
-  const onClick = () => (store.current.peer ? store.showPerson(store.current.peer) : onMembers());
+  const onClick = () => (store.current.peer ? store.showUser(store.current.peer) : onMembers());
   const face = h("button", { type: "button", class: "chat-face", onClick, title: t("Details") });
   const title = h("h2", { class: "chat-title" });
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
   const find = iconButton("search", t("Find messages and files"), () => search.open());
-  const people = iconButton("people", t("Group info"), onMembers);
+  const users = iconButton("people", t("Group info"), onMembers);
   const contact = iconButton("contacts", t("Add to contacts"), () =>
     store.attempt(() => store.toggleContact(store.current.peer)),
   );
@@ -87,7 +87,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       find,
       bell,
       contact,
-      people,
+      users,
     ),
     alone.element,
     pins.element,
@@ -113,7 +113,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     if (subtitle.textContent !== text) subtitle.textContent = text;
     subtitle.classList.toggle("live", live === true);
     find.hidden = !store.client.hello.search;
-    people.hidden = one.kind === "direct";
+    users.hidden = one.kind === "direct";
     contact.hidden = one.kind !== "direct" || !store.contacts.loaded || !store.may("find");
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }

@@ -118,7 +118,7 @@ export class Composer {
       icon("send"),
     );
     this.problem = h("p", { class: "problem", role: "alert" });
-    this.cardBar = h("div");
+    this.previewBar = h("div");
     this.editedText = h("span", { class: "edit-text" });
     this.editBar = h(
       "div",
@@ -139,7 +139,7 @@ export class Composer {
       },
       this.problem,
       this.#tray.element,
-      this.cardBar,
+      this.previewBar,
       this.editBar,
       this.replyBar,
       h(
@@ -379,7 +379,7 @@ export class Composer {
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
       in_thread: Boolean(this.#thread) && this.#store.hasFollowedThreads,
       thread_only: !this.alsoToConversationRow.hidden && !this.alsoToConversation.checked,
-      link_preview: takePreview(this.cardBar, this.#store),
+      link_preview: takePreview(this.previewBar, this.#store),
     });
     this.alsoToConversation.checked = false;
     this.#replyTo = undefined;
@@ -422,7 +422,7 @@ export class Composer {
     const excess = this.#excessBytes;
     this.problem.textContent = excess > 0 ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
     this.#drawSendButton();
-    followDraft(this.cardBar, this.#store, {
+    followDraft(this.previewBar, this.#store, {
       conv: this.#conv,
       key: this.#draftKey,
       text: this.#edited ? "" : input.value,

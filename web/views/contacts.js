@@ -2,8 +2,8 @@
 
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
-import { PeopleSearch } from "../people/search.js";
-import { personAvatar } from "../ui/avatar.js";
+import { UserSearch } from "../people/search.js";
+import { userAvatar } from "../ui/avatar.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
@@ -26,7 +26,7 @@ export class ContactsDialog {
   constructor(store, { onTalk }) {
     this.#store = store;
     this.#onTalk = onTalk;
-    this.#search = new PeopleSearch(store, () => this.#draw());
+    this.#search = new UserSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
     for (const name of ["ready", "heads"]) store.client.on(name, () => this.#dialog?.open && this.#load());
@@ -125,7 +125,7 @@ export class ContactsDialog {
   }
 
   async #talk(user) {
-    if (!this.#store.may("start")) return this.#store.showPerson(user);
+    if (!this.#store.may("start")) return this.#store.showUser(user);
     await this.#attempt(async () => {
       const one = await this.#store.client.create({ kind: "direct", members: [user] });
       this.#dialog.close();
@@ -162,7 +162,7 @@ export class ContactsDialog {
             "aria-label": t("Add {name} to your contacts", { name }),
             onClick: () => this.#add(user).then(() => this.input.select()),
           },
-          personAvatar(user, this.#store, { size: "tiny" }),
+          userAvatar(user, this.#store, { size: "tiny" }),
           name,
         ),
     };
@@ -179,7 +179,7 @@ export class ContactsDialog {
         h(
           "button",
           { type: "button", class: "talk", title: t("Chat with {name}", { name }), onClick: () => this.#talk(user) },
-          personAvatar(user, this.#store, { status: presence?.status }),
+          userAvatar(user, this.#store, { status: presence?.status }),
           h("span", { class: "person-text" }, h("strong", {}, name), h("span", {}, text)),
         ),
         iconButton("close", t("Remove {name}", { name }), () => this.#remove(user)),

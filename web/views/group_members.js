@@ -3,8 +3,8 @@
 import { t } from "../i18n/i18n.js";
 import { memberMenuItems, roleTexts } from "../moderation/member_menu.js";
 import { actingRole } from "../moderation/remove_member.js";
-import { PeoplePicker } from "../people/picker.js";
-import { personAvatar } from "../ui/avatar.js";
+import { UserPicker } from "../people/picker.js";
+import { userAvatar } from "../ui/avatar.js";
 import { problemLine, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
@@ -47,7 +47,7 @@ export class GroupMembers {
   constructor(store, onChanged = () => {}) {
     this.#store = store;
     this.#onChanged = onChanged;
-    this.#picker = new PeoplePicker(store, {
+    this.#picker = new UserPicker(store, {
       id: "add-people",
       label: t("Add people"),
       button: h("button", { type: "submit", class: "quiet" }, t("Add")),
@@ -157,8 +157,8 @@ export class GroupMembers {
         { "data-user": user },
         h(
           "button",
-          { type: "button", class: "talk", onClick: () => store.showPerson(user) },
-          personAvatar(user, store, { status }),
+          { type: "button", class: "talk", onClick: () => store.showUser(user) },
+          userAvatar(user, store, { status }),
           h(
             "span",
             { class: "person-text" },

@@ -72,7 +72,7 @@ function inviteTabs({ server, invite, onSession }) {
       ];
 }
 
-function signOnButton({ label }, notice) {
+function ssoButton({ label }, notice) {
   return [
     actionForm({
       button: t("Continue with {name}", { name: label }),
@@ -86,10 +86,10 @@ function signOnButton({ label }, notice) {
 
 /**
  * `server` is {registration, setup, oidc}. `onSession(session, conv)` is called after login. Optional: `user` pre-fills
- * the username, `notice` and `signOnProblem` are initial messages, and `invite` or `activation` come from a link.
+ * the username, `notice` and `ssoProblem` are initial messages, and `invite` or `activation` come from a link.
  */
 export function loginView(options) {
-  const { server, invite, activation, signOnProblem } = options;
+  const { server, invite, activation, ssoProblem } = options;
   const tabs = invite ? inviteTabs(options) : plainTabs(options);
   const head = h("div");
   const panel = h("div");
@@ -115,7 +115,7 @@ export function loginView(options) {
   return serverCard(
     server,
     head,
-    server.oidc && signOnButton(server.oidc, signOnProblem),
+    server.oidc && ssoButton(server.oidc, ssoProblem),
     tabs.length > 1 && h("div", { class: "segments", role: "tablist" }, buttons),
     panel,
     server.setup && !server.oidc && !invite && !activation && h("p", { class: "hint setup-hint" }, setupHint()),

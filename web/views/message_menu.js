@@ -54,11 +54,11 @@ export function menuItemsOf(message, store, button) {
     },
     // Not offered in the embedded chat, whose users cannot log in to the standalone web client.
     parent === window && { icon: "link", label: t("Copy link"), run: () => copy(store, linkOf(conv, BASE, seq)) },
-    !isOwn && !message.hook && { icon: "person", label: t("View profile"), run: () => store.showPerson(message.from) },
+    !isOwn && !message.hook && { icon: "person", label: t("View profile"), run: () => store.showUser(message.from) },
     message.hook_creator && {
       icon: "person",
       label: t("Who added this bot"),
-      run: () => store.showPerson(message.hook_creator),
+      run: () => store.showUser(message.hook_creator),
     },
     !isOwn &&
       store.client.knows("msg.report") && {

@@ -7,7 +7,7 @@ import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
 import { errorText } from "../i18n/errors.js";
 import { numberText, t } from "../i18n/i18n.js";
-import { linkCardOf } from "../link_previews/loader.js";
+import { linkPreviewOf } from "../link_previews/loader.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
@@ -29,7 +29,7 @@ function words(message, store) {
       {
         class: user === store.me ? "mention mine" : "mention",
         title: `@${user}`,
-        onClick: () => store.showPerson(user),
+        onClick: () => store.showUser(user),
       },
       `@${store.profiles.nameOf(user)}`,
     ),
@@ -71,7 +71,7 @@ export function guardedRow(message, rowOf) {
  * Returns a cache key that changes with the display names in the message, and when the message is collapsed because its
  * author is blocked.
  */
-export function peopleVersionOf(message, store) {
+export function usersVersionOf(message, store) {
   const { from, mentions = [] } = message;
   return [
     store.blocks.folds(message),
@@ -206,7 +206,7 @@ function hasQuote({ reply_to, deleted }, thread) {
 function quoteVersionOf(message, { store, thread }) {
   const original = hasQuote(message, thread) && store.reading.messageAt(message.reply_to);
   return orElse(
-    () => String(original && [textVersionOf(original), peopleVersionOf(original, store)]),
+    () => String(original && [textVersionOf(original), usersVersionOf(original, store)]),
     () => "",
   );
 }
@@ -230,7 +230,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons,
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
   const name = store.profiles.authorOf(message);
-  const onClick = !message.hook && (() => store.showPerson(message.from));
+  const onClick = !message.hook && (() => store.showUser(message.from));
   const classes = [
     "message",
     own ? "own" : "other",
@@ -261,7 +261,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons,
       hasQuote(message, thread) && !store.blocks.folds(message) && quoteButton(message.reply_to, store, actions.goTo),
       filesOf(message, store, oldRow),
       wordsOf(message, store),
-      !store.blocks.folds(message) && linkCardOf(message, store, oldRow),
+      !store.blocks.folds(message) && linkPreviewOf(message, store, oldRow),
       meta(row, ticks, actions),
       buttons,
       message.replies > 0 && !thread && repliesButton(message, store, actions.openThread),
@@ -349,7 +349,7 @@ function messageRow(row, context) {
       versionOf(row, ticks) +
       !buttons +
       delay +
-      peopleVersionOf(message, context.store) +
+      usersVersionOf(message, context.store) +
       (message.reactions ? context.store.mayHere("react") : "") +
       (message.replies && context.store.reading.countUnreadIn(message.seq)) +
       quoteVersionOf(message, context),

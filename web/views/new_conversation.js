@@ -4,7 +4,7 @@ import { defaultGroupRow, setDefaultGroup } from "../admin/default_groups.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { OpenGroups, openText } from "../people/open_groups.js";
-import { PeoplePicker } from "../people/picker.js";
+import { UserPicker } from "../people/picker.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { withNames } from "../ui/names.js";
@@ -23,12 +23,12 @@ export class NewConversation {
     this.#operate = operate;
     this.#store = store;
     this.#onCreated = onCreated;
-    this.#picker = new PeoplePicker(store, {
+    this.#picker = new UserPicker(store, {
       id: "people",
       label: t("People"),
       // Once a user is selected, show no suggestions for an empty input. They would shift the submit button just as it
       // is about to be clicked.
-      suggestsAtOnce: () => this.#people.length === 0,
+      suggestsAtOnce: () => this.#users.length === 0,
       onChange: () => this.#draw(),
     });
     this.#groups = new OpenGroups(store, { onJoined: one => this.#finish(one) });
@@ -87,16 +87,16 @@ export class NewConversation {
     (asGroup ? this.title : this.#picker.input).focus();
   }
 
-  get #people() {
+  get #users() {
     return this.#picker.users;
   }
 
   get #isGroup() {
-    return this.#people.length > 1 || this.asGroup.checked;
+    return this.#users.length > 1 || this.asGroup.checked;
   }
 
   #draw() {
-    this.groupRow.hidden = this.#people.length > 1 || !this.#store.may("send");
+    this.groupRow.hidden = this.#users.length > 1 || !this.#store.may("send");
     this.titleRow.hidden = !this.#isGroup;
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
@@ -112,7 +112,7 @@ export class NewConversation {
 
   async #create() {
     if (!this.#picker.takeTyped()) return;
-    if (this.#people.length === 0 && !this.#isGroup) {
+    if (this.#users.length === 0 && !this.#isGroup) {
       this.problem.textContent = t("Add at least one other person.");
       return;
     }
@@ -120,7 +120,7 @@ export class NewConversation {
     this.#isCreating = true;
     this.#draw();
     try {
-      const one = await withNames(this.#store, this.#people, members =>
+      const one = await withNames(this.#store, this.#users, members =>
         client.create({
           kind: this.#isGroup ? "group" : "direct",
           members,
@@ -141,8 +141,8 @@ export class NewConversation {
 
   #problemOf(error) {
     const { code, retry } = error;
-    if (code === "user_not_found" && this.#people.length === 1)
-      return t("There is no user named {name}.", { name: this.#people[0] });
+    if (code === "user_not_found" && this.#users.length === 1)
+      return t("There is no user named {name}.", { name: this.#users[0] });
     // The request may have succeeded, so warn that a retry could create a duplicate group.
     return retry && this.#isGroup && code !== "rate_limited"
       ? `${errorText(error)} ${t("If the group does not appear in your list, try again.")}`

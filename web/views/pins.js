@@ -6,14 +6,14 @@ import { numberText, t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
 import { authoredText, fullTimeOf, hueOf } from "../ui/format.js";
-import { guardedRow, peopleVersionOf, textVersionOf, wordsOf } from "./message_row.js";
+import { guardedRow, usersVersionOf, textVersionOf, wordsOf } from "./message_row.js";
 
 function rowOf(message, store, onGoTo) {
   const { seq, from, ts } = message;
   const { mayPin } = store;
   return {
     key: seq,
-    version: JSON.stringify([textVersionOf(message), mayPin, peopleVersionOf(message, store)]),
+    version: JSON.stringify([textVersionOf(message), mayPin, usersVersionOf(message, store)]),
     build: () =>
       h(
         "li",

@@ -6,7 +6,7 @@ import { firstSteps } from "../invites/first_steps.js";
 import { mentionsButton } from "../mentions/list.js";
 import { isCompact } from "../list/compact.js";
 import { ConversationList } from "../list/conversation_list.js";
-import { foundPeople } from "../people/found_people.js";
+import { foundUsers } from "../people/found_people.js";
 import { browseButton } from "../people/open_groups.js";
 import { searchResults } from "../search/results.js";
 import { parseSender } from "../search/sender.js";
@@ -28,7 +28,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     maxlength: 80, // stays within the server's 256-byte limit for any UTF-8 text
   });
   const results = searchResults(store, filter);
-  const people = foundPeople(store, {
+  const users = foundUsers(store, {
     redraw: draw,
     onTalk: conversation => {
       filter.value = "";
@@ -60,7 +60,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
       "nav",
       { class: "list", "aria-label": t("Conversations"), tabindex: -1 }, // Firefox makes scroll areas tab stops
       list.element,
-      people.element,
+      users.element,
       empty,
       results.element,
       steps.element,
@@ -77,9 +77,9 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     const wanted = foldName(filter.value);
     list.draw(wanted);
     results.draw(filter.value);
-    people.draw(parseSender(filter.value) ? "" : filter.value.trim(), list.shown);
+    users.draw(parseSender(filter.value) ? "" : filter.value.trim(), list.shown);
     steps.draw();
-    empty.hidden = !list.isBlank || [people, results, steps].some(part => !part.element.hidden);
+    empty.hidden = !list.isBlank || [users, results, steps].some(part => !part.element.hidden);
     empty.textContent =
       wanted && store.me
         ? t("No names found. Message search is disabled on this server.")

@@ -6,16 +6,16 @@
 namespace caucus {
 
 /// The caller must have verified the password against `credentials`.
-account_task change_own_second_factor(account_steps& steps,
-                                      storage::credentials_row credentials,
-                                      net::second_factor_change request);
+account_task change_own_two_factor(account_steps& steps,
+                                   storage::credentials_row credentials,
+                                   net::two_factor_change request);
 
 /// Returns the user's 2FA status. The caller must have verified the token.
-account_task describe_second_factor(account_steps& steps,
-                                    storage::credentials_row credentials);
+account_task describe_two_factor(account_steps& steps,
+                                 storage::credentials_row credentials);
 
 /// Removes a user's 2FA. The caller must have verified that the request comes
 /// from an operator.
-account_task remove_second_factor_of(account_steps& steps, user_id user);
+account_task remove_two_factor_of(account_steps& steps, user_id user);
 
 } // namespace caucus

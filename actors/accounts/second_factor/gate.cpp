@@ -11,8 +11,8 @@ namespace caucus {
 namespace {
 
 std::string secret_in(const storage::credentials_row& credentials) {
-  return credentials.second_factor ? credentials.second_factor->secret
-                                   : std::string{};
+  return credentials.two_factor ? credentials.two_factor->secret
+                                : std::string{};
 }
 
 /// Builds a 2FA error. It includes the user id, which exempts the failure from
@@ -39,14 +39,14 @@ net::account_response response_to_code(const user_id& user,
 
 } // namespace
 
-task<second_factor_check>
-second_factor_check::of_code(account_steps& steps,
-                             storage::credentials_row credentials,
-                             std::string otp, first_factor shown) {
-  if (!credentials.second_factor)
-    co_return second_factor_check{account_success(credentials.user)};
+task<two_factor_check>
+two_factor_check::of_code(account_steps& steps,
+                          storage::credentials_row credentials, std::string otp,
+                          first_factor shown) {
+  if (!credentials.two_factor)
+    co_return two_factor_check{account_success(credentials.user)};
   if (otp.empty())
-    co_return second_factor_check{
+    co_return two_factor_check{
       reject_two_factor(credentials.user, errc::otp_required)};
   try_code attempt{.user = credentials.user,
                    .secret = secret_in(credentials),
@@ -58,7 +58,7 @@ second_factor_check::of_code(account_steps& steps,
   if (attempt.recovery_hash.empty()) {
     const auto key = steps.tokens().decrypt(attempt.secret);
     if (!key)
-      co_return second_factor_check{reject_two_factor(
+      co_return two_factor_check{reject_two_factor(
         credentials.user, errc::bad_otp,
         "The server can no longer decrypt your 2FA secret. Use a recovery "
         "code, then set up your authenticator app again.")};
@@ -71,60 +71,60 @@ second_factor_check::of_code(account_steps& steps,
     = response_to_code(credentials.user, get<otp_result>(applied.content));
   if (response.error != errc::none)
     ++steps.metrics().wrong_otp_count;
-  response.second_factor.checked_code
+  response.two_factor.checked_code
     = attempt.recovery_hash.empty() ? "totp" : "recovery_code";
-  co_return second_factor_check{response, attempt.secret};
+  co_return two_factor_check{response, attempt.secret};
 }
 
-second_factor_check
-second_factor_check::of_token(const storage::credentials_row& credentials,
-                              const auth::claims& who) {
-  second_factor_check check{credentials.tokens.allows(who.token)
-                              ? account_success(credentials.user)
-                              : account_rejection(errc::bad_token),
-                            secret_in(credentials)};
-  if (credentials.second_factor)
+two_factor_check
+two_factor_check::of_token(const storage::credentials_row& credentials,
+                           const auth::claims& who) {
+  two_factor_check check{credentials.tokens.allows(who.token)
+                           ? account_success(credentials.user)
+                           : account_rejection(errc::bad_token),
+                         secret_in(credentials)};
+  if (credentials.two_factor)
     check.passed_ms_ = who.login_ms;
   return check;
 }
 
-second_factor_check
-second_factor_check::of_new_secret(const account_steps& steps,
-                                   const user_id& user, std::string_view key,
-                                   std::string_view otp) {
+two_factor_check two_factor_check::of_new_secret(const account_steps& steps,
+                                                 const user_id& user,
+                                                 std::string_view key,
+                                                 std::string_view otp) {
   const auto step = auth::find_totp_step(key, otp, steps.services().now());
-  return second_factor_check{step != 0
-                               ? account_success(user)
-                               : reject_two_factor(user, errc::bad_new_otp),
-                             steps.tokens().encrypt(key), step};
+  return two_factor_check{step != 0
+                            ? account_success(user)
+                            : reject_two_factor(user, errc::bad_new_otp),
+                          steps.tokens().encrypt(key), step};
 }
 
-task<bool> requires_second_factor(account_steps& steps,
-                                  storage::credentials_row credentials) {
-  const auto rule = steps.services().settings.second_factor();
-  if (rule == second_factor_rule::optional)
+task<bool> requires_two_factor(account_steps& steps,
+                               storage::credentials_row credentials) {
+  const auto rule = steps.services().settings.two_factor();
+  if (rule == two_factor_rule::optional)
     co_return false;
   const auto row = AWAIT(steps.read_user(credentials.user));
-  co_return storage::needs_second_factor(rule, row, credentials);
+  co_return storage::needs_two_factor(rule, row, credentials);
 }
 
-task<bool> lacks_second_factor(account_steps& steps,
-                               storage::credentials_row credentials) {
-  if (credentials.second_factor)
+task<bool> lacks_two_factor(account_steps& steps,
+                            storage::credentials_row credentials) {
+  if (credentials.two_factor)
     co_return false;
-  co_return AWAIT(requires_second_factor(steps, credentials));
+  co_return AWAIT(requires_two_factor(steps, credentials));
 }
 
 account_task pass_gate(account_steps& steps,
                        storage::credentials_row credentials,
-                       second_factor_check check) {
+                       two_factor_check check) {
   if (!check.has_passed())
     co_return check.response();
   if (check.response().user != credentials.user
       || check.secret() != secret_in(credentials))
     co_return account_rejection(errc::conflict,
-                                storage::second_factor_has_changed);
-  const bool must_enroll = AWAIT(lacks_second_factor(steps, credentials));
+                                storage::two_factor_has_changed);
+  const bool must_enroll = AWAIT(lacks_two_factor(steps, credentials));
   co_return must_enroll
     ? reject_two_factor(credentials.user, errc::second_factor_required)
     : check.response();

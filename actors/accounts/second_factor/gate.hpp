@@ -16,24 +16,24 @@ enum class first_factor : std::uint8_t { password, reset_link, provider };
 /// The result of a 2FA check. Only the factory functions below can create it,
 /// and `account_steps::issue_token` requires it, so a new login method cannot
 /// skip 2FA by accident.
-class second_factor_check {
+class two_factor_check {
 public:
   /// Passes if the account has no 2FA, or if `otp` is correct, which consumes
   /// the code. Verify the first factor (`shown`) beforehand; otherwise anyone
   /// could lock out the account by submitting wrong codes.
-  static task<second_factor_check> of_code(account_steps& steps,
-                                           storage::credentials_row credentials,
-                                           std::string otp, first_factor shown);
+  static task<two_factor_check> of_code(account_steps& steps,
+                                        storage::credentials_row credentials,
+                                        std::string otp, first_factor shown);
 
   /// Passes if the token has not been revoked. Setting a 2FA secret revokes all
   /// tokens, so any valid token was issued after a 2FA check.
-  [[nodiscard]] static second_factor_check
+  [[nodiscard]] static two_factor_check
   of_token(const storage::credentials_row& credentials,
            const auth::claims& who);
 
   /// Passes if `otp` is a valid one-time code for `key`, the 2FA secret that
   /// the user is setting up.
-  [[nodiscard]] static second_factor_check
+  [[nodiscard]] static two_factor_check
   of_new_secret(const account_steps& steps, const user_id& user,
                 std::string_view key, std::string_view otp);
 
@@ -57,8 +57,8 @@ public:
   [[nodiscard]] std::optional<unix_ms> passed_ms() const { return passed_ms_; }
 
 private:
-  explicit second_factor_check(net::account_response response,
-                               std::string secret = {}, std::uint64_t step = 0)
+  explicit two_factor_check(net::account_response response,
+                            std::string secret = {}, std::uint64_t step = 0)
     : response_(std::move(response)), secret_(std::move(secret)), step_(step) {}
 
   net::account_response response_;
@@ -68,17 +68,17 @@ private:
 };
 
 /// Whether the server settings make 2FA mandatory for this user.
-task<bool> requires_second_factor(account_steps& steps,
-                                  storage::credentials_row credentials);
+task<bool> requires_two_factor(account_steps& steps,
+                               storage::credentials_row credentials);
 
 /// Whether 2FA is mandatory for the user but not yet enabled.
-task<bool> lacks_second_factor(account_steps& steps,
-                               storage::credentials_row credentials);
+task<bool> lacks_two_factor(account_steps& steps,
+                            storage::credentials_row credentials);
 
 /// Returns success if a token may be issued: `check` has passed for the 2FA
 /// secret in `credentials`, and no mandatory enrolment is outstanding.
 task<net::account_response> pass_gate(account_steps& steps,
                                       storage::credentials_row credentials,
-                                      second_factor_check check);
+                                      two_factor_check check);
 
 } // namespace caucus

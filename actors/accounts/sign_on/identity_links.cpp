@@ -80,14 +80,15 @@ task<auth::claims> enter_with_jwt(auth::claims who,
 task<identity_link> link_named_account(link_context at, auth::claims who,
                                        identity_link link) {
   const auto& settings = at.services->settings;
-  const sign_on creation{.user = who.user,
-                         .identity = link.identity,
-                         .creates = true,
-                         .claims = true,
-                         .now_ms = at.services->now(),
-                         .restricted = settings.get().restricts_provider_users,
-                         .group_level = settings.group_level(),
-                         .jwt_issuer = who.token.issuer};
+  const sso_login creation{.user = who.user,
+                           .identity = link.identity,
+                           .creates = true,
+                           .claims = true,
+                           .now_ms = at.services->now(),
+                           .restricted
+                           = settings.get().restricts_provider_users,
+                           .group_level = settings.group_level(),
+                           .jwt_issuer = who.token.issuer};
   const auto made
     = AWAIT_RESULT(commit_linking(at, shard_of(who.user), creation));
   if (made)
@@ -160,7 +161,7 @@ task<user_id> adopt_jwt_account(link_context at, std::string identity,
       && !is_hash_of_any(row.tokens.issuer,
                          settings.moves.names_of(settings.sso_issuer)))
     co_return user_id{};
-  const sign_on adoption{
+  const sso_login adoption{
     .user = row.user, .identity = identity, .jwt_issuer = row.tokens.issuer};
   AWAIT(commit_linking(at, shard_of(row.user), adoption));
   co_return row.user;

@@ -30,7 +30,7 @@ public:
   relying_party_actor::behavior_type make_behavior() {
     monitor_provider().detach();
     return {
-      [this](const net::sign_on_request& request) {
+      [this](const net::sso_request& request) {
         return respond_with(self_, request.code.empty()
                                      ? make_login_url(request)
                                      : finish_login(request));
@@ -51,14 +51,14 @@ private:
       AWAIT(failed_task(
         reject(errc::unavailable,
                "this node has lost contact with the cluster controller")));
-    if (http_.in_flight() + fetches_.waiting() >= limits::sign_ons_max)
+    if (http_.in_flight() + fetches_.waiting() >= limits::sso_requests_max)
       AWAIT(
         failed_task(reject(errc::unavailable, "too many concurrent logins")));
     if (provider_.keys.empty() || mono_now(self_) >= stale_at_)
       AWAIT(wait_for_provider());
   }
 
-  account_task make_login_url(net::sign_on_request request) {
+  account_task make_login_url(net::sso_request request) {
     AWAIT(prepare());
     net::account_response response;
     response.url = oidc::make_login_url(
@@ -67,7 +67,7 @@ private:
     co_return response;
   }
 
-  task<oidc::person> identify(net::sign_on_request request) {
+  task<oidc::identity_claims> identify(net::sso_request request) {
     AWAIT(prepare());
     const auto& settings = deps_.settings;
     const oidc::attempt attempt{request.redirect_uri, request.verifier};
@@ -100,7 +100,8 @@ private:
 
   /// If the OIDC UserInfo request fails, the login fails too: continuing
   /// without the claims could remove the user's admin role.
-  task<oidc::person> fetch_userinfo(oidc::person known, std::string token) {
+  task<oidc::identity_claims> fetch_userinfo(oidc::identity_claims known,
+                                             std::string token) {
     const auto response
       = AWAIT(http_.send({.url = provider_.userinfo_url,
                           .headers = {"Authorization: Bearer " + token},
@@ -114,12 +115,12 @@ private:
     co_return *more;
   }
 
-  account_task finish_login(net::sign_on_request request) {
+  account_task finish_login(net::sso_request request) {
     const auto known = AWAIT(identify(request));
     if (!known.admission)
       co_return reject_sso(*deps_.services, known.admission.error());
     const auto& settings = deps_.settings;
-    sign_on_account account{
+    sso_account account{
       settings.issuer, known.subject,  oidc::describe_newcomer(settings, known),
       known.name,      request.invite, request.activation};
     account.from = request.from;

@@ -6,7 +6,7 @@
 namespace caucus {
 
 /// Returns a token, or the reason for rejecting the login.
-account_task open_sign_on_account(account_steps& steps, sign_on_account person);
+account_task open_sso_account(account_steps& steps, sso_account request);
 
 /// Logs `reason` and returns it as a user-facing error.
 [[nodiscard]] caf::error reject_sso(const node_services& services,

@@ -359,7 +359,7 @@ private:
             caught_up_ = false;
           leads_ = seen.leads();
           term_ = seen.term;
-          do_next_duty();
+          propose_next_command();
         },
         // Ignore the error, which occurs only while the node shuts down.
         [this](const caf::error&) { asked_ = false; });
@@ -367,7 +367,7 @@ private:
 
   /// Commits the next required change to the cluster metadata, such as a shard
   /// placement. Only one change is in flight at a time.
-  void do_next_duty() {
+  void propose_next_command() {
     if (!leads_ || busy_ || ended_)
       return;
     if (!caught_up_)
@@ -377,8 +377,8 @@ private:
     if (now < plan_at_ && now >= quick_reports_until_)
       return;
     plan_at_ = now + interval;
-    if (const auto next = cluster::next_duty(map_, facts()))
-      do_duty(*next).detach();
+    if (const auto next = cluster::next_control_command(map_, facts()))
+      propose_control_command(*next).detach();
   }
 
   /// Commits a no-op (the unchanged cluster id) at the start of a Raft term.
@@ -398,12 +398,12 @@ private:
     }
     plan_soon();
     if (caught_up_)
-      do_next_duty();
+      propose_next_command();
   }
 
-  task<> do_duty(command duty) {
+  task<> propose_control_command(command planned) {
     busy_ = true;
-    const auto result = AWAIT(write(duty));
+    const auto result = AWAIT(write(planned));
     busy_ = false;
     if (result.error != errc::none)
       co_return;
@@ -411,7 +411,7 @@ private:
     // Continue immediately, because joining nodes wait for the first assignment
     // of shards to nodes.
     if (map_.placement.empty())
-      do_next_duty();
+      propose_next_command();
   }
 
   task<apply_result> write(command change) override {
@@ -434,8 +434,8 @@ private:
     co_return result;
   }
 
-  cluster::duty_facts facts() const {
-    cluster::duty_facts known;
+  cluster::control_facts facts() const {
+    cluster::control_facts known;
     known.self = deps_.services->actors.node;
     known.attempt = deps_.attempt;
     known.now = deps_.services->now();
@@ -488,7 +488,7 @@ private:
       = ready() ? admission_.admit(request) : pass_on<join_response>(request);
     auto response = AWAIT(std::move(admission));
     if (!request.forwarded)
-      response.horizon_ms = deps_.horizon_ms;
+      response.high_water_mark_ms = deps_.high_water_mark_ms;
     co_return response;
   }
 
@@ -556,7 +556,7 @@ private:
 
   // Used only on the leader.
   bool caught_up_ = false;
-  bool busy_ = false; // `do_duty` or `catch_up` is in flight
+  bool busy_ = false; // `propose_control_command` or `catch_up` is in flight
 };
 
 } // namespace

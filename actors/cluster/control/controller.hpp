@@ -21,7 +21,7 @@ struct controller_deps {
   /// stored in the data directory, and proves the node's identity.
   std::uint64_t attempt = 0;
   /// The high-water mark for message ids at startup. New nodes inherit it.
-  unix_ms horizon_ms = 0;
+  unix_ms high_water_mark_ms = 0;
   /// The cluster map persisted by the previous run. Version 0 if there is none.
   cluster_map kept;
   /// Persists a cluster map. Blocks.
@@ -56,8 +56,8 @@ struct controller_deps {
   std::function<void(const cluster_map&)> on_map = [](const cluster_map&) {};
   /// Returns the server settings given to this node as startup options.
   std::function<setting_rows()> options = [] { return setting_rows{}; };
-  /// Computes the cluster-wide settings to store (`duty_facts::settings`) from
-  /// the startup options of all nodes.
+  /// Computes the cluster-wide settings to store (`control_facts::settings`)
+  /// from the startup options of all nodes.
   std::function<std::string(const std::map<node_id, setting_rows>&)>
     find_settings = [](const auto&) { return std::string{}; };
   /// Returns this node's activity counters since startup. Null disables

@@ -13,7 +13,7 @@ namespace caucus {
 namespace {
 
 /// Updates a conversation, then adds the members in batches of
-/// `limits::people_change_max`.
+/// `limits::user_change_max`.
 task<> update_and_add(command_context context, frame::conv_put request) {
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
@@ -23,17 +23,17 @@ task<> update_and_add(command_context context, frame::conv_put request) {
   for (auto& rest = request.members; !rest.empty();) {
     const auto first = rest.end()
                        - static_cast<std::ptrdiff_t>(
-                         std::min(rest.size(), limits::people_change_max));
-    frame::conv_add people{request.conv, {first, rest.end()}};
+                         std::min(rest.size(), limits::user_change_max));
+    frame::conv_add addition{request.conv, {first, rest.end()}};
     rest.erase(first, rest.end());
-    AWAIT(context.call_conversation(context.by, request.conv, people));
+    AWAIT(context.call_conversation(context.by, request.conv, addition));
   }
 }
 
 reply_task put_direct(command_context context, frame::conv_put request) {
   const auto conv = request.conv;
-  const auto people = people_in(conv);
-  frame::conv_create create{conv_kind::direct, people, {}};
+  const auto addition = participants_of(conv);
+  frame::conv_create create{conv_kind::direct, addition, {}};
   create.policy = request.policy;
   auto created = AWAIT(context.call_conversation(context.by, conv, create));
   if (request.policy)
@@ -42,14 +42,14 @@ reply_task put_direct(command_context context, frame::conv_put request) {
   // have opened it. The other user cannot open it without the permission to
   // start conversations, so open it on their behalf.
   const auto peer
-    = people.back() == context.by.user ? people.front() : people.back();
+    = addition.back() == context.by.user ? addition.front() : addition.back();
   const auto row = AWAIT(read_account(context, peer));
   const auto denied = context.client.node().settings.get().denied_rights;
   if (!row.removal
       && !own_rights(rights_of_user(row, denied)).has(right::start))
     AWAIT(context.call_conversation(
       {peer, user_role::service}, conv,
-      frame::conv_create{conv_kind::direct, people, {}}));
+      frame::conv_create{conv_kind::direct, addition, {}}));
   co_return created;
 }
 
@@ -135,10 +135,10 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::user_list request) {
-  constexpr bool with_second_factor = true;
+  constexpr bool with_two_factor = true;
   const auto query = request.text.empty()
-                       ? list_query{all_users_query{with_second_factor}}
-                       : matching_users_query{request.text, with_second_factor};
+                       ? list_query{all_users_query{with_two_factor}}
+                       : matching_users_query{request.text, with_two_factor};
   return context.call_list({query, request.after, request.limit});
 }
 
@@ -196,9 +196,9 @@ reply_task run_in_connection(command_context context,
 /// `conv.put` runs as a sequence of idempotent requests, so a retry after a
 /// lost response is safe.
 reply_task run_in_connection(command_context context, frame::conv_put request) {
-  if (const auto people = people_in(request.conv);
-      !people.empty()
-      && std::ranges::all_of(people, valid_user_id, &user_id::value)
+  if (const auto addition = participants_of(request.conv);
+      !addition.empty()
+      && std::ranges::all_of(addition, valid_user_id, &user_id::value)
       && request.members.empty() && !request.title && !request.topic
       && !request.open && !request.data)
     co_return AWAIT(put_direct(context, request));

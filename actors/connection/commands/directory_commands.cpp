@@ -59,7 +59,7 @@ reply_task run_in_connection(command_context context,
       && (mode == directory_mode::all
           || use_directory_privilege(context, request)))
     return context.call_list(
-      {.query = people_query{request.text, {}, with_restricted},
+      {.query = user_search_query{request.text, {}, with_restricted},
        .limit = request.limit});
   if (has_conv || mode == directory_mode::shared)
     return context.call_user(context.by.user, std::move(request));

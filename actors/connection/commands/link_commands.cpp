@@ -50,34 +50,35 @@ reply_task run_in_connection(command_context context,
       "link previews are disabled for you by the `link-previews` setting");
   auto fetched = AWAIT(ask(client.self, client.node().actors.previewer,
                            fetch_link{context.by.user, request.url}));
-  if (!fetched.card)
+  if (!fetched.preview)
     co_return frame::link_previewed{};
-  auto card = *fetched.card;
+  auto preview = *fetched.preview;
   if (!fetched.picture.empty()) {
     // The preview has no image if the upload fails, for example without a file
     // store, free space or the `upload` permission.
     const auto stored
       = AWAIT_RESULT(store_picture(context, request, std::move(fetched)));
-    card.picture = stored ? *stored : file_id{};
+    preview.picture = stored ? *stored : file_id{};
   }
   co_return frame::link_previewed{
-    card, auth::make_card_code(*client.services->tokens, card, context.now())};
+    preview,
+    auth::make_preview_code(*client.services->tokens, preview, context.now())};
 }
 
 caf::error attach_link_preview(const client_context& client,
                                const acting_user& by, frame::msg_send& send) {
-  if (send.card_code.empty())
+  if (send.preview_code.empty())
     return {};
-  link_card card;
-  const auto error = auth::verify_card_code(*client.services->tokens,
-                                            std::exchange(send.card_code, {}),
-                                            client.node().now(), card);
+  link_preview_data preview;
+  const auto error = auth::verify_preview_code(
+    *client.services->tokens, std::exchange(send.preview_code, {}),
+    client.node().now(), preview);
   if (error == errc::bad_token)
     return error_with(errc::bad_request,
                       "`link_preview` must be a `code` from `link.preview`");
   if (error == errc::none && is_preview_allowed(client)
       && own_rights(by.rights).has(right::link_preview))
-    send.card = std::move(card);
+    send.preview = std::move(preview);
   return {};
 }
 

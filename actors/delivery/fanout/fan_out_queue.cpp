@@ -14,10 +14,10 @@ std::size_t memory_of(const fan_out& frame) {
 bool fan_out_queue::push(fan_out frame, mono_ms now) {
   const auto conv = frame.content.outgoing.conv;
   const auto [position, is_new] = flows_.try_emplace(conv, flow{conv, now});
-  const auto people
+  const auto users
     = frame.group ? limits::members_max.after : frame.users->size();
   if (is_new)
-    turns_.emplace(rank{virtual_time_, people}, &position->second);
+    turns_.emplace(rank{virtual_time_, users}, &position->second);
   add(position->second, {std::move(frame), now});
   if (bytes_ <= limits::fan_out_bytes_max)
     return true;

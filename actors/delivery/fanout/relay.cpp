@@ -83,7 +83,7 @@ public:
   }
 
 private:
-  using people = std::shared_ptr<const std::vector<user_id>>;
+  using shared_users = std::shared_ptr<const std::vector<user_id>>;
 
   struct client {
     connection_actor handle;
@@ -678,7 +678,7 @@ private:
   std::array<std::unordered_set<caf::actor_id>, limits::shard_count> by_shard_;
   /// Presence subscriptions, indexed by subscribing connection and by watched
   /// user.
-  std::unordered_map<caf::actor_id, people> watching_;
+  std::unordered_map<caf::actor_id, shared_users> watching_;
   std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
   group_watches group_watches_;
   profile_changes profile_changes_{mono_now(self_)};

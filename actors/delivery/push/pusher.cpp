@@ -546,12 +546,12 @@ private:
 
   /// Users who cannot log in must not see messages through push notifications.
   [[nodiscard]] bool is_locked_out(const user_row& user) const {
-    const auto rule = deps_.settings.second_factor();
-    if (user.disabled || rule == second_factor_rule::optional)
+    const auto rule = deps_.settings.two_factor();
+    if (user.disabled || rule == two_factor_rule::optional)
       return user.disabled;
     const auto login = deps_.state->credentials(user.user);
-    return login && !login->second_factor
-           && storage::needs_second_factor(rule, user, *login);
+    return login && !login->two_factor
+           && storage::needs_two_factor(rule, user, *login);
   }
 
   [[nodiscard]] recipient_list
@@ -559,7 +559,7 @@ private:
     auto list = load_recipients(*deps_.state, query, deps_.now());
     for (auto& facts : list.users)
       if (const auto user = deps_.state->user(facts.user))
-        facts.lacks_second_factor = !user->disabled && is_locked_out(*user);
+        facts.lacks_two_factor = !user->disabled && is_locked_out(*user);
     return list;
   }
 

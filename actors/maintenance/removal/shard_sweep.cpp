@@ -28,17 +28,17 @@ shard_sweep::shard_sweep(storage::state_store& store, shard_id shard,
   : store_(&store), shard_(shard) {
   const storage::key_range range{storage::data_table::sweep};
   auto names
-    = store.positions(shard, range, after.value(), limits::sweep_people_max);
+    = store.positions(shard, range, after.value(), limits::sweep_users_max);
   for (auto& name : store.positions(shard, range, {},
-                                    limits::sweep_people_max - names.size()))
+                                    limits::sweep_users_max - names.size()))
     names.push_back(std::move(name));
   for (const auto& name : names)
     if (const auto row = store.sweep(shard, user_id{name})) {
       last_swept_user_ = user_id{name};
-      people_.emplace(last_swept_user_, *row);
+      users_.emplace(last_swept_user_, *row);
       erases_any_ = erases_any_ || row->mode == removal_mode::erase;
     }
-  if (people_.empty())
+  if (users_.empty())
     phase_ = phase::ended;
 }
 
@@ -72,8 +72,8 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
 /// In the deleted user's own shard, deletes the contacts, and then starts the
 /// cleanup of the user's data in every other shard.
 void shard_sweep::sweep_account(sweep_work& work) {
-  const auto next = people_.upper_bound(user_id{position_});
-  if (next == people_.end())
+  const auto next = users_.upper_bound(user_id{position_});
+  if (next == users_.end())
     return begin_phase(phase::conversations);
   const auto& [user, row] = *next;
   if (shard_of(user) == shard_) {
@@ -107,8 +107,8 @@ void shard_sweep::find_conversation() {
 /// Removes the deleted users from a group. Direct conversations keep both
 /// members, so that the remaining user can still read them.
 void shard_sweep::sweep_members(sweep_work& work, bool is_disk_full) {
-  const auto next = people_.upper_bound(user_id{position_});
-  if (next == people_.end() || is_direct(conv_))
+  const auto next = users_.upper_bound(user_id{position_});
+  if (next == users_.end() || is_direct(conv_))
     return begin_phase(erases_any_ ? phase::messages : phase::conversations);
   const auto& user = next->first;
   const auto member = store_->member(conv_, user);
@@ -144,7 +144,7 @@ std::optional<user_id> shard_sweep::find_heir(const conversation_row& group,
   auto members = store_->members(conv_, {}, limits::members_max.after);
   work.rows += members.size();
   std::erase_if(members, [&](const member_row& member) {
-    return member.role == member_role::owner || people_.contains(member.user)
+    return member.role == member_role::owner || users_.contains(member.user)
            || (group.open && member.role != member_role::admin);
   });
   std::ranges::stable_sort(
@@ -173,7 +173,7 @@ std::vector<conv_entry> shard_sweep::read_entries(sweep_work& work) {
   const auto end
     = std::min(end_, next_seq(storage::authors_row::block_of(next_seq(seq_))));
   std::vector<conv_entry> entries;
-  if (!authors || std::ranges::any_of(people_, [&](const auto& each) {
+  if (!authors || std::ranges::any_of(users_, [&](const auto& each) {
         return authors->may_have(each.first) && erases(each.first);
       })) {
     has_read_entries_ = true;
@@ -220,8 +220,8 @@ void shard_sweep::sweep_messages(sweep_work& work) {
 
 /// Retracts the erased users' votes from the poll at `seq_`.
 void shard_sweep::sweep_votes(sweep_work& work) const {
-  work.rows += people_.size();
-  for (const auto& [user, row] : people_)
+  work.rows += users_.size();
+  for (const auto& [user, row] : users_)
     if (erases(user) && !store_->vote(conv_, seq_, user).empty())
       add_call(work, user, frame::msg_act{conv_, seq_});
 }
@@ -253,7 +253,7 @@ void shard_sweep::sweep_report(sweep_work& work) {
   if (!report)
     return;
   if (const auto author = find_author(report->message, work);
-      erases(author) && !people_.at(author).by_self)
+      erases(author) && !users_.at(author).by_self)
     work.commits.emplace_back(shard_,
                               close_reports{report->conv, report->seq, now_});
 }
@@ -269,7 +269,7 @@ void shard_sweep::sweep_hook(sweep_work& work) {
   // Skip the webhook if its group was lost in a data repair, because revoking
   // it would always fail.
   if (const auto hook = store_->hook(position_);
-      hook && people_.contains(hook->creator)
+      hook && users_.contains(hook->creator)
       && store_->conversation(hook->conv))
     work.commits.emplace_back(
       shard_, revoke_hook{hook->conv, position_, hook->creator, true});
@@ -280,7 +280,7 @@ void shard_sweep::sweep_hook(sweep_work& work) {
 /// the completion report but never lose it.
 void shard_sweep::conclude(sweep_work& work) {
   const bool is_noted = phase_ == phase::finishing;
-  for (const auto& [user, row] : people_)
+  for (const auto& [user, row] : users_)
     if (is_noted)
       work.commits.emplace_back(shard_, finish_sweep{user, row.mode});
     else
@@ -321,8 +321,8 @@ user_id shard_sweep::find_author(const conv_entry& entry,
 }
 
 bool shard_sweep::erases(const user_id& user) const {
-  const auto person = people_.find(user);
-  return person != people_.end() && person->second.mode == removal_mode::erase;
+  const auto sweep = users_.find(user);
+  return sweep != users_.end() && sweep->second.mode == removal_mode::erase;
 }
 
 } // namespace caucus

@@ -87,7 +87,7 @@ private:
 
   storage::state_store* store_;
   shard_id shard_;
-  std::map<user_id, storage::sweep_row> people_;
+  std::map<user_id, storage::sweep_row> users_;
   std::map<user_id, bool> candidates_; // for `conv_`; true if enabled
   user_id last_swept_user_;
   bool erases_any_ = false;

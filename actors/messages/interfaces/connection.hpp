@@ -37,7 +37,7 @@ using accounts_actor = caf::typed_actor<
   // Logs a user in, and returns a token.
   caf::result<net::account_response>(login_account),
   // Completes an SSO login for the OIDC relying party. Returns a token.
-  caf::result<net::account_response>(sign_on_account),
+  caf::result<net::account_response>(sso_account),
   // Logs a user out. Responds once the token revocation has been sent to the
   // relay actors, which pass it to the user's connections.
   caf::result<net::account_response>(logout_account),
@@ -54,9 +54,9 @@ using accounts_actor = caf::typed_actor<
   caf::result<net::account_response>(open_invite_link),
   // These return the 2FA state in `second_factor`. A change may also return a
   // token.
-  caf::result<net::account_response>(read_second_factor),
-  caf::result<net::account_response>(change_second_factor),
-  caf::result<net::account_response>(remove_users_second_factor),
+  caf::result<net::account_response>(read_two_factor),
+  caf::result<net::account_response>(change_two_factor),
+  caf::result<net::account_response>(remove_users_two_factor),
   // Returns the operator whom the token belongs to.
   caf::result<net::account_response>(identify_operator),
   // Returns a new token. Fails with errc::bad_credentials if the old password
@@ -69,7 +69,7 @@ using accounts_actor = caf::typed_actor<
 using relying_party_actor = caf::typed_actor<
   // Runs one step of an SSO login. Returns the provider URL to redirect to or,
   // at the end, a token.
-  caf::result<net::account_response>(net::sign_on_request),
+  caf::result<net::account_response>(net::sso_request),
   // Runs OIDC discovery now. Fails with errc::unavailable and the reason.
   caf::result<void>(caf::get_atom),
   // INTERNAL: an HTTP response from the provider.

@@ -12,8 +12,8 @@ struct fetch_link {
 };
 
 struct fetched_link {
-  std::optional<link_card> card{}; // `card->picture` is not set yet
-  std::string picture{};           // image data, or empty
+  std::optional<link_preview_data> preview{}; // `card->picture` is not set yet
+  std::string picture{};                      // image data, or empty
   std::string picture_type{};
   std::string picture_sha256{};
 };

@@ -26,7 +26,7 @@ list_ranges matching_terms(std::initializer_list<directory_section> sections,
 
 list_ranges matching_user_terms(std::string_view text) {
   return matching_terms(
-    {directory_section::people, directory_section::other_users}, text);
+    {directory_section::users, directory_section::other_users}, text);
 }
 
 /// A user or group is indexed under several search terms, but must be listed
@@ -100,7 +100,7 @@ std::optional<user_row> load_row(list_source source,
                                  const all_users_query& query,
                                  const std::string& position) {
   auto user = source.store.user(user_id{position});
-  if (user && query.with_second_factor)
+  if (user && query.with_two_factor)
     load_login_fields(source, *user);
   return user;
 }
@@ -115,25 +115,25 @@ std::optional<user_row> load_row(list_source source,
   auto user = source.store.user(user_id{storage::id_at(position)});
   if (!user || !is_shown_at(position, storage::listing_of(*user), query.text))
     return std::nullopt;
-  if (query.with_second_factor)
+  if (query.with_two_factor)
     load_login_fields(source, *user);
   return user;
 }
 
 // -- user.search --------------------------------------------------------------
 
-list_ranges ranges_of(const people_query& query) {
+list_ranges ranges_of(const user_search_query& query) {
   if (query.among)
     return {};
   if (query.with_restricted)
     return matching_user_terms(query.text);
-  return matching_terms({directory_section::people}, query.text);
+  return matching_terms({directory_section::users}, query.text);
 }
 
 /// If `query.among` limits the search to certain users, the cost depends on
 /// their number, not on the total number of users.
 std::vector<std::string> find_positions(list_source source,
-                                        const people_query& query) {
+                                        const user_search_query& query) {
   if (!query.among)
     return {};
   const auto ids = ids_in_shard(*query.among, source.shard);
@@ -146,7 +146,7 @@ std::vector<std::string> find_positions(list_source source,
 }
 
 std::optional<frame::profile> load_row(list_source source,
-                                       const people_query& query,
+                                       const user_search_query& query,
                                        const std::string& position) {
   const auto user
     = query.among && query.text.empty()

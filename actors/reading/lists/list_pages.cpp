@@ -249,9 +249,9 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
     return request.shards;
   if (const auto* profiles = get_if<profiles_query>(&request.query))
     return shards_of_ids(profiles->users);
-  if (const auto* people = get_if<people_query>(&request.query);
-      people != nullptr && people->among)
-    return shards_of_ids(*people->among);
+  if (const auto* search = get_if<user_search_query>(&request.query);
+      search != nullptr && search->among)
+    return shards_of_ids(*search->among);
   if (const auto* messages = get_if<messages_query>(&request.query))
     return shards_of_ids(messages->convs);
   if (const auto* mentions = get_if<mentions_query>(&request.query))

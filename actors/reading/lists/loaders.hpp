@@ -40,11 +40,11 @@ std::optional<user_row> load_row(list_source source,
                                  const matching_users_query& query,
                                  const std::string& position);
 
-list_ranges ranges_of(const people_query& query);
+list_ranges ranges_of(const user_search_query& query);
 std::vector<std::string> find_positions(list_source source,
-                                        const people_query& query);
+                                        const user_search_query& query);
 std::optional<frame::profile> load_row(list_source source,
-                                       const people_query& query,
+                                       const user_search_query& query,
                                        const std::string& position);
 
 std::optional<frame::profile> load_row(list_source source,

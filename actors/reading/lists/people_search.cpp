@@ -26,9 +26,9 @@ struct co_member_search {
     return missing && missing->empty();
   }
 
-  void note_co_member(const user_id& person) {
-    if (!missing || std::erase(*missing, person) > 0)
-      co_members.push_back(person);
+  void note_co_member(const user_id& other) {
+    if (!missing || std::erase(*missing, other) > 0)
+      co_members.push_back(other);
   }
 
   void add_members(const std::vector<user_id>& members) {
@@ -106,10 +106,10 @@ task<co_member_search> add_matching_members(caf::scheduled_actor* self,
 
 } // namespace
 
-task<frame::reply> search_known_people(caf::scheduled_actor* self,
-                                       const actor_registry& actors,
-                                       user_id user, cancel_token by,
-                                       frame::user_search request) {
+task<frame::reply> search_known_users(caf::scheduled_actor* self,
+                                      const actor_registry& actors,
+                                      user_id user, cancel_token by,
+                                      frame::user_search request) {
   co_member_search search{user};
   const bool has_conv = !request.conv.value().empty();
   if (!has_conv) {
@@ -123,21 +123,21 @@ task<frame::reply> search_known_people(caf::scheduled_actor* self,
     co_return error_with(errc::conv_not_found);
   // In a direct conversation without messages, the other user is not a member
   // yet.
-  for (const auto& person : people_in(request.conv))
-    search.note_co_member(person);
+  for (const auto& other : participants_of(request.conv))
+    search.note_co_member(other);
   const bool with_disabled = has_conv && request.with_disabled;
   read_list list{.user = user, .by = by};
   if (has_conv && !request.text.empty()
       && search.co_members.size() >= read_members::limit()) {
-    list.query = people_query{.text = request.text,
-                              .with_restricted = true,
-                              .with_disabled = with_disabled};
+    list.query = user_search_query{.text = request.text,
+                                   .with_restricted = true,
+                                   .with_disabled = with_disabled};
     search = AWAIT(add_matching_members(self, actors, std::move(search),
                                         request.conv, list));
   }
-  list.query = people_query{.text = request.text,
-                            .among = sorted_unique(search.co_members),
-                            .with_disabled = with_disabled};
+  list.query = user_search_query{.text = request.text,
+                                 .among = sorted_unique(search.co_members),
+                                 .with_disabled = with_disabled};
   list.limit = request.limit;
   auto page = AWAIT(ask_leaders(self, actors, list));
   co_return frame::with_units(std::move(page), search.work.units());

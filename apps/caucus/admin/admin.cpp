@@ -148,7 +148,7 @@ int print_reset_link(const admin_options& options) {
   return 0;
 }
 
-int list_second_factors(const admin_options& options) {
+int list_two_factor_users(const admin_options& options) {
   std::string lines = "2FA\tROLE\tUSER\n";
   std::string after;
   do {
@@ -164,7 +164,7 @@ int list_second_factors(const admin_options& options) {
   return std::cout ? 0 : 1;
 }
 
-int remove_second_factor(const admin_options& options) {
+int remove_two_factor(const admin_options& options) {
   const auto response = json::parse(
     ask(options, "DELETE", user_path(options) + "/second-factor"));
   std::cout << options.user
@@ -451,13 +451,13 @@ int backup(const admin_options& options) {
 }
 
 int restore(const admin_options& options) {
-  const auto folder = std::filesystem::absolute(options.data);
-  if (std::filesystem::exists(folder)) // fail before a long download
+  const auto directory = std::filesystem::absolute(options.data);
+  if (std::filesystem::exists(directory)) // fail before a long download
     throw std::runtime_error{
       options.data
       + ": the directory already exists; choose a new one with --data"};
-  const fetched_backup fetched{options, (folder / "..").lexically_normal()};
-  node::recover({.backups = fetched.folders,
+  const fetched_backup fetched{options, (directory / "..").lexically_normal()};
+  node::recover({.backups = fetched.directories,
                  .erasures = fetched.erasures,
                  .to = options.data,
                  .gives_up_shards = options.gives_up_shards,
@@ -620,9 +620,9 @@ void add_tokens(CLI::App& admin, admin_options& into) {
               "Print a password reset link for a user")
     .add_option("user", into.user, "Username")
     ->required();
-  add_request(admin, into, "list-second-factors", list_second_factors,
+  add_request(admin, into, "list-second-factors", list_two_factor_users,
               "List users and their two-factor authentication (2FA) status");
-  add_request(admin, into, "remove-second-factor", remove_second_factor,
+  add_request(admin, into, "remove-second-factor", remove_two_factor,
               "Disable 2FA for a user, and log the user out")
     .add_option("user", into.user, "Username")
     ->required();
@@ -947,7 +947,7 @@ runner add_admin(CLI::App& app) {
            "Generate a cluster secret or a backup encryption key");
   return [options] {
     if (options->data.empty() && options->token.empty())
-      options->data = find_local_data_folder();
+      options->data = find_local_data_directory();
     try {
       return options->command(*options);
     } catch (const json::exception& why) {

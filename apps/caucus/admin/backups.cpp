@@ -48,7 +48,7 @@ backup_listing describe_backups(const files::object_store_ptr& store,
       for (const auto& listed : kept) {
         const auto& name = listed.name;
         const auto backup
-          = from.load<backups::manifest>(backups::manifests_folder + name);
+          = from.load<backups::manifest>(backups::manifests_directory + name);
         out
           += "\n  " + name + "  " + std::to_string(backup.bytes)
              + " bytes excluding uploaded files"
@@ -97,7 +97,7 @@ backups::manifest choose_backup(backups::repository& from,
     throw std::runtime_error{"there is no backup " + name
                              + ": see `caucus admin backup list`"};
   auto backup = from.load<backups::manifest>(
-    backups::manifests_folder + (name.empty() ? names.back() : name));
+    backups::manifests_directory + (name.empty() ? names.back() : name));
   // Restoring an older backup must not bring back a revoked signing key.
   if (auth::key_ring keys{backup.token_key}; keys.merge(newest.token_key))
     backup.token_key = keys.encode();
@@ -190,7 +190,7 @@ fetched_backup::fetched_backup(const admin_options& options,
       // then expects an authenticated backup.
       if (files::is_bucket(url) || !options.backup_key_file.empty())
         throw std::runtime_error{url + " has no backup"};
-      folders.emplace_back(url);
+      directories.emplace_back(url);
       continue;
     }
     if (options.from.size() > 1)
@@ -206,7 +206,8 @@ fetched_backup::fetched_backup(const admin_options& options,
     // The replay copies this list. Fail before a long download.
     require_memory(erasures.size() * sizeof(remove_user));
     lost_files = backup.missing_files;
-    folders = {folder_.emplace(scratch / "caucus-fetched").path() / "backup"};
+    directories
+      = {directory_.emplace(scratch / "caucus-fetched").path() / "backup"};
     const auto on_file = [this](const std::string& line) {
       ++lost_files;
       print_progress(line);
@@ -217,7 +218,8 @@ fetched_backup::fetched_backup(const admin_options& options,
           line + ". Try another --backup, or restore with --give-up-shards"};
       print_progress("a shard of the backup is lost: " + line);
     };
-    node::unpack_backup(*from, backup, folders.front(), {on_file, on_shard});
+    node::unpack_backup(*from, backup, directories.front(),
+                        {on_file, on_shard});
   }
 }
 

@@ -30,14 +30,14 @@ public:
   fetched_backup(const admin_options& options,
                  const std::filesystem::path& scratch, cluster_id wanted = {});
 
-  std::vector<std::filesystem::path> folders;
+  std::vector<std::filesystem::path> directories;
   /// Account deletions to replay: those stored with the backup, plus those in
   /// `--erasures`.
   std::vector<remove_user> erasures;
   std::uint64_t lost_files = 0;
 
 private:
-  std::optional<temporary_folder> folder_;
+  std::optional<temporary_directory> directory_;
 };
 
 } // namespace caucus::cli

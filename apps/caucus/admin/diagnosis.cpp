@@ -80,8 +80,10 @@ conv_id parse_conversation(const std::string& text) {
   if (!valid_conv_id(conv.value()))
     throw wrong_options{
       "expected a conversation id, such as a:general, d:ann:bob or g:123"};
-  const auto people = people_in(conv);
-  return people.empty() ? conv : direct_conv_id(people.front(), people.back());
+  const auto participants = participants_of(conv);
+  return participants.empty()
+           ? conv
+           : direct_conv_id(participants.front(), participants.back());
 }
 
 } // namespace

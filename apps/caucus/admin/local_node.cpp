@@ -26,7 +26,7 @@ std::string read_local_option(std::string_view name, const char* variable) {
 
 } // namespace
 
-std::string find_local_data_folder() {
+std::string find_local_data_directory() {
   return read_local_option("data", "CAUCUS_DATA");
 }
 

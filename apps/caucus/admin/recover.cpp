@@ -15,14 +15,14 @@ namespace caucus::cli {
 namespace {
 
 int recover_cluster(const admin_options& options) {
-  const auto folder
+  const auto directory
     = (std::filesystem::absolute(options.data) / "").parent_path();
-  if (std::filesystem::exists(folder)) // fail before a long download
+  if (std::filesystem::exists(directory)) // fail before a long download
     throw wrong_options{options.data
                         + " already exists: stop its node, rename the "
                           "directory, and pass it with --survivor"};
   const fetched_backup backup{
-    options, folder.parent_path(),
+    options, directory.parent_path(),
     node::cluster_of_survivor(options.survivors.front())};
   const auto confirm = [&options](const std::string& report) {
     std::cout << report
@@ -34,9 +34,9 @@ int recover_cluster(const admin_options& options) {
   };
   node::recover(
     {.survivors = {options.survivors.begin(), options.survivors.end()},
-     .backups = backup.folders,
+     .backups = backup.directories,
      .erasures = backup.erasures,
-     .to = folder,
+     .to = directory,
      .gives_up_shards = options.gives_up_shards,
      .has_lost_file_store = options.has_lost_file_store,
      .progress = print_progress,

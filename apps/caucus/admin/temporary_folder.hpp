@@ -10,23 +10,23 @@
 
 namespace caucus::cli {
 
-class temporary_folder {
+class temporary_directory {
 public:
   /// The path is `prefix` plus a random suffix. Throws std::system_error.
-  explicit temporary_folder(const std::filesystem::path& prefix)
+  explicit temporary_directory(const std::filesystem::path& prefix)
     : path_(prefix.string() + "-XXXXXX") {
     if (::mkdtemp(path_.data()) == nullptr)
       throw std::system_error{errno, std::generic_category(),
                               "cannot create " + path_};
   }
-  ~temporary_folder() {
+  ~temporary_directory() {
     std::error_code error;
     std::filesystem::remove_all(path_, error);
     if (error)
       std::cerr << "caucus: cannot remove " << path_ << '\n';
   }
-  temporary_folder(const temporary_folder&) = delete;
-  temporary_folder& operator=(const temporary_folder&) = delete;
+  temporary_directory(const temporary_directory&) = delete;
+  temporary_directory& operator=(const temporary_directory&) = delete;
 
   [[nodiscard]] std::filesystem::path path() const { return path_; }
 

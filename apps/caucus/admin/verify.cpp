@@ -35,8 +35,8 @@ int read_backup(const admin_options& options, const fs::path& scratch) {
     if (fetched.lost_files > 0)
       throw std::runtime_error{"uploaded files that are missing or damaged: "
                                + std::to_string(fetched.lost_files)};
-    const auto found
-      = node::verify_backup(fetched.folders, scratch / "data", print_progress);
+    const auto found = node::verify_backup(fetched.directories,
+                                           scratch / "data", print_progress);
     std::cout << "the backup is intact and can be restored. Users: "
               << found.users << ", conversations: " << found.conversations
               << ", messages and system messages: " << found.messages
@@ -82,12 +82,12 @@ int wait_for_child(pid_t child, const sigset_t& signals) {
 
 int verify_backup(const admin_options& options) {
   const auto signals = block_end_signals();
-  const temporary_folder folder{find_scratch_place() / "caucus-verify"};
+  const temporary_directory directory{find_scratch_place() / "caucus-verify"};
   const auto child = static_cast<pid_t>(checked(::fork(), "fork"));
   if (child != 0)
     return wait_for_child(child, signals);
   ::sigprocmask(SIG_UNBLOCK, &signals, nullptr);
-  std::_Exit(read_backup(options, folder.path()));
+  std::_Exit(read_backup(options, directory.path()));
 }
 
 } // namespace caucus::cli

@@ -159,7 +159,7 @@ void client::go_online() {
   for (auto& [conv, conversation] : registry_.all())
     plan_fill(conversation, 0ms);
   send_marks();
-  send_drafts();
+  send_queued();
 }
 
 void client::note_input() {
@@ -230,7 +230,7 @@ void client::on_closed(std::uint16_t code, const std::string& why,
   }
   rows_asked_.clear();
   texts_wanted_.clear();
-  registry_.people.clear();
+  registry_.users.clear();
   if (code == static_cast<std::uint16_t>(net::close_code::unauthorized)) {
     give_up(why);
     return port_.login_needed();
@@ -335,7 +335,7 @@ void client::take_event(const packet& packet) {
   } else if (ev == "mark") {
     take_mark(packet);
   } else if (ev == "presence") {
-    registry_.people[packet.user] = packet.status;
+    registry_.users[packet.user] = packet.status;
     watcher_.presence_changed(packet.user);
   } else if (ev == "presence.batch") {
     take_batch(packet);
@@ -819,7 +819,7 @@ void client::watch(const conversation& opened) {
   watched_ = conv;
   start_watch();
   if (const auto& peer = opened.about.peer;
-      !peer.empty() && !registry_.people.contains(peer))
+      !peer.empty() && !registry_.users.contains(peer))
     load_presence({peer});
 }
 
@@ -836,7 +836,7 @@ void client::start_watch() {
 /// Loads presence only for recent direct chats, to keep reconnects cheap.
 void client::reload_presence() {
   start_watch();
-  registry_.people.clear();
+  registry_.users.clear();
   std::vector<std::string> partners;
   for (const auto* known : registry_.sorted())
     if (!known->about.peer.empty() && partners.size() < limits::list_page_max)
@@ -851,8 +851,8 @@ void client::load_presence(const std::vector<std::string>& users) {
         if (reply.rejected && reply.rejected->retry)
           later(presence_retry, [this, users] { load_presence(users); });
         // Keep existing statuses, which may come from a newer presence event.
-        for (const auto& person : reply.people)
-          registry_.people.try_emplace(person.user, person.status);
+        for (const auto& listed : reply.users)
+          registry_.users.try_emplace(listed.user, listed.status);
       });
 }
 
@@ -863,14 +863,14 @@ void client::take_batch(const packet& packet) {
   if (group == nullptr
       || group->about.members > limits::small_group_members_max)
     return;
-  for (const auto& person : packet.people) {
+  for (const auto& listed : packet.users) {
     const bool is_new
-      = registry_.people.insert_or_assign(person.user, person.status).second;
-    watcher_.presence_changed(person.user);
+      = registry_.users.insert_or_assign(listed.user, listed.status).second;
+    watcher_.presence_changed(listed.user);
     // Cache only direct-message peers. Other users' presence would go stale
     // when the group subscription ends.
     if (is_new)
-      registry_.people.erase(person.user);
+      registry_.users.erase(listed.user);
   }
 }
 
@@ -882,65 +882,66 @@ bool client::send(const std::string& conv, const std::string& text,
   if (!send_queue_.add(
         {.cid = cid, .conv = conv, .text = text, .reply_to = reply_to}))
     return false;
-  send_drafts();
+  send_queued();
   return true;
 }
 
-void client::send_drafts() {
+void client::send_queued() {
   if (state_ != client_state::online)
     return;
-  for (const auto& draft : send_queue_.take_turn()) {
+  for (const auto& outgoing : send_queue_.take_turn()) {
     json command{{"op", "msg.send"},
-                 {"conv", draft.conv},
-                 {"cid", draft.cid},
-                 {"body", {{"text", draft.text}}}};
-    if (draft.reply_to != 0)
-      command["reply_to"] = draft.reply_to;
-    if (const auto id = precondition(draft.conv, draft.reply_to); !id.empty())
+                 {"conv", outgoing.conv},
+                 {"cid", outgoing.cid},
+                 {"body", {{"text", outgoing.text}}}};
+    if (outgoing.reply_to != 0)
+      command["reply_to"] = outgoing.reply_to;
+    if (const auto id = precondition(outgoing.conv, outgoing.reply_to);
+        !id.empty())
       command["reply_to_id"] = id;
     ask(command,
-        [this, draft](const packet& response) { sent(draft, response); });
+        [this, outgoing](const packet& response) { sent(outgoing, response); });
   }
 }
 
-void client::sent(const draft& draft, const packet& response) {
+void client::sent(const outgoing_message& outgoing, const packet& response) {
   if (!response.rejected) {
-    send_queue_.settle(draft.conv, draft.cid);
+    send_queue_.settle(outgoing.conv, outgoing.cid);
     if (response.checked || response.superseded) { // the stored text may differ
-      take_heads({.heads = {{draft.conv, response.content.seq}}});
-      return send_drafts();
+      take_heads({.heads = {{outgoing.conv, response.content.seq}}});
+      return send_queued();
     }
     // Add the sent message to the conversation now, using the `seq` in the
     // response, because its `message` event may be lost.
     entry own = response.content;
     own.kind = entry_kind::message;
     own.from = options_.user;
-    own.cid = draft.cid;
-    own.text = draft.text;
-    own.reply_to = draft.reply_to;
+    own.cid = outgoing.cid;
+    own.text = outgoing.text;
+    own.reply_to = outgoing.reply_to;
     own.has_body = true;
-    if (auto* conversation = registry_.at(draft.conv);
+    if (auto* conversation = registry_.at(outgoing.conv);
         conversation != nullptr && own.seq > 0)
       deliver(*conversation, {own});
-    return send_drafts();
+    return send_queued();
   }
   const auto& why = *response.rejected;
   if (why.code == disconnected)
     return; // the send queue sends it again after the reconnect
   if (!why.retry
       || (why.code == "internal"
-          && send_queue_.should_drop_after_error(draft.cid))) {
-    if (send_queue_.settle(draft.conv, draft.cid))
-      watcher_.not_sent(draft, why);
-    return send_drafts();
+          && send_queue_.should_drop_after_error(outgoing.cid))) {
+    if (send_queue_.settle(outgoing.conv, outgoing.cid))
+      watcher_.not_sent(outgoing, why);
+    return send_queued();
   }
   // The message stays marked as in flight until the retry, so that no later
   // message overtakes it.
   const auto ms = why.retry_after_ms == 0 ? resend_ms : why.retry_after_ms;
   later(std::chrono::milliseconds{ms} + random_up_to(ms / 2),
-        [this, cid = draft.cid] {
+        [this, cid = outgoing.cid] {
           send_queue_.put_back(cid);
-          send_drafts();
+          send_queued();
         });
 }
 

@@ -54,7 +54,8 @@ public:
   virtual void rolled_back() = 0;
   virtual void presence_changed(const std::string& user) = 0;
   /// The message will never be sent: it was rejected, or the user has left.
-  virtual void not_sent(const draft& draft, const failure& why) = 0;
+  virtual void not_sent(const outgoing_message& outgoing, const failure& why)
+    = 0;
   virtual void problem(const std::string& text) = 0;
 };
 
@@ -262,8 +263,8 @@ private:
   void load_presence(const std::vector<std::string>& users);
   void take_batch(const packet& packet);
   // -- outgoing messages
-  void send_drafts();
-  void sent(const draft& draft, const packet& response);
+  void send_queued();
+  void sent(const outgoing_message& outgoing, const packet& response);
 
   client_options options_;
   client_port& port_;

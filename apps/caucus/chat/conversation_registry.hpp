@@ -100,7 +100,7 @@ public:
 
   name_cache names;
   /// Each user's presence status. Empty while disconnected.
-  std::map<std::string, std::string> people;
+  std::map<std::string, std::string> users;
 
 private:
   std::map<std::string, conversation> all_;

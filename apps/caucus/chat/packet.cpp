@@ -134,8 +134,8 @@ void read_payload(const json& in, packet& into) {
   in.get_to(into.info);
   const fields copy{in};
   copy("conversations", into.rows);
-  copy("members", into.people);
-  copy("presence", into.people);
+  copy("members", into.users);
+  copy("presence", into.users);
   CAUCUS_COPY_FIELDS(offset, text, cursor, partial)
   CAUCUS_COPY_FIELDS(user, status, delivered, read, messages, more, next, gone,
                      heads, within_ms, delay_ms, url, name, profiles, directory,

@@ -155,7 +155,7 @@ struct packet {
   std::uint64_t read = 0;
   std::vector<row> rows{};
   std::vector<entry> messages{};
-  std::vector<member> people{}; // members, or users' presence
+  std::vector<member> users{}; // members, or users' presence
   bool more = false;
   std::string next{};
   std::vector<std::string> gone{};

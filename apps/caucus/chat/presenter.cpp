@@ -222,10 +222,10 @@ void presenter::show_members(const conversation& conversation) {
        {"limit", limits::list_page_max}},
       [this](const packet& page) {
         std::vector<std::string> users;
-        for (const auto& member : page.people)
+        for (const auto& member : page.users)
           users.push_back(member.user);
         details_.load_names(users, [this, page] {
-          for (const auto& member : page.people)
+          for (const auto& member : page.users)
             view_.notice(member_line(member, book()));
           if (!page.next.empty())
             view_.notice("and more");
@@ -318,10 +318,10 @@ void presenter::state_changed() {
   view_.state(client_.state(), state_line(client_));
   if (client_.state() != client_state::online)
     return;
-  std::vector<std::string> people{client_.user()};
+  std::vector<std::string> users{client_.user()};
   for (const auto* conversation : client_.registry().sorted())
-    people.push_back(conversation->about.peer);
-  details_.load_names(people, [this] { load_details(); });
+    users.push_back(conversation->about.peer);
+  details_.load_names(users, [this] { load_details(); });
 }
 
 void presenter::joined(conversation& conversation,
@@ -353,9 +353,9 @@ void presenter::presence_changed(const std::string& user) {
     });
 }
 
-void presenter::not_sent(const draft& draft, const failure& why) {
+void presenter::not_sent(const outgoing_message& outgoing, const failure& why) {
   ++rejected_messages_;
-  view_.problem("not sent: " + safe_text(draft.text) + " ("
+  view_.problem("not sent: " + safe_text(outgoing.text) + " ("
                 + safe_text(why.code) + ')');
 }
 

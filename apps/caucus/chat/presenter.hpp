@@ -55,7 +55,7 @@ public:
               const std::vector<entry>& entries) override;
   void dropped(const conversation& which) override;
   void presence_changed(const std::string& user) override;
-  void not_sent(const draft& draft, const failure& why) override;
+  void not_sent(const outgoing_message& outgoing, const failure& why) override;
   void rolled_back() override;
   void problem(const std::string& text) override;
 

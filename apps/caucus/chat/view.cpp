@@ -167,8 +167,8 @@ std::vector<std::string> lines_of(const entry& one, const message_log& log,
 
 std::string presence_of(const std::string& user,
                         const conversation_registry& known) {
-  const auto i = known.people.find(user);
-  return i == known.people.end() ? std::string{} : safe_text(i->second);
+  const auto i = known.users.find(user);
+  return i == known.users.end() ? std::string{} : safe_text(i->second);
 }
 
 std::string list_line(const conversation& one,

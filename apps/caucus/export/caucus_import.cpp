@@ -422,9 +422,9 @@ private:
   }
 
   void read_members() {
-    for (const auto& person : people_in(conv_id{conv_}))
-      if (!context_.may_be_member(person.value()))
-        throw node_rejection{person.value() + " was not imported"};
+    for (const auto& participant : participants_of(conv_id{conv_}))
+      if (!context_.may_be_member(participant.value()))
+        throw node_rejection{participant.value() + " was not imported"};
     const auto banned = read_banned_users();
     for (const auto member : row_["members"]) {
       const auto user = member["user"].text();
@@ -443,7 +443,7 @@ private:
 
   static std::span<const std::string>
   first_members(std::span<const std::string> users) {
-    return users.first(std::min(users.size(), limits::people_change_max));
+    return users.first(std::min(users.size(), limits::user_change_max));
   }
 
   /// Rejects an ID that belongs to an unrelated group. Merging the two groups

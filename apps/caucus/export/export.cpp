@@ -13,7 +13,7 @@ namespace {
 
 struct export_options {
   service_options service{};
-  std::string folder = "caucus-export";
+  std::string directory = "caucus-export";
   std::string user{};
   bool all = false;
 };
@@ -23,8 +23,8 @@ int export_data(const export_options& options) {
   if (!options.all && !valid_user_id(options.user))
     throw wrong_options{"pass --user with a user id, or --all"};
   const auto summary = write_export(open_http_api(options.service),
-                                    options.folder, options.user);
-  std::cout << options.folder << ": " << counted_noun(summary.users, "user")
+                                    options.directory, options.user);
+  std::cout << options.directory << ": " << counted_noun(summary.users, "user")
             << ", " << counted_noun(summary.messages, "message") << " and "
             << counted_noun(summary.files, "file") << ", in "
             << counted_noun(summary.conversations, "conversation") << '\n'
@@ -38,7 +38,7 @@ runner add_export(CLI::App& app) {
   const auto options = std::make_shared<export_options>();
   auto& command = *app.add_subcommand(
     "export", "Export user data as JSON, with uploaded files");
-  command.add_option("folder", options->folder, "Directory to create")
+  command.add_option("folder", options->directory, "Directory to create")
     ->capture_default_str();
   auto* user
     = command.add_option("--user", options->user, "Export this user's data")

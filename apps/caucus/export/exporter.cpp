@@ -58,8 +58,9 @@ std::string safe_extension(const std::string& name) {
 
 class export_run {
 public:
-  export_run(const node_api& node, const std::string& folder, std::string user)
-    : node_(node), folder_(folder), user_(std::move(user)) {}
+  export_run(const node_api& node, const std::string& directory,
+             std::string user)
+    : node_(node), directory_(directory), user_(std::move(user)) {}
 
   export_summary work() {
     if (!user_.empty())
@@ -68,18 +69,18 @@ public:
     read_all_rows(node_, make_op("group.list").set("with_direct", true),
                   "groups",
                   [&](json_view row) { convs.push_back(row["conv"].text()); });
-    if (::mkdir(folder_.c_str(), S_IRWXU) != 0)
+    if (::mkdir(directory_.c_str(), S_IRWXU) != 0)
       throw std::system_error{errno, std::generic_category(),
                               "cannot create the directory "
-                                + folder_.string()};
-    std::filesystem::create_directory(folder_ / "messages");
-    std::filesystem::create_directory(folder_ / "files");
+                                + directory_.string()};
+    std::filesystem::create_directory(directory_ / "messages");
+    std::filesystem::create_directory(directory_ / "files");
     write_conversations(convs);
     write_users(); // last, to include members who joined during the export
     auto head = json_object{}
                   .set("format", "caucus")
                   .set("version", export_format_version);
-    json_lines_file file{folder_ / "export.json"};
+    json_lines_file file{directory_ / "export.json"};
     file.add(user_.empty() ? head : head.set("user", user_));
     file.close();
     return summary_;
@@ -126,10 +127,10 @@ private:
   static void add_own_details(json_object& row, json_view message) {
     if (const auto body = message["decided"]["body"]; !body.is_null())
       row.set("decided_body", raw_json{body.raw()});
-    if (const auto card = message["link_preview"]; !card.is_null())
+    if (const auto preview = message["link_preview"]; !preview.is_null())
       row.set("link_preview",
               raw_json{json_object{}
-                         .copy(card, {"url", "host", "title", "description"})
+                         .copy(preview, {"url", "host", "title", "description"})
                          .text()});
   }
 
@@ -148,7 +149,7 @@ private:
   // -- conversations ----------------------------------------------------------
 
   void write_conversations(const std::vector<std::string>& convs) {
-    json_lines_file file{folder_ / "conversations.jsonl"};
+    json_lines_file file{directory_ / "conversations.jsonl"};
     progress meter{"conversations"};
     std::uint64_t done = 0;
     for (const auto& conv : convs) {
@@ -169,7 +170,7 @@ private:
         file.add(row->set("messages", path));
         ++summary_.conversations;
       } else {
-        std::filesystem::remove(folder_ / path);
+        std::filesystem::remove(directory_ / path);
       }
       meter.show(++done, convs.size());
     }
@@ -190,9 +191,9 @@ private:
     if (user_.empty())
       row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
     if (is_direct(conv_id{conv})) {
-      const auto people = people_in(conv_id{conv});
+      const auto participants = participants_of(conv_id{conv});
       if (has_content)
-        for (const auto& user : people)
+        for (const auto& user : participants)
           members_.insert(user.value());
       return has_content ? std::optional{row} : std::nullopt;
     }
@@ -249,7 +250,7 @@ private:
   bool write_messages(const std::string& conv, const std::string& path,
                       std::vector<std::uint64_t>& seqs,
                       std::vector<std::string>& votes) {
-    json_lines_file file{folder_ / path};
+    json_lines_file file{directory_ / path};
     std::unordered_set<std::uint64_t> cids;
     read_all_messages(node_, conv, 0, [&](json_view message) {
       seqs.push_back(message["seq"].number().value_or(0));
@@ -287,7 +288,7 @@ private:
   // -- users ------------------------------------------------------------------
 
   void write_users() {
-    json_lines_file file{folder_ / "users.jsonl"};
+    json_lines_file file{directory_ / "users.jsonl"};
     const auto add = [&](json_view account) {
       file.add(export_user(account));
       ++summary_.users;
@@ -373,7 +374,7 @@ private:
   /// message. Returns nullopt if the file is missing, damaged or was just
   /// deleted.
   std::optional<json_object> save_file(const std::string& id, json_view known) {
-    const auto part = folder_ / "files" / "part";
+    const auto part = directory_ / "files" / "part";
     try {
       const auto type = download(id, part);
       const auto file = files::measure_file(part.string());
@@ -382,7 +383,7 @@ private:
       const auto path
         = "files/" + file->sha256
           + safe_extension(known.is_null() ? type : known["name"].text());
-      std::filesystem::rename(part, folder_ / path);
+      std::filesystem::rename(part, directory_ / path);
       ++summary_.files;
       return json_object{}
         .set("path", path)
@@ -409,7 +410,7 @@ private:
   }
 
   const node_api& node_;
-  std::filesystem::path folder_;
+  std::filesystem::path directory_;
   std::string user_;              // empty: all users
   std::set<std::string> members_; // of all conversations so far
   /// The folder, draft and notification level of `user_`, by conversation.
@@ -419,9 +420,9 @@ private:
 
 } // namespace
 
-export_summary write_export(const node_api& node, const std::string& folder,
+export_summary write_export(const node_api& node, const std::string& directory,
                             const std::string& user) {
-  return export_run{node, folder, user}.work();
+  return export_run{node, directory, user}.work();
 }
 
 } // namespace caucus::cli

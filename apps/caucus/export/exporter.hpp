@@ -16,11 +16,11 @@ struct export_summary {
   line_list lost{}; // what could not be exported, and why
 };
 
-/// Creates the directory `folder` with mode 0700, and exports the data of
+/// Creates the directory `directory` with mode 0700, and exports the data of
 /// `user`, or of all users if `user` is empty. On failure, throws
 /// std::runtime_error with a user-facing message, and writes no `export.json`.
 [[nodiscard]] export_summary write_export(const node_api& node,
-                                          const std::string& folder,
+                                          const std::string& directory,
                                           const std::string& user);
 
 } // namespace caucus::cli

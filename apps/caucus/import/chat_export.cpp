@@ -40,7 +40,7 @@ std::string make_label(std::string_view text, std::size_t max) {
 }
 
 void chat_export::assign_ids(const id_options& ids) {
-  for (auto& line : people.assign_ids(ids.renames))
+  for (auto& line : users.assign_ids(ids.renames))
     changed_ids.add(std::move(line));
 }
 

@@ -46,8 +46,8 @@ struct old_room {
 };
 
 struct old_reaction {
-  std::string code{};   // such as `+1`
-  std::string person{}; // user ID in the source system
+  std::string code{}; // such as `+1`
+  std::string user{}; // user ID in the source system
 };
 
 /// An attachment. The post's text has a placeholder line `[name]`, which is
@@ -133,11 +133,11 @@ public:
   void choose_topic(old_room& room, std::string_view topic,
                     std::string_view purpose);
 
-  people_directory people{};
+  user_mapping users{};
   std::vector<old_room> rooms{};
   file_opener open_file = [](const std::string&) { return nullptr; };
   /// Users in the source that were skipped.
-  reason_counts people_left_out{};
+  reason_counts users_left_out{};
   /// Skipped items other than users, rooms and messages.
   reason_counts extras_left_out{};
   /// Files and lines that cannot be read, each with the reason.

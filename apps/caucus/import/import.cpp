@@ -67,7 +67,7 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   const auto data = std::filesystem::path{options.file}.parent_path() / "data";
   if (std::filesystem::is_directory(std::filesystem::symlink_status(data)))
     from->open_file
-      = [open = open_folder(data.string())](const std::string& path) {
+      = [open = open_directory(data.string())](const std::string& path) {
           auto content = open(path);
           if (!content)
             throw std::runtime_error{"not found in the directory data/"};
@@ -102,7 +102,7 @@ import_summary import_source(const import_options& options) {
   if (options.source == "caucus") {
     require_service(node);
     reject_open_registration(node, options);
-    return import_caucus_export(open_folder(options.file), existing_users,
+    return import_caucus_export(open_directory(options.file), existing_users,
                                 node);
   }
   std::ifstream file;

@@ -92,20 +92,20 @@ public:
     : node_(node), existing_(existing), counts_(summary.users),
       extras_left_out_(summary.extras_left_out) {}
 
-  void run(const std::vector<old_person>& people) {
+  void run(const std::vector<source_user>& users) {
     std::vector<std::string> commands;
-    for (const auto& person : people)
+    for (const auto& imported : users)
       commands.push_back(json_of([&](json_fields& put) {
         put("op", "user.info");
-        put("user", person.user);
+        put("user", imported.user);
       }));
     const auto accounts = node_.ask_all(commands);
-    std::vector<const old_person*> changed;
+    std::vector<const source_user*> changed;
     commands.clear();
-    for (std::size_t i = 0; i < people.size(); ++i)
-      if (needs_put(people[i], accounts[i])) {
-        changed.push_back(&people[i]);
-        commands.push_back(write_put(people[i]));
+    for (std::size_t i = 0; i < users.size(); ++i)
+      if (needs_put(users[i], accounts[i])) {
+        changed.push_back(&users[i]);
+        commands.push_back(write_put(users[i]));
       }
     stop_for_foreign_accounts();
     const auto responses = node_.ask_all(commands);
@@ -134,36 +134,36 @@ private:
   /// Whether to create or update the account. An imported account with the
   /// `member` role and no login method yet gets the source's password hash.
   /// Other existing accounts stay unchanged.
-  bool needs_put(const old_person& person, const node_response& response) {
+  bool needs_put(const source_user& imported, const node_response& response) {
     if (response.error("code") == "user_not_found")
       return true;
-    const auto account = require(response, person.user);
-    const bool is_own = account["origin"].text() == person.origin;
-    if (!person.password_hash.empty()) {
+    const auto account = require(response, imported.user);
+    const bool is_own = account["origin"].text() == imported.origin;
+    if (!imported.password_hash.empty()) {
       if (is_own && !account["claimed"].is_true()
           && account["role"].text() == "member")
         return true;
       ++extras_left_out_
         ["passwords of users who keep their Caucus credentials"];
     }
-    if (is_own || existing_.contains(person.user))
+    if (is_own || existing_.contains(imported.user))
       ++counts_.known;
     else
-      foreign_.push_back(person.user);
+      foreign_.push_back(imported.user);
     return false;
   }
 
-  static std::string write_put(const old_person& person) {
+  static std::string write_put(const source_user& imported) {
     return json_of([&](json_fields& put) {
       put("op", "user.put");
-      put("user", person.user);
-      put("origin", person.origin);
-      if (const auto name = make_display_name(person.name); !name.empty())
+      put("user", imported.user);
+      put("origin", imported.origin);
+      if (const auto name = make_display_name(imported.name); !name.empty())
         put("name", name);
-      if (person.state != person_state::active)
+      if (imported.state != source_user_state::active)
         put("disabled", true);
-      if (!person.password_hash.empty())
-        put("password_hash", person.password_hash);
+      if (!imported.password_hash.empty())
+        put("password_hash", imported.password_hash);
     });
   }
 
@@ -195,7 +195,7 @@ class message_import {
 public:
   message_import(node_commands& node, const chat_export& from,
                  import_summary& summary, std::string conv)
-    : node_(node), people_(from.people), open_file_(from.open_file),
+    : node_(node), users_(from.users), open_file_(from.open_file),
       summary_(summary), conv_(std::move(conv)),
       batch_(node.api(), summary, conv_) {}
 
@@ -265,7 +265,7 @@ private:
       return unexpected{"messages without a timestamp"};
     if (post.author.empty() && post.program.empty())
       return unexpected{"messages without an author"};
-    const auto* author = people_.find(post.author);
+    const auto* author = users_.find(post.author);
     if (author == nullptr && post.program.empty())
       return unexpected{
         "messages from users who joined during the import (run it again)"};
@@ -408,9 +408,9 @@ private:
   void write_extras(json_fields& put, const old_post& post, std::uint64_t key) {
     std::vector<std::string> mentions;
     for (const auto& mention : post.mentions)
-      if (const auto* person = people_.find(mention);
-          person && mentions.size() < limits::mentions_max)
-        mentions.push_back(person->user);
+      if (const auto* imported = users_.find(mention);
+          imported && mentions.size() < limits::mentions_max)
+        mentions.push_back(imported->user);
     if (!mentions.empty())
       put("mentions", mentions);
     if (const auto reactions = collect_reactions(post); !reactions.empty())
@@ -433,18 +433,18 @@ private:
     std::map<std::string, std::vector<std::string>> users;
     std::size_t count = 0;
     for (const auto& [code, key] : post.reactions) {
-      const auto* person = people_.find(key);
+      const auto* imported = users_.find(key);
       const auto emoji = make_label(net::replace_emoji_codes(':' + code + ':'),
                                     limits::reaction_bytes_max);
       const bool has_room
         = count < limits::reaction_users_max
           && (users.size() < limits::reactions_max || users.contains(emoji));
-      if (person == nullptr) {
+      if (imported == nullptr) {
         ++summary_.extras_left_out["reactions from unknown users"];
       } else if (!has_room) {
         ++summary_.extras_left_out["reactions beyond the limits of a message"];
       } else {
-        users[emoji].push_back(person->user);
+        users[emoji].push_back(imported->user);
         ++count;
       }
     }
@@ -452,7 +452,7 @@ private:
   }
 
   node_commands& node_;
-  const people_directory& people_;
+  const user_mapping& users_;
   const file_opener& open_file_;
   import_summary& summary_;
   std::string conv_;
@@ -492,13 +492,13 @@ public:
   import_summary work(const std::set<std::string>& existing_users) {
     summary_.unreadable = from_.unreadable;
     auto& users = summary_.users;
-    users.left_out = from_.people_left_out;
-    users.found = from_.people.all().size() + users.count_left_out();
+    users.left_out = from_.users_left_out;
+    users.found = from_.users.all().size() + users.count_left_out();
     stop_for_foreign_groups();
-    account_import{node_, existing_users, summary_}.run(from_.people.all());
+    account_import{node_, existing_users, summary_}.run(from_.users.all());
     summary_.unmatched_users = existing_users;
-    for (const auto& person : from_.people.all())
-      summary_.unmatched_users.erase(person.user);
+    for (const auto& imported : from_.users.all())
+      summary_.unmatched_users.erase(imported.user);
     summary_.rooms.found = from_.rooms.size();
     for (std::size_t room = 0; room < from_.rooms.size(); ++room)
       import_room(room);
@@ -514,7 +514,7 @@ private:
     std::vector<std::string> groups;
     std::vector<std::string> commands;
     for (const auto& room : from_.rooms)
-      if (auto plan = plan_room(room, from_.people, names_teams_);
+      if (auto plan = plan_room(room, from_.users, names_teams_);
           !plan.is_direct && room.kind != room_kind::unlisted) {
         commands.push_back(json_of([&](json_fields& put) {
           put("op", "conv.info");
@@ -545,7 +545,7 @@ private:
   /// imported, so that the summary counts them.
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
-    auto plan = plan_room(room, from_.people, names_teams_);
+    auto plan = plan_room(room, from_.users, names_teams_);
     if (known_groups_.contains(plan.conv)) {
       leave_out_banned(plan);
       leave_out_demoted(plan);

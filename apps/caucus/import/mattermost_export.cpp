@@ -110,7 +110,7 @@ private:
     if (entry.is_null())
       return unexpected{"not an export record"};
     if (type == "user" || type == "bot")
-      add_person(entry);
+      add_user(entry);
     else if (type == "team")
       teams_[entry["name"].text()] = entry["display_name"].text();
     else if (type == "channel")
@@ -130,24 +130,24 @@ private:
 
   /// The export has no user IDs, so the email address distinguishes users with
   /// the same name, for example from two servers.
-  void add_person(json_view entry) {
+  void add_user(json_view entry) {
     const auto name = entry["username"].text();
     if (name.empty()) {
-      ++people_left_out["users without a name"];
+      ++users_left_out["users without a name"];
       return;
     }
     const auto email = entry["email"].text();
     const auto first = entry["first_name"].text();
     const auto last = entry["last_name"].text();
     const auto full = first + (first.empty() || last.empty() ? "" : " ") + last;
-    people.add({.key = name,
-                .user = choose_user_id(id_source_, name, email, name),
-                .name = full.empty() ? entry["display_name"].text() : full,
-                .state = entry["delete_at"].number().value_or(0) > 0
-                           ? person_state::deactivated
-                           : person_state::active,
-                .origin = make_origin("mattermost", name + ' ' + email),
-                .is_admin = has_role(entry, "system_admin")});
+    users.add({.key = name,
+               .user = choose_user_id(id_source_, name, email, name),
+               .name = full.empty() ? entry["display_name"].text() : full,
+               .state = entry["delete_at"].number().value_or(0) > 0
+                          ? source_user_state::deactivated
+                          : source_user_state::active,
+               .origin = make_origin("mattermost", name + ' ' + email),
+               .is_admin = has_role(entry, "system_admin")});
     for (const auto team : entry["teams"]) {
       const auto team_name = team["name"];
       for (const auto channel : team["channels"]) {
@@ -215,10 +215,10 @@ private:
       room.team = team->second;
     for (const auto* names : {&room.members, &room.authors})
       for (const auto& name : *names)
-        people.add({.key = name,
-                    .user = name,
-                    .state = person_state::outsider,
-                    .origin = make_origin("mattermost", name)});
+        users.add({.key = name,
+                   .user = name,
+                   .state = source_user_state::outsider,
+                   .origin = make_origin("mattermost", name)});
   }
 
   // -- second pass: messages --------------------------------------------------
@@ -277,8 +277,7 @@ private:
     for (const auto& user : find_mentions(text, newest_version).users)
       for (const auto* suffix : {"_", "-", ""})
         if (const auto name = user.value() + suffix;
-            people.find(name) != nullptr
-            && text.find('@' + name) != text.npos) {
+            users.find(name) != nullptr && text.find('@' + name) != text.npos) {
           found.insert(name);
           break;
         }

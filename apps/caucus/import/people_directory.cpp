@@ -31,7 +31,7 @@ bool is_plain_id(const std::string& id) {
 /// Several imported users may map to the same Caucus ID. `state` is the
 /// highest-priority state among them, and `count` is how many have that state.
 struct id_claim {
-  person_state state;
+  source_user_state state;
   std::size_t count = 0;
 };
 
@@ -62,37 +62,38 @@ std::string make_origin(std::string_view system, std::string_view key) {
          + (fits ? std::string{key} : '~' + std::to_string(stable_hash(key)));
 }
 
-void people_directory::add(old_person person) {
-  if (positions_.emplace(person.key, people_.size()).second)
-    people_.push_back(std::move(person));
+void user_mapping::add(source_user imported) {
+  if (positions_.emplace(imported.key, users_.size()).second)
+    users_.push_back(std::move(imported));
 }
 
-std::vector<std::string> people_directory::assign_ids(
-  const std::map<std::string, std::string>& renames) {
+std::vector<std::string>
+user_mapping::assign_ids(const std::map<std::string, std::string>& renames) {
   std::map<std::string, id_claim> claims;
-  for (const auto& person : people_) {
-    auto& claim
-      = claims.try_emplace(person.user, id_claim{person.state}).first->second;
-    if (person.state < claim.state)
-      claim = {person.state};
-    claim.count += person.state == claim.state ? 1 : 0;
+  for (const auto& imported : users_) {
+    auto& claim = claims.try_emplace(imported.user, id_claim{imported.state})
+                    .first->second;
+    if (imported.state < claim.state)
+      claim = {imported.state};
+    claim.count += imported.state == claim.state ? 1 : 0;
   }
   auto unused = renames;
   std::set<std::string> taken;
   std::vector<std::string> changes;
-  for (auto& person : people_) {
-    const auto wanted = person.user;
+  for (auto& imported : users_) {
+    const auto wanted = imported.user;
     const auto& claim = claims.at(wanted);
-    if (!is_plain_id(wanted) || claim.state != person.state || claim.count > 1)
-      person.user = derive_id(wanted, person.key);
-    if (const auto rename = unused.extract(person.user))
-      person.user = rename.mapped();
-    if (!taken.insert(person.user).second)
-      throw std::runtime_error{"two users would get the id " + person.user};
-    if (person.user != wanted)
-      changes.push_back(wanted + " is " + person.user);
-    if (person.user != wanted && person.name.empty())
-      person.name = wanted;
+    if (!is_plain_id(wanted) || claim.state != imported.state
+        || claim.count > 1)
+      imported.user = derive_id(wanted, imported.key);
+    if (const auto rename = unused.extract(imported.user))
+      imported.user = rename.mapped();
+    if (!taken.insert(imported.user).second)
+      throw std::runtime_error{"two users would get the id " + imported.user};
+    if (imported.user != wanted)
+      changes.push_back(wanted + " is " + imported.user);
+    if (imported.user != wanted && imported.name.empty())
+      imported.name = wanted;
   }
   if (!unused.empty())
     throw std::runtime_error{"--rename-user: no user in the source has the id "
@@ -100,9 +101,9 @@ std::vector<std::string> people_directory::assign_ids(
   return changes;
 }
 
-const old_person* people_directory::find(const std::string& key) const {
+const source_user* user_mapping::find(const std::string& key) const {
   const auto position = positions_.find(key);
-  return position == positions_.end() ? nullptr : &people_[position->second];
+  return position == positions_.end() ? nullptr : &users_[position->second];
 }
 
 } // namespace caucus::cli

@@ -11,17 +11,17 @@ namespace caucus::cli {
 /// A user's state in the source system. If two users map to the same Caucus ID,
 /// the state listed first wins. Users who are not `active` get disabled
 /// accounts.
-enum class person_state {
+enum class source_user_state {
   active,
   deactivated,
   outsider, // appears in conversations, but not in the user list
 };
 
-struct old_person {
+struct source_user {
   std::string key;    // the id in the source
   std::string user{}; // Caucus ID; only a preference until `assign_ids`
   std::string name{};
-  person_state state = person_state::active;
+  source_user_state state = source_user_state::active;
   /// The source system and the user's ID there, such as `slack:U1`. It is
   /// stored with the account, so that a repeated import recognises the user.
   std::string origin{};
@@ -59,10 +59,10 @@ struct id_options {
 [[nodiscard]] std::string make_origin(std::string_view system,
                                       std::string_view key);
 
-class people_directory {
+class user_mapping {
 public:
   /// Does nothing if a user with the same source ID (`key`) was already added.
-  void add(old_person person);
+  void add(source_user imported);
 
   /// Assigns the Caucus user IDs. Call this once, after the last `add`. A user
   /// gets a generated ID if the preferred ID is invalid, or if another user has
@@ -72,13 +72,13 @@ public:
   assign_ids(const std::map<std::string, std::string>& renames);
 
   /// Finds a user by their ID in the source system. Null if unknown.
-  [[nodiscard]] const old_person* find(const std::string& key) const;
+  [[nodiscard]] const source_user* find(const std::string& key) const;
 
-  [[nodiscard]] const std::vector<old_person>& all() const { return people_; }
+  [[nodiscard]] const std::vector<source_user>& all() const { return users_; }
 
 private:
-  std::vector<old_person> people_;
-  std::map<std::string, std::size_t> positions_; // in `people_`, by key
+  std::vector<source_user> users_;
+  std::map<std::string, std::size_t> positions_; // in `users_`, by key
 };
 
 } // namespace caucus::cli

@@ -103,41 +103,41 @@ private:
     for (const auto& key : find_keys("user:*", "hash"))
       if (!run_({"HGET", key, "password"}).text.empty()
           || !run_({"HGET", key, "username"}).text.empty())
-        add_person(key.substr(account_prefix.size()));
+        add_user(key.substr(account_prefix.size()));
     // Index users by name too: a message's author may be `ann` although the
     // account is `user:1`. Skip numeric names, which could be a deleted user's
     // ID.
-    for (const auto& person : people.all())
-      if (people.find(person.user) == nullptr
-          && !parse_number<std::uint64_t>(person.user))
-        keys_by_name_.emplace(person.user, person.key);
+    for (const auto& imported : users.all())
+      if (users.find(imported.user) == nullptr
+          && !parse_number<std::uint64_t>(imported.user))
+        keys_by_name_.emplace(imported.user, imported.key);
   }
 
-  std::string key_of_person(const std::string& name) const {
+  std::string key_of_user(const std::string& name) const {
     const auto found = keys_by_name_.find(name);
     return found == keys_by_name_.end() ? name : found->second;
   }
 
   /// Adds the user if new, and returns their ID in the source system.
-  std::string add_person(const std::string& name) {
-    auto key = key_of_person(name);
-    if (people.find(key) != nullptr)
+  std::string add_user(const std::string& name) {
+    auto key = key_of_user(name);
+    if (users.find(key) != nullptr)
       return key;
     const auto field = [&](const char* field_name) {
       return run_({"HGET", std::string{account_prefix} + key, field_name}).text;
     };
-    old_person person{.key = key,
-                      .user = field("username"),
-                      .name = field("name"),
-                      .origin = make_origin("redis", key)};
-    if (person.user.empty())
-      person.user = key;
+    source_user imported{.key = key,
+                         .user = field("username"),
+                         .name = field("name"),
+                         .origin = make_origin("redis", key)};
+    if (imported.user.empty())
+      imported.user = key;
     if (auto hash = field("password");
         auth::is_password_hash(hash)) // the node rejects other formats
-      person.password_hash = std::move(hash);
+      imported.password_hash = std::move(hash);
     else if (!hash.empty())
       ++extras_left_out["passwords with an unsupported hash"];
-    people.add(std::move(person));
+    users.add(std::move(imported));
     return key;
   }
 
@@ -177,7 +177,7 @@ private:
     auto members = scan({"SSCAN", key + ":members", "0"}, 2);
     if (!is_ours)
       members.merge(memberships_[key]);
-    if (const auto pair = people_in(conv_id{room.name});
+    if (const auto pair = participants_of(conv_id{room.name});
         !pair.empty()
         && std::ranges::all_of(pair, valid_user_id, &user_id::value)) {
       room.kind = room_kind::direct;
@@ -185,11 +185,11 @@ private:
     }
     members.erase("");
     for (const auto& name : members)
-      room.members.insert(add_person(name));
+      room.members.insert(add_user(name));
     read_members(key, [&](const std::string& member, const std::string&) {
       ++total;
       if (const auto name = author_of(json_view::parse(member)); !name.empty())
-        room.authors.insert(add_person(name));
+        room.authors.insert(add_user(name));
     });
     // Other applications may list only online users as members, so add the
     // authors.
@@ -255,7 +255,7 @@ private:
     const auto message = json_view::parse(member);
     if (!message.is(json_kind::object))
       return left_out{"messages that are not JSON objects, or nested too deep"};
-    old_post post{.author = key_of_person(author_of(message)),
+    old_post post{.author = key_of_user(author_of(message)),
                   .ts = read_score(score),
                   .text = message[layout_.text_field].text_or_number()};
     if (const auto body = message["body"];

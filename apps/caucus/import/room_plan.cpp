@@ -10,24 +10,24 @@ namespace caucus::cli {
 
 namespace {
 
-using person_list = std::vector<const old_person*>;
+using source_user_list = std::vector<const source_user*>;
 
 /// Looks up users by their source IDs. The result is sorted by Caucus ID.
-person_list find_people(const std::set<std::string>& keys,
-                        const people_directory& people) {
-  person_list found;
+source_user_list find_source_users(const std::set<std::string>& keys,
+                                   const user_mapping& users) {
+  source_user_list found;
   for (const auto& key : keys)
-    if (const auto* person = people.find(key))
-      found.push_back(person);
-  std::ranges::sort(found, {}, &old_person::user);
+    if (const auto* user = users.find(key))
+      found.push_back(user);
+  std::ranges::sort(found, {}, &source_user::user);
   return found;
 }
 
-person_list only_active(person_list people) {
-  std::erase_if(people, [](const old_person* person) {
-    return person->state != person_state::active;
+source_user_list only_active(source_user_list users) {
+  std::erase_if(users, [](const source_user* user) {
+    return user->state != source_user_state::active;
   });
-  return people;
+  return users;
 }
 
 /// Derives a group's ID from its name. A name with a `~` is never used
@@ -39,12 +39,12 @@ std::string choose_group_id(const std::string& name) {
            : "a:" + derive_id(name, name);
 }
 
-std::string choose_title(const old_room& room, const person_list& listed,
+std::string choose_title(const old_room& room, const source_user_list& listed,
                          bool names_team) {
   auto title = room.is_titled_by_members ? "" : room.title;
   if (room.is_titled_by_members)
-    for (const auto* person : listed)
-      title += (title.empty() ? "" : ", ") + person->user;
+    for (const auto* user : listed)
+      title += (title.empty() ? "" : ", ") + user->user;
   if (names_team && !room.team.empty())
     title += " (" + room.team + ')';
   return make_label(title, limits::title_bytes_max);
@@ -52,47 +52,47 @@ std::string choose_title(const old_room& room, const person_list& listed,
 
 /// An author who is not among the listed members of a private conversation has
 /// left it, or was removed, and must not read it again.
-person_list choose_members(const old_room& room,
-                           const people_directory& people) {
+source_user_list choose_members(const old_room& room,
+                                const user_mapping& users) {
   const bool is_public = room.kind == room_kind::public_channel;
-  auto members = only_active(find_people(room.members, people));
+  auto members = only_active(find_source_users(room.members, users));
   if (members.empty() && (is_public || room.members.empty())) {
     auto keys = room.authors;
     keys.insert(room.owners.begin(), room.owners.end());
-    members = only_active(find_people(keys, people));
+    members = only_active(find_source_users(keys, users));
   }
   if (members.empty() && is_public)
-    for (const auto& person : people.all())
-      if (person.is_admin && person.state == person_state::active)
-        members.push_back(&person);
+    for (const auto& user : users.all())
+      if (user.is_admin && user.state == source_user_state::active)
+        members.push_back(&user);
   return members;
 }
 
 /// Moves the owners to the front, and returns their count. A private channel
 /// always gets an owner, because otherwise nobody could add members.
-std::size_t choose_owners(const old_room& room, person_list& members) {
+std::size_t choose_owners(const old_room& room, source_user_list& members) {
   const auto move_to_front = [&members](auto is_owner) {
     return static_cast<std::size_t>(
       std::stable_partition(members.begin(), members.end(), is_owner)
       - members.begin());
   };
-  auto count = move_to_front([&room](const old_person* person) {
-    return room.owners.contains(person->key);
+  auto count = move_to_front([&room](const source_user* user) {
+    return room.owners.contains(user->key);
   });
   const bool is_private = room.kind == room_kind::private_channel;
   if (count == 0 && (is_private || room.kind == room_kind::public_channel))
-    count = move_to_front(
-      [](const old_person* person) { return person->is_admin; });
+    count
+      = move_to_front([](const source_user* user) { return user->is_admin; });
   if (count == 0 && is_private && !members.empty())
     count = 1;
-  return std::min(count, limits::people_change_max);
+  return std::min(count, limits::user_change_max);
 }
 
 } // namespace
 
-room_plan plan_room(const old_room& room, const people_directory& people,
+room_plan plan_room(const old_room& room, const user_mapping& users,
                     bool names_team) {
-  const auto listed = find_people(room.members, people);
+  const auto listed = find_source_users(room.members, users);
   if (room.kind == room_kind::direct && !listed.empty() && listed.size() <= 2)
     return {.conv = direct_conv_id(user_id{listed.front()->user},
                                    user_id{listed.back()->user})
@@ -104,11 +104,11 @@ room_plan plan_room(const old_room& room, const people_directory& people,
                  .is_open = room.kind == room_kind::public_channel};
   plan.members_left_out["memberships of deactivated and external users"]
     = listed.size() - only_active(listed).size();
-  auto members = choose_members(room, people);
+  auto members = choose_members(room, users);
   plan.has_inferred_members
     = room.has_inferred_members
-      || std::ranges::any_of(members, [&room](const old_person* person) {
-           return !room.members.contains(person->key);
+      || std::ranges::any_of(members, [&room](const source_user* user) {
+           return !room.members.contains(user->key);
          });
   const auto owners = choose_owners(room, members);
   if (members.size() > limits::members_max.after) {
@@ -116,8 +116,8 @@ room_plan plan_room(const old_room& room, const people_directory& people,
       = members.size() - limits::members_max.after;
     members.resize(limits::members_max.after);
   }
-  for (const auto* person : members)
-    plan.members.push_back(person->user);
+  for (const auto* user : members)
+    plan.members.push_back(user->user);
   plan.owners.assign(plan.members.begin(),
                      plan.members.begin()
                        + static_cast<std::ptrdiff_t>(owners));

@@ -25,7 +25,6 @@ struct room_plan {
 /// members. A public channel that is still empty gets the source's admins.
 /// `names_team` adds the team name to the title.
 [[nodiscard]] room_plan plan_room(const old_room& room,
-                                  const people_directory& people,
-                                  bool names_team);
+                                  const user_mapping& users, bool names_team);
 
 } // namespace caucus::cli

@@ -67,7 +67,7 @@ old_post read_slack_author(json_view message) {
 }
 
 /// Returns `teams/north/` for `teams/north/users.json`.
-std::string folder_of(const std::string& path) {
+std::string directory_of(const std::string& path) {
   return path.substr(0, path.rfind('/') + 1);
 }
 
@@ -140,12 +140,12 @@ private:
 
   /// Indexes a path such as `__uploads/F012/cat.png`. False for other paths.
   bool add_upload(std::size_t file) {
-    constexpr std::string_view folder = "/__uploads/";
+    constexpr std::string_view directory = "/__uploads/";
     const auto path = '/' + files_.names[file];
-    const auto start = path.find(folder);
+    const auto start = path.find(directory);
     if (start == path.npos)
       return false;
-    auto rest = std::string_view{path}.substr(start + folder.size());
+    auto rest = std::string_view{path}.substr(start + directory.size());
     const auto id = take_part(rest, '/');
     if (!rest.empty() && !rest.starts_with("._") && rest != ".DS_Store")
       uploads_.emplace(id, file);
@@ -187,28 +187,28 @@ private:
     std::string content;
     for (const auto entry : read_list(file, content)) {
       if (lists_users)
-        add_person(entry);
+        add_user(entry);
       else
-        add_room(entry, kind->second, folder_of(files_.names[file]));
+        add_room(entry, kind->second, directory_of(files_.names[file]));
     }
     return true;
   }
 
-  void add_person(json_view entry) {
+  void add_user(json_view entry) {
     const auto id = entry["id"].text();
     if (id.empty()) {
-      ++people_left_out["users without an id"];
+      ++users_left_out["users without an id"];
       return;
     }
     const auto profile = entry["profile"];
-    people.add(
+    users.add(
       {.key = id,
        .user = choose_user_id(id_source_, entry["name"].text(),
                               profile["email"].text(), id),
        .name = first_text(
          {profile["real_name"], entry["real_name"], profile["display_name"]}),
-       .state = entry["deleted"].is_true() ? person_state::deactivated
-                                           : person_state::active,
+       .state = entry["deleted"].is_true() ? source_user_state::deactivated
+                                           : source_user_state::active,
        .origin = make_origin("slack", id),
        .is_admin = entry["is_admin"].is_true() || entry["is_owner"].is_true()});
   }
@@ -218,9 +218,9 @@ private:
     const auto id = first_text({entry["id"], entry["name"]});
     // A shared channel appears in the list of every workspace that has it.
     const auto position = find_room(slack_prefix + id);
-    for (const auto& folder : {name, id})
-      if (!folder.empty())
-        folders_[compose_name(base + folder + '/')].insert(position);
+    for (const auto& directory : {name, id})
+      if (!directory.empty())
+        directories_[compose_name(base + directory + '/')].insert(position);
     if (id.empty())
       return;
     auto& room = rooms[position];
@@ -264,8 +264,8 @@ private:
     const auto name = file_name_of(path);
     if (name.empty() || name.starts_with('.')) // directory or macOS metadata
       return;
-    const auto folder = folders_.find(compose_name(folder_of(path)));
-    const bool is_listed = folder != folders_.end();
+    const auto directory = directories_.find(compose_name(directory_of(path)));
+    const bool is_listed = directory != directories_.end();
     if (!name.ends_with(".json") || name.starts_with("canvas_")
         || (!is_listed && leading_number(name) == 0)) {
       ++extras_left_out["other files in the archive"];
@@ -273,9 +273,9 @@ private:
     }
     // If two conversations match a directory, neither gets it, so that no
     // messages leak.
-    const auto position = is_listed && folder->second.size() == 1
-                            ? *folder->second.begin()
-                            : find_room('/' + folder_of(path));
+    const auto position = is_listed && directory->second.size() == 1
+                            ? *directory->second.begin()
+                            : find_room('/' + directory_of(path));
     try {
       std::string content;
       for (const auto message : read_list(file, content))
@@ -293,7 +293,7 @@ private:
     if (id.empty() || !check_importable(message))
       return;
     room.authors.insert(id);
-    if (people.find(id) != nullptr)
+    if (users.find(id) != nullptr)
       return;
     const auto profile = message["user_profile"];
     const auto name
@@ -312,11 +312,11 @@ private:
 
   void add_outsider(const std::string& id, const std::string& name,
                     std::string real_name) {
-    people.add({.key = id,
-                .user = choose_user_id(id_source_, name, "", id),
-                .name = std::move(real_name),
-                .state = person_state::outsider,
-                .origin = make_origin("slack", id)});
+    users.add({.key = id,
+               .user = choose_user_id(id_source_, name, "", id),
+               .name = std::move(real_name),
+               .state = source_user_state::outsider,
+               .origin = make_origin("slack", id)});
   }
 
   old_post read_post(std::size_t room, json_view message,
@@ -345,16 +345,16 @@ private:
   file_source files_;
   id_source id_source_;
   bool has_users_ = false;
-  std::map<std::string, std::size_t> uploads_;           // in `files_`, by id
-  std::map<std::string, std::size_t> positions_;         // in `rooms`, by name
-  std::map<std::string, std::set<std::size_t>> folders_; // rooms by path
-  std::vector<std::vector<std::size_t>> days_;           // files of each room
-  std::set<std::pair<std::size_t, std::string>> pins_;   // room and `ts`
+  std::map<std::string, std::size_t> uploads_;   // in `files_`, by id
+  std::map<std::string, std::size_t> positions_; // in `rooms`, by name
+  std::map<std::string, std::set<std::size_t>> directories_; // rooms by path
+  std::vector<std::vector<std::size_t>> days_;         // files of each room
+  std::set<std::pair<std::size_t, std::string>> pins_; // room and `ts`
   const net::slack_names names_{
     .user =
       [this](const std::string& id) {
-        const auto* person = people.find(id);
-        return person == nullptr ? "" : person->user;
+        const auto* user = users.find(id);
+        return user == nullptr ? "" : user->user;
       },
     // Slack shows the name of a private channel only to its members.
     .channel =

@@ -32,9 +32,10 @@ std::string compose_name(std::string_view name) {
   return valid_utf8(name) ? composed_form(name) : std::string{name};
 }
 
-file_opener open_folder(const std::string& folder) {
+file_opener open_directory(const std::string& directory) {
   const auto root
-    = std::filesystem::weakly_canonical(std::filesystem::absolute(folder)) / "";
+    = std::filesystem::weakly_canonical(std::filesystem::absolute(directory))
+      / "";
   return [root](const std::string& path) -> std::unique_ptr<std::istream> {
     std::error_code error;
     const auto real

@@ -16,8 +16,9 @@ using file_opener
 /// Normalises a file name to NFC, because macOS stores "ü" decomposed.
 [[nodiscard]] std::string compose_name(std::string_view name);
 
-/// Opens only regular files inside `folder`, after resolving symlinks and `..`.
-[[nodiscard]] file_opener open_folder(const std::string& folder);
+/// Opens only regular files inside `directory`, after resolving symlinks and
+/// `..`.
+[[nodiscard]] file_opener open_directory(const std::string& directory);
 
 /// Returns false at EOF. An overlong line is truncated to one byte over the
 /// limit, so that the caller can detect it.

@@ -24,10 +24,10 @@ std::size_t bytes_in(const std::string& file, std::string_view name) {
 }
 
 std::size_t rss_of(int pid) {
-  const auto folder = "/proc/" + std::to_string(pid);
+  const auto directory = "/proc/" + std::to_string(pid);
   // The kernel updates `status` only now and then; `smaps_rollup` is exact.
-  const auto exact = bytes_in(folder + "/smaps_rollup", "Rss:");
-  return exact > 0 ? exact : bytes_in(folder + "/status", "VmRSS:");
+  const auto exact = bytes_in(directory + "/smaps_rollup", "Rss:");
+  return exact > 0 ? exact : bytes_in(directory + "/status", "VmRSS:");
 }
 
 } // namespace

@@ -19,7 +19,7 @@ auto with_sender(const api_context& at, auto op) {
 entry_points serve(const api_context& at, const registration_info&) {
   return {at.services().settings.get().invites.mode,
           at.frontend->awaits_setup(),
-          {at.frontend->sign_on().label},
+          {at.frontend->sso_login().label},
           at.services().settings.welcome.get().server_name};
 }
 
@@ -76,8 +76,8 @@ task<net::account_response> serve(const api_context& at,
 }
 
 task<net::account_response> serve(const api_context& at,
-                                  const net::sign_on_request& op) {
-  if (const auto relying_party = at.frontend->sign_on().relying_party)
+                                  const net::sso_request& op) {
+  if (const auto relying_party = at.frontend->sso_login().relying_party)
     return ask(at.self, relying_party, with_sender(at, op));
   return failed_task<net::account_response>(
     at.services().status.stopping

@@ -160,7 +160,7 @@ struct member_delivery {
     d.optional("blocks_author", api::when(is_known, facts.blocks_author));
     d.optional("connected", api::when(is_known, facts.is_connected));
     d.optional("disabled", api::when(is_known, facts.is_disabled));
-    d.optional("lacks_second_factor", facts.lacks_second_factor,
+    d.optional("lacks_second_factor", facts.lacks_two_factor,
                "Push notifications are withheld, because the member has not "
                "set up the required 2FA.");
     d.optional("given_up", facts.given_up);

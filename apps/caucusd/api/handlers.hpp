@@ -59,8 +59,7 @@ task<net::account_response> serve(const api_context&, const password_change&);
 task<net::account_response> serve(const api_context&,
                                   const net::reset_request&);
 task<net::account_response> serve(const api_context&, const invite_preview&);
-task<net::account_response> serve(const api_context&,
-                                  const net::sign_on_request&);
+task<net::account_response> serve(const api_context&, const net::sso_request&);
 net::account_response serve(const api_context&, const node_route&);
 node_urls serve(const api_context&, const node_fallbacks&);
 public_push_key serve(const api_context&, const push_key&);
@@ -102,14 +101,12 @@ task<changed_link> serve(api_context, sso_link);
 task<changed_link> serve(api_context, sso_unlink);
 
 // Defined in second_factor_handlers.cpp.
+task<net::account_response> serve(const api_context&, const two_factor_info&);
+task<two_factor_page> serve(api_context, two_factor_list);
+totp_secret serve(const api_context&, const two_factor_start&);
 task<net::account_response> serve(const api_context&,
-                                  const second_factor_info&);
-task<second_factor_page> serve(api_context, second_factor_list);
-totp_secret serve(const api_context&, const second_factor_start&);
-task<net::account_response> serve(const api_context&,
-                                  const net::second_factor_change&);
-task<net::account_response> serve(const api_context&,
-                                  const second_factor_remove&);
+                                  const net::two_factor_change&);
+task<net::account_response> serve(const api_context&, const two_factor_remove&);
 
 // Defined in setting_handlers.cpp.
 task<shown_settings> serve(api_context, setting_list);

@@ -139,7 +139,7 @@ void audit_account_request(api_context at,
   auto line = call.line;
   line.add("user",
            is_authenticated ? response.user.value() : find_claimed_user(at));
-  line.add("otp", response.second_factor.checked_code);
+  line.add("otp", response.two_factor.checked_code);
   const audit_event event{.action = line.text,
                           .credential
                           = has_token ? name_credential(at.sender.token) : "",
@@ -274,12 +274,12 @@ void http_frontend::authorize(std::string token, guarded_work work,
       if (!is_user)
         return work.start(at, done);
       check_operator(at, token).then(
-        [=](const caf::expected<auth::claims>& person) mutable {
-          if (!person) {
-            audit_denial(at, code_of(person));
-            return done(reject_token(code_of(person), work.needed));
+        [=](const caf::expected<auth::claims>& claims) mutable {
+          if (!claims) {
+            audit_denial(at, code_of(claims));
+            return done(reject_token(code_of(claims), work.needed));
           }
-          at.sender = *person;
+          at.sender = *claims;
           work.start(at, done);
         });
     });

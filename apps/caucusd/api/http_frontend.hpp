@@ -41,7 +41,7 @@ struct frontend_parts {
   hook_poster post_to_hook{};
 };
 
-struct sign_on_parts {
+struct sso_parts {
   relying_party_actor relying_party{}; // null: no single sign-on
   std::string label{};
 };
@@ -52,7 +52,7 @@ class http_frontend : public net::http_service {
 public:
   void open(frontend_parts parts);
   void close();
-  void set_sign_on(sign_on_parts parts) { sign_on_.set(std::move(parts)); }
+  void set_sso(sso_parts parts) { sso_.set(std::move(parts)); }
 
   /// See `metrics_token::load`. May be called before `open`.
   expected<void> load_metrics_token(const std::filesystem::path& file) {
@@ -63,7 +63,7 @@ public:
   /// after `close`.
   [[nodiscard]] activity_board& activity() noexcept { return activity_; }
 
-  [[nodiscard]] sign_on_parts sign_on() const { return sign_on_.get(); }
+  [[nodiscard]] sso_parts sso_login() const { return sso_.get(); }
 
   /// Whether the one-time URL that creates the first operator is still unused.
   [[nodiscard]] bool awaits_setup() const;
@@ -96,7 +96,7 @@ private:
 
   metrics_token metrics_token_;
   activity_board activity_;
-  synchronized<sign_on_parts> sign_on_;
+  synchronized<sso_parts> sso_;
   /// Held during metrics collection, which is slow. Acquire before `mutex_`.
   std::mutex gathering_;
   mutable std::mutex mutex_;

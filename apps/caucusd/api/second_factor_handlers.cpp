@@ -5,24 +5,23 @@
 namespace caucus::http_ops {
 
 task<net::account_response> serve(const api_context& at,
-                                  const second_factor_info&) {
-  return ask(at.self, at.parts->accounts,
-             read_second_factor{at.request->token});
+                                  const two_factor_info&) {
+  return ask(at.self, at.parts->accounts, read_two_factor{at.request->token});
 }
 
-task<second_factor_page> serve(api_context at, second_factor_list op) {
-  const read_list request{all_users_query{.with_second_factor = true},
+task<two_factor_page> serve(api_context at, two_factor_list op) {
+  const read_list request{all_users_query{.with_two_factor = true},
                           op.after.value()};
   const auto reply = AWAIT(at.ask_router(request));
   const auto& found = get<frame::user_page>(reply);
-  second_factor_page page{{}, found.next};
+  two_factor_page page{{}, found.next};
   for (const auto& row : found.users)
     if (!row.removal && !row.is_bot && row.role != user_role::service)
-      page.users.push_back({row.user, row.role, row.has_second_factor});
+      page.users.push_back({row.user, row.role, row.has_two_factor});
   co_return page;
 }
 
-totp_secret serve(const api_context& at, const second_factor_start& op) {
+totp_secret serve(const api_context& at, const two_factor_start& op) {
   const auto secret = auth::new_totp_secret();
   return {secret,
           auth::make_totp_url(at.services().settings.welcome.get().server_name,
@@ -30,19 +29,19 @@ totp_secret serve(const api_context& at, const second_factor_start& op) {
 }
 
 task<net::account_response> serve(const api_context& at,
-                                  const net::second_factor_change& op) {
-  change_second_factor message{op};
+                                  const net::two_factor_change& op) {
+  change_two_factor message{op};
   message.request.from = at.request->from;
   return ask(at.self, at.parts->accounts, std::move(message));
 }
 
 task<net::account_response> serve(const api_context& at,
-                                  const second_factor_remove& op) {
+                                  const two_factor_remove& op) {
   if (op.user == at.sender.user)
     return failed_task<net::account_response>(
       error_with(errc::forbidden, "To turn off 2FA for your own account, enter "
                                   "your password and a one-time code."));
-  return ask(at.self, at.parts->accounts, remove_users_second_factor{op.user});
+  return ask(at.self, at.parts->accounts, remove_users_two_factor{op.user});
 }
 
 } // namespace caucus::http_ops

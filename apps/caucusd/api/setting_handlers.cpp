@@ -114,7 +114,7 @@ caf::expected<checked_change> check_change(const node_settings& settings,
 /// Adds any OIDC discovery error to the response. The setting is stored
 /// regardless, because the identity provider may come up later.
 task<shown_settings> add_discovery_error(api_context at, shown_settings shown) {
-  const auto relying_party = at.frontend->sign_on().relying_party;
+  const auto relying_party = at.frontend->sso_login().relying_party;
   if (!relying_party)
     co_return shown;
   const auto fetched

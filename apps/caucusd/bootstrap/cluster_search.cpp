@@ -127,7 +127,7 @@ private:
     request.client_url = own.row.client_url;
     request.zone = own.row.zone;
     request.wanted = own.wanted;
-    request.attempt = own.vote.folder;
+    request.attempt = own.vote.directory_id;
     request.program = own.program;
     request.cluster = member.cluster;
     auto response = ask_to_join(deps_.system, member.row.cluster_address,

@@ -21,7 +21,7 @@ namespace {
 /// directory have different directory ids, so the node id is compared too.
 bool has_same_identity(const cluster::greeting& own,
                        const cluster::greeting& other) {
-  return own.vote.folder == other.vote.folder
+  return own.vote.directory_id == other.vote.directory_id
          || (own.cluster != cluster_id{} && own.cluster == other.cluster
              && own.row.node == other.row.node);
 }
@@ -118,7 +118,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
   greeting_round round;
   // Deduplicate by data directory id, because a node may have several
   // addresses.
-  std::set<std::uint64_t> folders;
+  std::set<std::uint64_t> directory_ids;
   for (auto& call : calls) {
     auto result = call.get();
     if (!result) {
@@ -132,7 +132,7 @@ greeting_round neighbours::greet(const std::set<std::string>& addresses) {
       // because this node's address may have changed during the call.
       if (other.row != own.row && other.row != own_greeting().row)
         round.duplicate = other.row;
-    } else if (folders.insert(other.vote.folder).second) {
+    } else if (directory_ids.insert(other.vote.directory_id).second) {
       take_greeting(other);
       round.responses.push_back(std::move(other));
     }

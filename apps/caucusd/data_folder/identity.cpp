@@ -41,7 +41,7 @@ std::string encode_initial_commands(const cluster::initial_cluster& initial) {
     const auto& row = map.nodes[i];
     commands.push_back(encode_command(
       admit_node{row.cluster_address, row.client_url, row.node, row.since_ms,
-                 initial.folders.at(i), row.zone}));
+                 initial.directory_ids.at(i), row.zone}));
   }
   return encode_batch(commands, map.format.version);
 }
@@ -190,11 +190,12 @@ expected<void> begin_initial_groups(storage::log_store& log,
          std::make_shared<const std::string>(std::move(payload))});
     };
     std::vector<replication::member> voters;
-    for (std::size_t i = 0; i < initial.folders.size(); ++i) {
+    for (std::size_t i = 0; i < initial.directory_ids.size(); ++i) {
       const auto number = initial.map.nodes.at(i).node;
       // Replica ids break ties in elections, so their order must vary by Raft
       // group.
-      const auto bits = stable_hash(std::to_string(initial.folders[i] + group));
+      const auto bits
+        = stable_hash(std::to_string(initial.directory_ids[i] + group));
       voters.push_back({make_replica_id(number, bits)});
       if (number == node)
         job.create = voters.back().id;
@@ -208,20 +209,22 @@ expected<void> begin_initial_groups(storage::log_store& log,
   return drop_damage_flag(log.sync());
 }
 
-cluster::founding_vote load_vote(const std::filesystem::path& data,
-                                 std::uint64_t folder) {
+cluster::bootstrap_vote load_vote(const std::filesystem::path& data,
+                                  std::uint64_t directory_id) {
   const auto file = data / vote_file;
-  cluster::founding_vote vote;
+  cluster::bootstrap_vote vote;
   if (std::filesystem::exists(file)
       && !from_bytes(read_whole_file(file.string()), vote))
     stop_with(file.string()
               + " cannot be read. If the node has already joined a cluster, "
                 "delete this file; otherwise delete the whole data directory");
-  return vote.folder == folder ? vote : cluster::founding_vote{folder};
+  return vote.directory_id == directory_id
+           ? vote
+           : cluster::bootstrap_vote{directory_id};
 }
 
 expected<void> save_vote(const std::filesystem::path& data,
-                         const cluster::founding_vote& vote) {
+                         const cluster::bootstrap_vote& vote) {
   const auto file = data / vote_file;
   if (auth::replace_private_file(file, to_bytes(vote)))
     return {};

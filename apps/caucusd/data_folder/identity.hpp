@@ -80,14 +80,14 @@ expected<void> begin_initial_groups(storage::log_store& log,
 
 /// Loads this node's vote on bootstrapping a new cluster. It is stored outside
 /// the database, so that its signing key stays out of backups. A vote for a
-/// data directory id other than `folder` (see `join_attempt`) is ignored.
+/// data directory id other than `directory_id` (see `join_attempt`) is ignored.
 /// Throws if the file is corrupt.
-[[nodiscard]] cluster::founding_vote
-load_vote(const std::filesystem::path& data, std::uint64_t folder);
+[[nodiscard]] cluster::bootstrap_vote
+load_vote(const std::filesystem::path& data, std::uint64_t directory_id);
 
 /// Syncs this node's vote on bootstrapping a new cluster to disk.
 expected<void> save_vote(const std::filesystem::path& data,
-                         const cluster::founding_vote& vote);
+                         const cluster::bootstrap_vote& vote);
 
 /// A random, non-zero 64-bit number. Do not use it for secrets.
 [[nodiscard]] std::uint64_t random_number();

@@ -104,13 +104,13 @@ bool may_set_aside(storage::database& db, const cluster_config& cluster) {
 /// operator's files. The database moves last, so that the next startup
 /// completes an interrupted move.
 void set_store_aside(const std::filesystem::path& data) {
-  storage::folder_lock lock;
+  storage::directory_lock lock;
   if (const auto locked = lock.take(data); !locked)
     stop_with("cannot be locked: " + locked.error().detail);
   auto aside = data / "unused-1";
   for (int next = 2; !std::filesystem::create_directory(aside); ++next)
     aside = data / ("unused-" + std::to_string(next));
-  const std::string_view names[]{search::folder_name, files::local_folder,
+  const std::string_view names[]{search::directory_name, files::local_directory,
                                  "token.key", "db"};
   for (const auto name : names)
     if (std::filesystem::exists(data / name))
@@ -136,8 +136,8 @@ bool is_shard_used(storage::database& db, shard_id shard) {
 }
 
 expected<std::unique_ptr<storage::database>>
-open_data_folder(const storage::database_options& options,
-                 const cluster_config& cluster) {
+open_data_directory(const storage::database_options& options,
+                    const cluster_config& cluster) {
   auto opened = storage::database::open(options);
   if (!opened || !may_set_aside(*opened.value(), cluster))
     return opened;

@@ -14,7 +14,7 @@ namespace caucus::node {
 /// Opens the database. If `cluster` configures a cluster and the database is
 /// unused, moves it to the subdirectory `unused-N` and opens an empty one.
 [[nodiscard]] expected<std::unique_ptr<storage::database>>
-open_data_folder(const storage::database_options& options,
-                 const cluster_config& cluster);
+open_data_directory(const storage::database_options& options,
+                    const cluster_config& cluster);
 
 } // namespace caucus::node

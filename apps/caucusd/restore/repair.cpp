@@ -172,8 +172,8 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   fs::rename(recovered / "db", fresh / "db");
   // The marker file that records which cluster owns the uploads has the old
   // cluster id. Delete it, so that the node writes a new one.
-  if (fs::remove(data / files::local_folder / files::marker_name))
-    files::sync_path(data / files::local_folder);
+  if (fs::remove(data / files::local_directory / files::marker_name))
+    files::sync_path(data / files::local_directory);
   std::cout << "The node will start a new cluster, as after a recovery. If "
                "uploads are in a bucket or a shared directory, run `caucus "
                "admin files move --take-over`.\n";
@@ -248,7 +248,7 @@ fs::path replace_store(const fs::path& data, const fs::path& fresh) {
   return kept;
 }
 
-void lock_for_repair(storage::folder_lock& lock, const fs::path& data) {
+void lock_for_repair(storage::directory_lock& lock, const fs::path& data) {
   const auto locked = lock.take(data);
   if (locked)
     return;
@@ -269,7 +269,7 @@ void repair(const fs::path& data) {
   std::cout << "Reading " << (data / "db").string()
             << " without changing it ...\n";
   const bool has_passed = passes_store_checks(data); // takes the lock itself
-  storage::folder_lock lock; // held until the end, so that no node can start
+  storage::directory_lock lock; // held until the end, so that no node can start
   lock_for_repair(lock, data);
   const auto fresh = data / "repaired";
   if (fs::exists(fresh, error))
@@ -284,7 +284,7 @@ void repair(const fs::path& data) {
   }
   if (finish_fresh_store(data, fresh, report)) {
     // Delete the search index, because it may refer to messages that were lost.
-    fs::remove_all(data / search::folder_name);
+    fs::remove_all(data / search::directory_name);
     const auto kept = replace_store(data, fresh);
     std::cout
       << "Repaired. Start the node as usual. The damaged database is now in "
@@ -302,7 +302,7 @@ void repair(const fs::path& data) {
 
 } // namespace
 
-int repair_folder(const fs::path& data) {
+int repair_directory(const fs::path& data) {
   try {
     repair(data);
     return 0;

@@ -9,6 +9,6 @@ namespace caucus::node {
 /// On a single node, the result replaces the database under a new cluster id,
 /// and the original is kept as `db.damaged-N`. In a multi-node cluster, the
 /// result is left in `repaired` for `caucus admin restore`.
-[[nodiscard]] int repair_folder(const std::filesystem::path& data);
+[[nodiscard]] int repair_directory(const std::filesystem::path& data);
 
 } // namespace caucus::node

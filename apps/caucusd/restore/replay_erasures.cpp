@@ -16,8 +16,9 @@ namespace {
 class erasure_replay {
 public:
   erasure_replay(storage::offline_store& store, node_id self,
-                 unix_ms horizon_ms)
-    : store_(store), self_(self), id_ms_(std::max(now_, horizon_ms + 1)) {}
+                 unix_ms high_water_mark_ms)
+    : store_(store), self_(self),
+      id_ms_(std::max(now_, high_water_mark_ms + 1)) {}
 
   void commit(shard_id shard, const command& change) {
     // Tolerate `message_not_found`: the scan also finds messages that are
@@ -53,7 +54,7 @@ public:
     return true;
   }
 
-  [[nodiscard]] unix_ms horizon_ms() const { return id_ms_ + 1; }
+  [[nodiscard]] unix_ms high_water_mark_ms() const { return id_ms_ + 1; }
 
 private:
   void add_entry(const conv_id& conv, command change) {
@@ -83,9 +84,9 @@ private:
 } // namespace
 
 unix_ms replay_erasures(storage::offline_store& store, node_id self,
-                        unix_ms horizon_ms,
+                        unix_ms high_water_mark_ms,
                         std::span<const remove_user> erasures) {
-  erasure_replay replay{store, self, horizon_ms};
+  erasure_replay replay{store, self, high_water_mark_ms};
   for (const auto& erasure : erasures)
     replay.commit(shard_of(erasure.user), erasure);
   // Repeat until done: the shard that stores a deleted account creates work for
@@ -95,7 +96,7 @@ unix_ms replay_erasures(storage::offline_store& store, node_id self,
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       had_work = replay.sweep_shard(shard_id{i}) || had_work;
   }
-  return replay.horizon_ms();
+  return replay.high_water_mark_ms();
 }
 
 } // namespace caucus::node

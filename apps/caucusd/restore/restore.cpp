@@ -53,10 +53,10 @@ std::unique_ptr<storage::database> open(const fs::path& dir,
 /// Rejects symbolic links, which could expose any local file as a downloadable
 /// upload, and special files such as pipes, which could block forever.
 void reject_special_files(const fs::path& dir) {
-  for (const auto* folder : {"", "db", files::local_folder}) {
-    if (!fs::exists(dir / folder))
+  for (const auto* directory : {"", "db", files::local_directory}) {
+    if (!fs::exists(dir / directory))
       continue;
-    for (const auto& entry : fs::directory_iterator{dir / folder})
+    for (const auto& entry : fs::directory_iterator{dir / directory})
       if (entry.is_symlink() || entry.is_other())
         stop_with(entry.path().string() + " is not a regular file");
   }
@@ -119,10 +119,11 @@ restore_plan plan_restore(const recovery& request) {
 /// That is the longest, because each key rotation grows the file. Empty if no
 /// source has one.
 std::string read_newest_token_key(const recovery& request) {
-  auto folders = request.survivors;
-  folders.insert(folders.end(), request.backups.begin(), request.backups.end());
+  auto directories = request.survivors;
+  directories.insert(directories.end(), request.backups.begin(),
+                     request.backups.end());
   std::string newest;
-  for (const auto& dir : folders) {
+  for (const auto& dir : directories) {
     if (!fs::exists(token_key_file(dir)))
       continue;
     const auto secret = auth::load_secret(token_key_file(dir)).value();
@@ -133,9 +134,9 @@ std::string read_newest_token_key(const recovery& request) {
 }
 
 /// Builds the restored data directory. Nothing is written until `write`.
-class folder_builder {
+class directory_builder {
 public:
-  explicit folder_builder(const recovery& request) : request_(request) {}
+  explicit directory_builder(const recovery& request) : request_(request) {}
 
   [[nodiscard]] std::string describe() const {
     auto text = plan_.describe();
@@ -166,7 +167,7 @@ public:
     storage::offline_store store{*db};
     copy_shards(store);
     storage::reconcile_shards(store, now_ms());
-    const auto horizon_ms = repeat_removals(store);
+    const auto high_water_mark_ms = repeat_removals(store);
     if (const auto& layout = control_.map.files; !layout.empty())
       stop_on_error(
         db->node().put(files::fact_unscanned_store, layout.back().id));
@@ -179,7 +180,7 @@ public:
     stop_on_error(begin_raft_groups(db->log(), self_)); // the control group
     write_control(control_, *db);
     stop_on_error(db->log().sync());
-    write_facts(db->node(), horizon_ms);
+    write_facts(db->node(), high_water_mark_ms);
   }
 
 private:
@@ -218,15 +219,16 @@ private:
     if (layout.empty() || request_.is_store_only)
       return;
     const bool keeps_store = has_file_store();
-    std::vector<files::upload_source> folders;
+    std::vector<files::upload_source> directories;
     for (const auto& source : plan_.sources())
       if (source.is_survivor || !keeps_store || supplies_shard(source))
-        folders.push_back({source.dir.string(), [&](const std::string& name) {
-                             return needs_upload(tables, source, name);
-                           }});
+        directories.push_back(
+          {source.dir.string(), [&](const std::string& name) {
+             return needs_upload(tables, source, name);
+           }});
     const auto before = layout;
     if (const auto written
-        = files::restore_files(folders, dir.string(), self_, layout);
+        = files::restore_files(directories, dir.string(), self_, layout);
         !written.ok())
       stop_with(written.problem);
     if (keeps_store) {
@@ -268,9 +270,10 @@ private:
   /// Replays account deletions. Returns a timestamp above those in the message
   /// ids of all restore sources.
   unix_ms repeat_removals(storage::offline_store& store) const {
-    const auto horizon_ms
-      = std::ranges::max_element(plan_.sources(), {}, &source_store::horizon_ms)
-          ->horizon_ms;
+    const auto high_water_mark_ms
+      = std::ranges::max_element(plan_.sources(), {},
+                                 &source_store::high_water_mark_ms)
+          ->high_water_mark_ms;
     // Surviving nodes may have account deletions that the supplied list lacks.
     auto removals = request_.survivors.empty()
                       ? std::vector<remove_user>{}
@@ -285,17 +288,18 @@ private:
       push_checked(removals, erasure);
     }
     if (removals.empty())
-      return horizon_ms;
+      return high_water_mark_ms;
     request_.progress("replaying account deletions, which scans all messages");
-    return replay_erasures(store, self_, horizon_ms, removals);
+    return replay_erasures(store, self_, high_water_mark_ms, removals);
   }
 
   /// Writes node metadata. The identity goes last, because it marks the data
   /// directory as complete.
-  void write_facts(storage::node_store& facts, unix_ms horizon_ms) const {
-    if (horizon_ms != 0)
-      stop_on_error(
-        facts.put(fact_sequencer_high_water_mark, std::to_string(horizon_ms)));
+  void write_facts(storage::node_store& facts,
+                   unix_ms high_water_mark_ms) const {
+    if (high_water_mark_ms != 0)
+      stop_on_error(facts.put(fact_sequencer_high_water_mark,
+                              std::to_string(high_water_mark_ms)));
     stop_on_error(
       save_identity(facts, {self_, cluster_id{random_number()}, {}}));
   }
@@ -336,7 +340,7 @@ cluster_id cluster_of_survivor(const fs::path& dir) {
 }
 
 void recover(const recovery& request) {
-  folder_builder builder{request};
+  directory_builder builder{request};
   const auto& given = request.to;
   const auto to = given.has_filename() ? given : given.parent_path();
   const auto part = to.string() + ".part";

@@ -66,7 +66,7 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   const auto high_water_mark = load_high_water_mark(db->node());
   if (!high_water_mark)
     stop_with(where + "the high-water mark for message ids is damaged");
-  source.horizon_ms = *high_water_mark;
+  source.high_water_mark_ms = *high_water_mark;
   source.cluster_version = storage::load_cluster_version(db->node());
   if (is_survivor)
     source.disks = load_disk_report(db->node());

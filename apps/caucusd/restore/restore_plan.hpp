@@ -26,7 +26,7 @@ struct source_store {
   std::filesystem::path dir{};
   bool is_survivor = false;
   identity owner{};                // `owner.node` is always set
-  unix_ms horizon_ms = 0;          // bounds the timestamps in message ids
+  unix_ms high_water_mark_ms = 0;  // bounds the timestamps in message ids
   unix_ms newest_message_ms = 0;   // 0 if there are no messages
   std::vector<replica> replicas{}; // by Raft group
   cluster::disk_report disks{};

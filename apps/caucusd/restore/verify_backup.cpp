@@ -26,7 +26,7 @@ bool uses_bucket(storage::database& db) {
 
 /// Validates and counts the rows of a restored database.
 struct restored_rows {
-  fs::path folder;
+  fs::path directory;
   bool has_bucket = false;
   backup_contents contents{};
 
@@ -49,7 +49,7 @@ struct restored_rows {
     if (file.state != file_state::attached)
       return;
     const auto name = object_name(file.id, file.sha256);
-    if (fs::exists(folder / files::local_folder / name))
+    if (fs::exists(directory / files::local_directory / name))
       ++contents.files;
     else if (has_bucket)
       ++contents.files_in_bucket;

@@ -335,7 +335,7 @@ void read_oidc(const setting_input& input, parsed_settings& into) {
     if (options.secret.empty())
       throw bad_setting{"the secret= file is empty"};
   }
-  into.invites.sign_on_needs_invite = options.needs_invite;
+  into.invites.sso_needs_invite = options.needs_invite;
   into.oidc = std::move(options);
 }
 
@@ -448,7 +448,7 @@ const std::vector<setting> setting_table = {
    tr("Who must use two-factor authentication (2FA) for password logins. "
       "Affected users without 2FA are logged out immediately and enrol at "
       "their next login"),
-   choice_type(&server_settings::second_factor, {"optional", "admins", "all"},
+   choice_type(&server_settings::two_factor, {"optional", "admins", "all"},
                {tr("No one"), tr("Admins"), tr("All users")}, strictest::last)},
   {.name = "session-lifetime",
    .section = section::login,

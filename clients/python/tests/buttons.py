@@ -18,9 +18,9 @@ async def decide(waiter: CaucusClient | CaucusServer, shop: CaucusServer, ann: C
     sent = await shop.send(CONV, {"text": "Pay 5?"}, actions=ACTIONS, once=True, for_=["ann"])
     waiting = asyncio.create_task(waiter.wait_for_decision(sent))
     await shop.edit(CONV, sent["seq"], {"text": "Pay 500?"})
-    for person, code in ((ann, "conflict"), (shop, "forbidden")):
+    for user, code in ((ann, "conflict"), (shop, "forbidden")):
         try:
-            await person.click(sent, "yes")
+            await user.click(sent, "yes")
             raise AssertionError("the click was accepted")
         except CaucusError as error:
             assert error.code == code, error

@@ -68,7 +68,7 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
     assert isinstance(error, CaucusError) and error.code == "bad_token"
 
 
-async def use_second_factor(url: str) -> None:
+async def use_two_factor(url: str) -> None:
     await account.register(url, "dee", "blue teapot")
     secret = (await account.start_second_factor(url, "dee"))["secret"]
     code = subprocess.check_output(["oathtool", "--totp", "--base32", secret], text=True)
@@ -172,7 +172,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         await shop.close_report(report["conv"], report["seq"])
         assert [user["user"] async for user in shop.users(text="lee")] == ["ann"]
         await get_in(http_url, ann, shop)
-        await use_second_factor(http_url)
+        await use_two_factor(http_url)
         await share(ann, shop)
         await moderate(ann, bob)
         await interrupt(ann, shop)

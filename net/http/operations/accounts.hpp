@@ -15,7 +15,7 @@ inline constexpr auto typed_text = api::opaque(1, limits::http_body_bytes_max);
 inline constexpr auto new_password_rule
   = "The new password, 8 to 256 bytes long. Must not be a common password or "
     "the user's name.";
-inline constexpr auto card_code = api::opaque(0, limits::token_bytes_max);
+inline constexpr auto preview_code = api::opaque(0, limits::token_bytes_max);
 inline constexpr auto oidc_text = api::text(1, limits::oidc_field_bytes_max);
 
 // -- responses ----------------------------------------------------------------
@@ -66,7 +66,7 @@ struct previewed_invite : net::account_response {
   }
 };
 
-struct sign_on_provider {
+struct sso_provider {
   std::string label;
 
   void describe(auto& d) const {
@@ -79,7 +79,7 @@ struct sign_on_provider {
 struct entry_points {
   registration mode = registration::open;
   bool awaits_setup = false;
-  sign_on_provider oidc{};
+  sso_provider oidc{};
   std::string server_name{};
 
   void describe(auto& d) const {
@@ -165,13 +165,13 @@ struct account_register : net::credentials {
                "valid user id is allowed.");
     d.required("password", password, typed_text, new_password_rule);
     d.optional("name", name, api::display_name);
-    d.optional("setup", setup, card_code,
+    d.optional("setup", setup, preview_code,
                "The code from the setup link. Registers the user as an "
                "operator, regardless of the registration mode.");
-    d.optional("invite", invite, card_code,
+    d.optional("invite", invite, preview_code,
                "The code from an invite link. An invite cannot be used to set "
                "the password of an existing account.");
-    d.optional("activation", activation, card_code,
+    d.optional("activation", activation, preview_code,
                "The activation link that an operator created for this "
                "username. It can also set the password of an existing account "
                "that has no login method yet.");
@@ -205,7 +205,7 @@ struct account_login : net::credentials {
     d.route("POST", "/api/v1/login", "login");
     describe_credentials(d, *this);
     d.optional(
-      "token", token, card_code,
+      "token", token, preview_code,
       "A valid token for the same user. If set, the new token continues that "
       "token's session, and keeps its push devices and reset links.");
     d.error(errc::second_factor_required,
@@ -328,7 +328,7 @@ struct invite_preview {
   }
 };
 
-struct sign_on_step : net::sign_on_request {
+struct sso_step : net::sso_request {
   void describe(auto& d) {
     // The identity provider validates this URI against its registered list.
     d.required("redirect_uri", redirect_uri, oidc_text);
@@ -339,26 +339,25 @@ struct sign_on_step : net::sign_on_request {
   }
 };
 
-struct sign_on_start : sign_on_step {
-  static constexpr declaration declared{"oidc.start", access::visitor,
-                                        effect::reads, rate_class::sign_on,
-                                        logged::no};
+struct sso_start : sso_step {
+  static constexpr declaration declared{
+    "oidc.start", access::visitor, effect::reads, rate_class::sso, logged::no};
   using response = address;
 
   void describe(auto& d) {
     d.about("Starts a single sign-on (SSO) login.",
             "Redirect the browser to the returned `url`.");
     d.route("POST", "/api/v1/oidc/start", "startSignOn");
-    sign_on_step::describe(d);
+    sso_step::describe(d);
     d.required("state", state, oidc_text,
                "A random OAuth `state` value. Store it to verify the "
                "provider's redirect.");
   }
 };
 
-struct sign_on_finish : sign_on_step {
+struct sso_finish : sso_step {
   static constexpr declaration declared{"oidc.finish", access::visitor,
-                                        effect::stores, rate_class::sign_on,
+                                        effect::stores, rate_class::sso,
                                         logged::afterwards};
   using response = login;
 
@@ -368,10 +367,10 @@ struct sign_on_finish : sign_on_step {
             "First verify that the provider's redirect contains your `state`. "
             "The token cannot be renewed.");
     d.route("POST", "/api/v1/oidc/finish", "finishSignOn");
-    sign_on_step::describe(d);
+    sso_step::describe(d);
     d.required("code", code, oidc_text);
-    d.optional("invite", invite, card_code, "The code from an invite link.");
-    d.optional("activation", activation, card_code,
+    d.optional("invite", invite, preview_code, "The code from an invite link.");
+    d.optional("activation", activation, preview_code,
                "An activation link from an operator. On the user's first SSO "
                "login, the link determines which account they get.");
     d.error(errc::forbidden,

@@ -25,9 +25,9 @@ enum class access : std::uint8_t {
 /// The per-IP limits that an operation counts against.
 enum class rate_class : std::uint8_t {
   request,
-  login,   // also the login rate limit
-  sign_on, // like `login`, plus the limit on concurrent SSO requests
-  last = sign_on,
+  login, // also the login rate limit
+  sso,   // like `login`, plus the limit on concurrent SSO requests
+  last = sso,
 };
 
 /// Whether and when the operation is written to the audit log.

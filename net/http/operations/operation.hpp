@@ -15,16 +15,15 @@ namespace caucus::http_ops {
 using operation = large_variant<type_list<
   registration_info, account_register, account_login, token_refresh,
   account_logout, login_list, login_end, password_change, reset_check,
-  password_reset, invite_preview, sign_on_start, sign_on_finish, node_route,
+  password_reset, invite_preview, sso_start, sso_finish, node_route,
   node_fallbacks, push_key, cluster_status, node_drain, node_undrain,
   node_remove, upgrade_check, upgrade_finish, setting_list, setting_put, backup,
   files_move, purge, erasure_list, cluster_activity, msg_explain, push_list,
   key_list, key_add, key_remove, key_rotate, key_retire, key_trace, key_revoke,
   token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
-  webhook_rotate, webhook_retire, webhook_rewind, second_factor_info,
-  second_factor_start, second_factor_enable, second_factor_disable,
-  second_factor_renew, second_factor_list, second_factor_remove, sso_link,
-  sso_unlink>>;
+  webhook_rotate, webhook_retire, webhook_rewind, two_factor_info,
+  two_factor_start, two_factor_enable, two_factor_disable, two_factor_renew,
+  two_factor_list, two_factor_remove, sso_link, sso_unlink>>;
 
 struct call {
   operation op;

@@ -7,18 +7,18 @@ namespace caucus::http_ops {
 
 // -- responses ----------------------------------------------------------------
 
-struct second_factor_state : net::account_response {
+struct two_factor_state : net::account_response {
   void describe(auto& d) const {
     d.object("SecondFactor",
              "The account's two-factor authentication (2FA) status.");
-    d.required("enabled", second_factor.is_enabled);
-    d.required("available", second_factor.is_available,
+    d.required("enabled", two_factor.is_enabled);
+    d.required("available", two_factor.is_available,
                "False if the account has no password on this server, and "
                "therefore cannot use 2FA.");
-    d.required("required", second_factor.is_required,
+    d.required("required", two_factor.is_required,
                "True if the server requires 2FA for this user, who therefore "
                "cannot disable it.");
-    d.required("recovery_codes_left", second_factor.recovery_codes_left);
+    d.required("recovery_codes_left", two_factor.recovery_codes_left);
   }
 };
 
@@ -39,7 +39,7 @@ struct recovery_codes : net::account_response {
   void describe(auto& d) const {
     d.object("RecoveryCodes",
              "New recovery codes. They are returned only in this response.");
-    d.required("recovery_codes", second_factor.recovery_codes,
+    d.required("recovery_codes", two_factor.recovery_codes,
                "Single-use recovery codes, which are accepted as `otp`.");
   }
 };
@@ -54,16 +54,16 @@ struct enrollment : net::account_response {
   }
 };
 
-struct removed_second_factor : net::account_response {
+struct removed_two_factor : net::account_response {
   void describe(auto& d) const {
     d.object("RemovedSecondFactor", "The result of removing a user's 2FA.");
     d.required("user", user);
-    d.required("removed", second_factor.is_enabled,
+    d.required("removed", two_factor.is_enabled,
                "False if the user did not have 2FA enabled.");
   }
 };
 
-struct second_factor_user {
+struct two_factor_user {
   user_id user;
   user_role role = user_role::member;
   bool is_enabled = false;
@@ -76,8 +76,8 @@ struct second_factor_user {
   }
 };
 
-struct second_factor_page {
-  std::vector<second_factor_user> users;
+struct two_factor_page {
+  std::vector<two_factor_user> users;
   std::string next;
 
   void describe(auto& d) const {
@@ -91,11 +91,11 @@ struct second_factor_page {
 
 // -- operations ---------------------------------------------------------------
 
-struct second_factor_info {
+struct two_factor_info {
   static constexpr declaration declared{"second_factor.info", access::user,
                                         effect::reads, rate_class::request,
                                         logged::no};
-  using response = second_factor_state;
+  using response = two_factor_state;
 
   void describe(auto& d) {
     d.about("Retrieves the caller's two-factor authentication (2FA) status.");
@@ -103,7 +103,7 @@ struct second_factor_info {
   }
 };
 
-struct second_factor_start {
+struct two_factor_start {
   user_id user;
 
   static constexpr declaration declared{"second_factor.start", access::visitor,
@@ -121,8 +121,8 @@ struct second_factor_start {
 };
 
 /// Every 2FA change requires the same credentials as a login.
-template <net::second_factor_change::kind Action>
-struct authenticated_change : net::second_factor_change {
+template <net::two_factor_change::kind Action>
+struct authenticated_change : net::two_factor_change {
   authenticated_change() { action = Action; }
 
   void describe(auto& d) {
@@ -133,8 +133,8 @@ struct authenticated_change : net::second_factor_change {
   }
 };
 
-struct second_factor_enable
-  : authenticated_change<net::second_factor_change::kind::enable> {
+struct two_factor_enable
+  : authenticated_change<net::two_factor_change::kind::enable> {
   static constexpr declaration declared{"second_factor.enable", access::visitor,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
@@ -155,8 +155,8 @@ struct second_factor_enable
   }
 };
 
-struct second_factor_disable
-  : authenticated_change<net::second_factor_change::kind::disable> {
+struct two_factor_disable
+  : authenticated_change<net::two_factor_change::kind::disable> {
   static constexpr declaration declared{"second_factor.disable",
                                         access::visitor, effect::takes_away,
                                         rate_class::login, logged::afterwards};
@@ -170,8 +170,8 @@ struct second_factor_disable
   }
 };
 
-struct second_factor_renew
-  : authenticated_change<net::second_factor_change::kind::renew> {
+struct two_factor_renew
+  : authenticated_change<net::two_factor_change::kind::renew> {
   static constexpr declaration declared{"second_factor.renew", access::visitor,
                                         effect::takes_away, rate_class::login,
                                         logged::afterwards};
@@ -184,13 +184,13 @@ struct second_factor_renew
   }
 };
 
-struct second_factor_list {
+struct two_factor_list {
   user_id after;
 
   static constexpr declaration declared{"second_factor.list",
                                         access::admin_keys, effect::reads,
                                         rate_class::request, logged::yes};
-  using response = second_factor_page;
+  using response = two_factor_page;
 
   void describe(auto& d) {
     d.about("Lists users with their two-factor authentication (2FA) status.");
@@ -199,13 +199,13 @@ struct second_factor_list {
   }
 };
 
-struct second_factor_remove {
+struct two_factor_remove {
   user_id user;
 
   static constexpr declaration declared{"second_factor.remove",
                                         access::operators, effect::takes_away,
                                         rate_class::request, logged::yes};
-  using response = removed_second_factor;
+  using response = removed_two_factor;
 
   void describe(auto& d) {
     d.about("Removes 2FA from a user's account and revokes the user's tokens.");

@@ -418,10 +418,10 @@ TEST_CASE_FIXTURE(
   "hello honours a setting that changes during token validation") {
   script.on_check
     = [this](const check_token& check) -> caf::result<frame::reply> {
-    if (check.second_factor == second_factor_rule::all)
+    if (check.two_factor == two_factor_rule::all)
       return caf::make_error(errc::bad_token);
     auto settings = services->settings.get();
-    settings.second_factor = second_factor_rule::all;
+    settings.two_factor = two_factor_rule::all;
     services->settings.set(settings);
     return frame::reply{frame::done{}};
   };

@@ -20,8 +20,8 @@ frame::conv_create of(conv_kind kind, const std::vector<std::string>& names) {
   return request;
 }
 
-struct with_people : fake_node {
-  with_people() {
+struct with_users : fake_node {
+  with_users() {
     for (const auto* name : {"ann", "bob", "cat"})
       disk->add_user(name);
   }
@@ -41,7 +41,7 @@ bool created(const caf::expected<frame::reply>& x) {
 } // namespace
 
 TEST_CASE_FIXTURE(
-  with_people,
+  with_users,
   "the caller becomes a member of a new group, and all members are notified") {
   CHECK(created(
     ask_conv("bob", group, of(conv_kind::group, {"cat", "ann", "cat"}))));
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(
   CHECK(told[0].users->size() == 3);
 }
 
-TEST_CASE_FIXTURE(with_people,
+TEST_CASE_FIXTURE(with_users,
                   "the group is in the caller's list before the answer") {
   created(direct("ann", "bob"));
   const auto memberships = disk->memberships(user_id{"ann"});
@@ -67,7 +67,7 @@ TEST_CASE_FIXTURE(with_people,
   CHECK(memberships.at(0).since_ms == start_ms);
 }
 
-TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
+TEST_CASE_FIXTURE(with_users, "both users share one direct conversation") {
   CHECK(created(direct("ann", "bob")));
   CHECK(!created(direct("ann", "bob")));
   auto told = events("conv.added");
@@ -91,13 +91,12 @@ TEST_CASE_FIXTURE(with_people, "both users share one direct conversation") {
   CHECK(memberships.at(0).since_ms == start_ms + 1000);
 }
 
-TEST_CASE_FIXTURE(with_people, "a user can have a conversation with itself") {
+TEST_CASE_FIXTURE(with_users, "a user can have a conversation with itself") {
   CHECK(created(direct("ann", "ann")));
   CHECK(disk->memberships(user_id{"ann"}).at(0).peer == user_id{"ann"});
 }
 
-TEST_CASE_FIXTURE(with_people,
-                  "a direct conversation has exactly two members") {
+TEST_CASE_FIXTURE(with_users, "a direct conversation has exactly two members") {
   const auto conv = direct_conv_id(user_id{"ann"}, user_id{"bob"});
   CHECK(error_of(ask_conv("ann", conv, of(conv_kind::direct, {"bob", "cat"})))
         == errc::bad_request);
@@ -107,7 +106,7 @@ TEST_CASE_FIXTURE(with_people,
 }
 
 TEST_CASE_FIXTURE(
-  with_people,
+  with_users,
   "an unknown member is named in the error, and no group is created") {
   const auto result
     = ask_conv("ann", group, of(conv_kind::group, {"bob", "nobody"}));
@@ -116,22 +115,22 @@ TEST_CASE_FIXTURE(
   CHECK(disk->count(storage::data_table::conversation) == 0);
 }
 
-TEST_CASE_FIXTURE(with_people, "the size of a group is limited") {
+TEST_CASE_FIXTURE(with_users, "the size of a group is limited") {
   std::vector<std::string> many;
-  for (std::size_t i = 0; i < limits::people_list_max; ++i)
+  for (std::size_t i = 0; i < limits::user_list_max; ++i)
     many.push_back("u" + std::to_string(i));
   CHECK(error_of(ask_conv("ann", group, of(conv_kind::group, many)))
         == errc::too_many_members);
 }
 
-TEST_CASE_FIXTURE(with_people, "a message is refused until the group exists") {
+TEST_CASE_FIXTURE(with_users, "a message is refused until the group exists") {
   CHECK(error_of(ask_conv("ann", group, message(group, "c1")))
         == errc::conv_not_found);
   created(ask_conv("ann", group, of(conv_kind::group, {"bob"})));
   CHECK(error_of(ask_conv("bob", group, message(group, "c1"))) == errc::none);
 }
 
-TEST_CASE_FIXTURE(with_people, "an unknown conversation uses no memory") {
+TEST_CASE_FIXTURE(with_users, "an unknown conversation uses no memory") {
   const auto before = system().registry().running();
   CHECK(error_of(ask_conv("ann", group, message(group, "c1")))
         == errc::conv_not_found);
@@ -141,7 +140,7 @@ TEST_CASE_FIXTURE(with_people, "an unknown conversation uses no memory") {
 TEST_CASE("two users who create the same conversation at once both get it") {
   for (unsigned seed = 1; seed <= 50; ++seed) {
     CAPTURE(seed);
-    with_people node;
+    with_users node;
     std::mt19937 rng{seed};
     const auto conv = direct_conv_id(user_id{"ann"}, user_id{"bob"});
     auto ann = node.new_client();

@@ -199,7 +199,7 @@ TEST_CASE_FIXTURE(in_a_club, "an event matches the stored entry") {
 TEST_CASE_FIXTURE(in_a_club, "unknown users cannot be added") {
   CHECK(error_of(ask_conv("ann", room, frame::conv_add{room, {user_id{"eve"}}}))
         == errc::user_not_found);
-  CHECK(disk->logged<add_people>().empty());
+  CHECK(disk->logged<add_group_members>().empty());
 }
 
 TEST_CASE_FIXTURE(in_a_club,
@@ -223,7 +223,7 @@ TEST_CASE_FIXTURE(
   CHECK(error_of(ask_conv("cat", room, frame::conv_leave{room}))
         == errc::conv_not_found);
   CHECK(made("cat", frame::conv_join{room}).seq == message_seq{3});
-  const auto asked = disk->logged<add_people>();
+  const auto asked = disk->logged<add_group_members>();
   REQUIRE(asked.size() == 1);
   CHECK(asked[0].users == std::vector{user_id{"cat"}});
   // The group is in Cat's conversation list before she gets the response.

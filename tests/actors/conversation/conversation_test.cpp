@@ -255,11 +255,11 @@ TEST_CASE("messages stay in order under every schedule") {
     std::vector<caf::actor> clients;
     for (int i = 0; i < 3; ++i)
       clients.push_back(node.new_client());
-    const char* people[] = {"ann", "bob", "cat"};
+    const char* users[] = {"ann", "bob", "cat"};
     for (int i = 0; i < 20; ++i)
       for (int who = 0; who < 3; ++who)
-        node.tell(clients[who], people[who] + std::to_string(i),
-                  node.post_of(people[who], "c" + std::to_string(i)));
+        node.tell(clients[who], users[who] + std::to_string(i),
+                  node.post_of(users[who], "c" + std::to_string(i)));
     node.run_shuffled(rng);
 
     REQUIRE(node.responses->size() == 60);

@@ -16,11 +16,11 @@ struct with_readers : fake_node {
 
   /// Creates a group of `size` users, in which "u0" sends the first message.
   void make_room(std::size_t size) {
-    name_list people;
+    name_list users;
     for (std::size_t i = 0; i < size; ++i)
-      disk->add_user(people.emplace_back(name_of(i)));
-    std::ranges::sort(people);
-    disk->add_group(room.value(), people);
+      disk->add_user(users.emplace_back(name_of(i)));
+    std::ranges::sort(users);
+    disk->add_group(room.value(), users);
     post("u0");
   }
 

@@ -119,13 +119,14 @@ TEST_CASE_FIXTURE(fixture,
     {"", 20}, {"a", 20}, {"smi", 20}, {"u", 20}, {"zoe", 1}, {"ann x", 0}};
   for (const auto& [text, count] : matches) {
     auto before = rows_read();
-    CHECK(read(people_query{text}, 20).profiles.size() == count);
+    CHECK(read(user_search_query{text}, 20).profiles.size() == count);
     CHECK(rows_read() - before >= limits::shard_count);
     CHECK(rows_read() - before <= 150);
     CHECK(units <= 20);
     before = rows_read();
-    CHECK(read(people_query{text, sorted_unique(group)}, 20).profiles.size()
-          == count);
+    CHECK(
+      read(user_search_query{text, sorted_unique(group)}, 20).profiles.size()
+      == count);
     CHECK(rows_read() - before <= 6 * group.size());
   }
 }

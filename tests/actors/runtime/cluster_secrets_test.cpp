@@ -105,9 +105,9 @@ TEST_CASE("only a node with a CA accepts a certificate instead of the secret") {
   }
   CHECK(handshake(before, after).finished_ends == 0);
   CHECK(handshake(after, before).finished_ends == 0);
-  const side stranger{old_secret};
-  SSL_CTX_set_verify(stranger.context.get(), SSL_VERIFY_NONE, nullptr);
-  CHECK_FALSE(handshake(stranger, between).is_open());
+  const side outsider{old_secret};
+  SSL_CTX_set_verify(outsider.context.get(), SSL_VERIFY_NONE, nullptr);
+  CHECK_FALSE(handshake(outsider, between).is_open());
 }
 
 TEST_CASE("a removed secret ends its connections, and opens no new one") {

@@ -11,8 +11,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
-struct with_people : fake_node {
-  with_people() {
+struct with_users : fake_node {
+  with_users() {
     for (const auto* name : {"ann", "bob", "cat", "dan"})
       disk->add_user(name, 42);
   }
@@ -42,7 +42,7 @@ using list = std::vector<std::string>;
 
 } // namespace
 
-TEST_CASE_FIXTURE(with_people,
+TEST_CASE_FIXTURE(with_users,
                   "a new contact is returned with its current status") {
   up("bob", 1);
   auto row = add("bob");
@@ -55,14 +55,14 @@ TEST_CASE_FIXTURE(with_people,
   CHECK(add("cat").user == user_id{"cat"}); // the same contact again
 }
 
-TEST_CASE_FIXTURE(with_people, "an invisible contact looks offline") {
+TEST_CASE_FIXTURE(with_users, "an invisible contact looks offline") {
   up("bob", 1);
   ask_user("bob", frame::presence_set{presence_status::invisible});
   CHECK(add("bob").status == presence_status::offline);
   CHECK(page("", 0).contacts.at(0).status == presence_status::offline);
 }
 
-TEST_CASE_FIXTURE(with_people,
+TEST_CASE_FIXTURE(with_users,
                   "unknown users and the user itself cannot be contacts") {
   for (const bool adds : {true, false}) {
     const auto change = [adds](const char* name) {
@@ -75,7 +75,7 @@ TEST_CASE_FIXTURE(with_people,
   CHECK(disk->logged<add_contact>().empty());
 }
 
-TEST_CASE_FIXTURE(with_people, "contacts are listed in pages by name") {
+TEST_CASE_FIXTURE(with_users, "contacts are listed in pages by name") {
   CHECK(page("", 0).contacts.empty());
   up("cat", 1);
   for (const auto* name : {"dan", "bob", "cat"})
@@ -94,7 +94,7 @@ TEST_CASE_FIXTURE(with_people, "contacts are listed in pages by name") {
 }
 
 TEST_CASE_FIXTURE(
-  with_people, "watched users are returned with their status if they exist") {
+  with_users, "watched users are returned with their status if they exist") {
   up("bob", 1);
   const auto reply = ask_user(
     "ann",
@@ -106,7 +106,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(
-  with_people,
+  with_users,
   "a commit that takes too long or whose leader is replaced is a timeout") {
   auto ann = new_client();
   const auto add_late = [&](const char* label) {
@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(
   CHECK(responses->back().error == errc::timeout);
 }
 
-TEST_CASE_FIXTURE(with_people,
+TEST_CASE_FIXTURE(with_users,
                   "a shard that is led elsewhere refuses commands") {
   lead(false);
   CHECK(error_of(ask_user("ann", frame::contact_list{})) == errc::unavailable);
@@ -138,7 +138,7 @@ TEST_CASE_FIXTURE(with_people,
         == errc::unavailable);
 }
 
-TEST_CASE_FIXTURE(with_people, "a device that cannot be reached is refused") {
+TEST_CASE_FIXTURE(with_users, "a device that cannot be reached is refused") {
   const auto add = [this](push_kind kind, std::string url = "https://a.b") {
     const push_device phone{
       .device = "phone", .kind = kind, .target = std::move(url)};

@@ -263,7 +263,7 @@ TEST_CASE("every kind of entry at the end of the log names its conversation") {
     append_message{.conv = in("said"), .from = ann, .id = id},
     edit_message{.conv = in("edited"), .from = ann, .id = id},
     react_message{.conv = in("liked"), .from = ann, .id = id},
-    add_people{.conv = in("joined"), .from = ann, .id = id},
+    add_group_members{.conv = in("joined"), .from = ann, .id = id},
     set_roles{.conv = in("ruled"), .from = ann, .id = id},
     update_conversation{.conv = in("named"), .from = ann, .id = id},
     append_message{.conv = in("said"), .from = ann, .id = id},

@@ -13,16 +13,17 @@ namespace {
 struct fixture {
   hub here{{}};
   test::fake_sink ann, bob, eve;
-  person& ann_here = enter("ann", ann, "1");
-  person& bob_here = enter("bob", bob, "1");
-  person& eve_here = enter("eve", eve, "2");
+  online_user& ann_here = enter("ann", ann, "1");
+  online_user& bob_here = enter("bob", bob, "1");
+  online_user& eve_here = enter("eve", eve, "2");
 
-  person& enter(const char* name, test::fake_sink& client, const char* room) {
-    auto& person = here.enter(user_id{name});
-    here.add_room(person, room);
-    person.sockets.push_back(&client);
-    person.status = presence_status::online;
-    return person;
+  online_user& enter(const char* name, test::fake_sink& client,
+                     const char* room) {
+    auto& online = here.enter(user_id{name});
+    here.add_room(online, room);
+    online.sockets.push_back(&client);
+    online.status = presence_status::online;
+    return online;
   }
 };
 

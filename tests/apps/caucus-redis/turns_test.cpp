@@ -95,8 +95,8 @@ TEST_CASE("password checks are round-robin by IP address, and abandoned ones "
   });
   started.wait();
   const auto push
-    = [&](net::address_key site, char name, cancel_token client = {}) {
-        workers.push({site << 16, client}, [&, name](bool has_turn) {
+    = [&](net::address_key prefix, char name, cancel_token client = {}) {
+        workers.push({prefix << 16, client}, [&, name](bool has_turn) {
           hashed += has_turn ? name : '-';
           ended.count_down();
         });

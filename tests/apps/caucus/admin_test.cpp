@@ -113,10 +113,10 @@ TEST_CASE_FIXTURE(port,
                   "a token is created from the secret in a data directory") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
-  const auto folder = dir.path().string();
+  const auto directory = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
   admin.tokens.emplace(*secret);
-  CHECK(run({"status", "--data", folder}) == 0);
+  CHECK(run({"status", "--data", directory}) == 0);
   CHECK(run({"status", "--token", "wrong"}) == 3);
   CHECK(said("it belongs to another cluster"));
   const auto user
@@ -129,14 +129,14 @@ TEST_CASE_FIXTURE(port,
                   "the data directory of a running node has its address") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
-  const auto folder = dir.path().string();
+  const auto directory = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
   admin.tokens.emplace(*secret);
   REQUIRE(node::leave_address(dir.path(), url).error_or("") == "");
-  CHECK(program.run({"admin", "status", "--data", folder}) == 0);
-  CHECK(program.run({"admin", "undrain", "2", "--data", folder}) == 0);
-  CHECK(program.run(
-          {"admin", "status", "--data", folder, "--url", "http://127.0.0.1:1"})
+  CHECK(program.run({"admin", "status", "--data", directory}) == 0);
+  CHECK(program.run({"admin", "undrain", "2", "--data", directory}) == 0);
+  CHECK(program.run({"admin", "status", "--data", directory, "--url",
+                     "http://127.0.0.1:1"})
         == 2);
   CHECK(said("cannot connect to 127.0.0.1:1"));
 }
@@ -154,10 +154,10 @@ TEST_CASE_FIXTURE(port, "CAUCUS_DATA counts only without --data and --token") {
 TEST_CASE("the validity of a printed token can be chosen") {
   REQUIRE(auth::initialise());
   test::temp_dir dir;
-  const auto folder = dir.path().string();
+  const auto directory = dir.path().string();
   const auto secret = auth::load_or_create_secret(dir.path() / "token.key");
   caught program;
-  REQUIRE(program.run({"admin", "token", "--data", folder, "--minutes", "5"})
+  REQUIRE(program.run({"admin", "token", "--data", directory, "--minutes", "5"})
           == 0);
   auto token = program.text();
   REQUIRE(token.ends_with('\n'));

@@ -100,8 +100,8 @@ TEST_CASE(
   CHECK(companies[1].size == 1);
   std::vector<double> shares(habits::company_size);
   for (const auto& room : companies[0].rooms)
-    for (const auto person : room.members)
-      shares[person] += room.share;
+    for (const auto user : room.members)
+      shares[user] += room.share;
   for (const auto share : shares)
     CHECK(share == doctest::Approx(100));
 }

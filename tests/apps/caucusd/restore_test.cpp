@@ -48,7 +48,7 @@ struct backups {
   /// messages.
   std::filesystem::path make(std::uint16_t number,
                              const std::vector<std::uint16_t>& groups, int said,
-                             const std::string& horizon,
+                             const std::string& high_water_mark,
                              std::uint64_t cluster = 77) {
     const auto name = "node-" + std::to_string(number);
     const auto copy = root.path() / "backup" / name;
@@ -57,7 +57,7 @@ struct backups {
     self.map.version = 1;
     self.map.nodes = {{node_id{1}}, {node_id{2}}, {node_id{3}}};
     REQUIRE(save_identity(db->node(), self));
-    REQUIRE(db->node().put(fact_sequencer_high_water_mark, horizon));
+    REQUIRE(db->node().put(fact_sequencer_high_water_mark, high_water_mark));
     for (const auto i : groups)
       begin(*db, number, shard_id{i});
     if (std::count(groups.begin(), groups.end(), home_shard.value()) > 0)
@@ -381,7 +381,7 @@ TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
   const auto backup = make(2, {home_shard.value()}, 2, "1");
   const auto add_object = [](const std::filesystem::path& dir, char fill) {
     const auto id = make_file_id(home_shard, node_id{1}, std::string(13, fill));
-    const auto store = files::open_folder(dir / "files");
+    const auto store = files::open_directory(dir / "files");
     REQUIRE(files::write_marker(*store, {"store", "77"}).ok());
     REQUIRE(store->write(object_name(id, std::string(64, 'a')), "bytes").ok());
     return id;

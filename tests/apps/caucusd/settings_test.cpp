@@ -38,11 +38,11 @@ node_settings start(given_settings given, cluster_map map, char key = 'k') {
 
 /// Returns the settings that a node with these options stores when it
 /// bootstraps a cluster.
-std::string founded_with(given_settings given) {
+std::string bootstrapped_with(given_settings given) {
   return start(std::move(given), {}).find_update({});
 }
 
-struct key_folder {
+struct key_directory {
   given_settings issuer_in(const char* name, mode_t mode = 0600) const {
     const auto path = (dir.path() / name).string();
     std::ofstream{path} << secret;
@@ -155,17 +155,18 @@ TEST_CASE("an issuer with a JWKS URL needs no file") {
 }
 
 TEST_CASE("a single node obeys its options, and keeps the other values") {
-  const auto stored = founded_with({{"max-file", "1K"}, {"file-quota", "2K"}});
+  const auto stored
+    = bootstrapped_with({{"max-file", "1K"}, {"file-quota", "2K"}});
   const auto here = start({{"max-file", "3K"}}, map_of(1, stored));
   CHECK(here.get().values.max_file == 3072);
   CHECK(here.get().values.file_quota == 2048);
   CHECK(here.find_update({})
-        == founded_with({{"max-file", "3K"}, {"file-quota", "2K"}}));
+        == bootstrapped_with({{"max-file", "3K"}, {"file-quota", "2K"}}));
   CHECK(start({}, map_of(1, stored)).find_update({}).empty());
 }
 
 TEST_CASE("a member ignores its option, also alone or after a restore") {
-  auto map = map_of(2, founded_with({}));
+  auto map = map_of(2, bootstrapped_with({}));
   for (const auto state : {node_state::active, node_state::removed}) {
     map.nodes.back().state = state;
     const auto here = start({{"keep-messages", "10s"}, {"search", "on"}}, map);
@@ -195,7 +196,7 @@ TEST_CASE("an rc.1 cluster deletes only data that the options of all nodes "
 }
 
 TEST_CASE_FIXTURE(
-  key_folder,
+  key_directory,
   "an SSO provider closes registration, unless it was set explicitly") {
   const auto mode = [](given_settings given, std::string stored) {
     return start(given, map_of(1, stored)).get().values.invites.mode;
@@ -203,9 +204,9 @@ TEST_CASE_FIXTURE(
   const auto issuer = issuer_in("a");
   CHECK(mode({}, {}) == registration::open);
   CHECK(mode(issuer, {}) == registration::closed);
-  CHECK(mode(issuer, founded_with({{"registration", "open"}}))
+  CHECK(mode(issuer, bootstrapped_with({{"registration", "open"}}))
         == registration::open);
-  CHECK(mode({{"jwt-issuer", "none"}}, founded_with(issuer))
+  CHECK(mode({{"jwt-issuer", "none"}}, bootstrapped_with(issuer))
         == registration::closed);
 }
 
@@ -223,17 +224,17 @@ TEST_CASE("an undecided setting about members has its strictest value") {
 TEST_CASE("a package's registration mode is only the initial value") {
   const node_settings::machine packaged{.initial_registration = "invite"};
   CHECK(node_settings{packaged, {}, {}}.find_update({})
-        == founded_with({{"registration", "invite"}}));
+        == bootstrapped_with({{"registration", "invite"}}));
   const node_settings later{
-    packaged, {}, map_of(1, founded_with({{"registration", "closed"}}))};
+    packaged, {}, map_of(1, bootstrapped_with({{"registration", "closed"}}))};
   CHECK(later.get().values.invites.mode == registration::closed);
   CHECK(later.get().options.empty());
 }
 
-TEST_CASE_FIXTURE(key_folder, "only nodes with token.key can read a key") {
-  const auto stored = founded_with(issuer_in("a"));
+TEST_CASE_FIXTURE(key_directory, "only nodes with token.key can read a key") {
+  const auto stored = bootstrapped_with(issuer_in("a"));
   CHECK(stored.find(secret) == std::string::npos);
-  CHECK(stored == founded_with(issuer_in("other path")));
+  CHECK(stored == bootstrapped_with(issuer_in("other path")));
   CHECK(start({}, map_of(2, stored)).get().values.issuers.size() == 1);
   const auto restored = start({}, map_of(1, stored), 'x');
   CHECK(restored.get().values.issuers.empty());
@@ -243,18 +244,18 @@ TEST_CASE_FIXTURE(key_folder, "only nodes with token.key can read a key") {
   CHECK(restored.find_update({}).empty());
 }
 
-TEST_CASE_FIXTURE(key_folder, "an overridden option needs no key file") {
+TEST_CASE_FIXTURE(key_directory, "an overridden option needs no key file") {
   const auto given = issuer_in("a");
-  const auto stored = founded_with(given);
+  const auto stored = bootstrapped_with(given);
   std::filesystem::remove(dir.path() / "a");
   CHECK(start(given, map_of(3, stored)).get().values.issuers.size() == 1);
   CHECK_THROWS_AS(start(given, map_of(1, stored)), bad_setting);
   CHECK_THROWS_AS(start(given, map_of(3)), bad_setting);
 }
 
-TEST_CASE_FIXTURE(key_folder, "a secret must be in a private file") {
-  CHECK_THROWS_AS(founded_with(issuer_in("a", 0644)), bad_setting);
-  CHECK_THROWS_WITH(founded_with({{"oidc", "secret=hunter2"}}),
+TEST_CASE_FIXTURE(key_directory, "a secret must be in a private file") {
+  CHECK_THROWS_AS(bootstrapped_with(issuer_in("a", 0644)), bad_setting);
+  CHECK_THROWS_WITH(bootstrapped_with({{"oidc", "secret=hunter2"}}),
                     "--oidc: secret= must name a file");
 }
 

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace unused_folder_test {
+namespace unused_directory_test {
 
 using namespace caucus;
 
@@ -48,4 +48,4 @@ TEST_CASE(
   CHECK(is_payload_used("unreadable"));
 }
 
-} // namespace unused_folder_test
+} // namespace unused_directory_test

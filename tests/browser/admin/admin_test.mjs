@@ -6,7 +6,7 @@ import { it } from "node:test";
 
 import { login, register, resetPassword } from "../../../clients/javascript/caucus.js";
 import { command } from "../support/over_http.mjs";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -53,7 +53,7 @@ withNode("the admin console", scene => {
       ["mia", "Mia Chen"],
     ])
       await register(base, { user, name, password: PASSWORD });
-    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
+    olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
     ({ page } = olga);
     await olga.createAccount("Olga Berg");
     await page.locator("button.me").click();
@@ -67,7 +67,7 @@ withNode("the admin console", scene => {
   });
 
   it("shows nothing to a member, and no operator features to an admin", limit, async () => {
-    zoe = await Person.arrive(scene.browser, `${base}/admin#keys`, "zoe");
+    zoe = await User.arrive(scene.browser, `${base}/admin#keys`, "zoe");
     await zoe.knock(PASSWORD);
     await zoe.page.getByText("This page is for the admins").waitFor();
     await choose("zoe", "Admin");

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { Person } from "../support/person.mjs";
+import { User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -26,7 +26,7 @@ withNode(
     }
 
     it("changes a setting, unless a command-line option overrides it", limit, async () => {
-      const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
+      const olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga.berg");
       ({ page } = olga);
       await olga.createAccount("Olga Berg");
       await page.goto(`${scene.node.url}admin#settings`);

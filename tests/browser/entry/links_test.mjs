@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { inviteInfo, login, resetPassword } from "../../../clients/javascript/caucus.js";
 import { until } from "../../process/lib/wait.mjs";
 import { command } from "../support/over_http.mjs";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -32,7 +32,7 @@ withNode("setup, invite and reset links", scene => {
   it("the setup link creates an operator, once", limit, async () => {
     base = scene.node.url.slice(0, -1);
     const link = await scene.node.setupLink();
-    olga = await Person.arrive(scene.browser, base, "olga.berg");
+    olga = await User.arrive(scene.browser, base, "olga.berg");
     await olga.page.getByText("Open the setup link").waitFor();
     await olga.page.goto(link);
     await olga.page.getByRole("heading", { name: "Set up your server" }).waitFor();
@@ -43,7 +43,7 @@ withNode("setup, invite and reset links", scene => {
     expiring = await ask("invite.create", { expires_s: 1 });
     const row = await ask("user.info", { user: olga.name });
     assert.deepEqual([row.name, row.operator], ["Olga Berg", true]);
-    zoe = await Person.arrive(scene.browser, link, "zoe");
+    zoe = await User.arrive(scene.browser, link, "zoe");
     await zoe.page.getByText("This server is already set up").waitFor();
     await press(zoe, "Continue");
     await zoe.page.getByText("Forgot your password?").click();
@@ -52,7 +52,7 @@ withNode("setup, invite and reset links", scene => {
   });
 
   it("a user can log in with the display name from which the username was suggested", limit, async () => {
-    const phone = await Person.arrive(scene.browser, base, "Olga Berg");
+    const phone = await User.arrive(scene.browser, base, "Olga Berg");
     await phone.logIn();
     await phone.page.locator(".me-name", { hasText: "Olga Berg" }).waitFor();
     await phone.leave();
@@ -84,17 +84,17 @@ withNode("setup, invite and reset links", scene => {
   });
 
   it("the first view of a link takes five requests, logged in or not", limit, async () => {
-    const guest = await Person.arrive(scene.browser, "about:blank", "guest");
+    const guest = await User.arrive(scene.browser, "about:blank", "guest");
     const links = {
       "Join Darts": `#i=${(await inviteTo("Darts")).code}`,
       "Choose a new password": `#reset=${(await ask("user.reset", { user: "zoe" })).code}`,
     };
-    for (const person of [guest, zoe])
+    for (const user of [guest, zoe])
       for (const [heading, hash] of Object.entries(links)) {
-        await person.page.goto("about:blank");
+        await user.page.goto("about:blank");
         const urls = [];
-        person.page.on("request", request => urls.push(request.url()));
-        await open(person, hash, heading);
+        user.page.on("request", request => urls.push(request.url()));
+        await open(user, hash, heading);
         assert.ok(urls.length <= 5, urls.join("\n"));
       }
     await guest.leave();
@@ -117,7 +117,7 @@ withNode("setup, invite and reset links", scene => {
   it("a reset link works once, and all devices show who created it", limit, async () => {
     const hash = `#reset=${(await ask("user.reset", { user: "zoe" })).code}`;
     await open(olga, hash, "This link is for zoe");
-    const phone = await Person.arrive(scene.browser, `${base}/${hash}`, "zoe");
+    const phone = await User.arrive(scene.browser, `${base}/${hash}`, "zoe");
     await phone.page.getByLabel("New password").fill("another horse 7");
     await checkScreen(phone.page, "reset");
     await press(phone, "Save and log in");

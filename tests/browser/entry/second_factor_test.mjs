@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { login } from "../../../clients/javascript/caucus.js";
 import { codeOf, wrongCodeOf } from "../../process/lib/authenticator.mjs";
 import { backEnd } from "../../process/lib/back_end.mjs";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -16,27 +16,27 @@ const limit = { timeout: LIMIT_MS };
 withNode("two-factor authentication", scene => {
   let base, olga, zoe, operate;
   const dialogOf = ({ page }) => page.getByRole("dialog");
-  const press = (person, name) => dialogOf(person).getByRole("button", { name, exact: true }).click();
+  const press = (user, name) => dialogOf(user).getByRole("button", { name, exact: true }).click();
 
-  async function enter(person, label, text) {
-    await dialogOf(person).getByLabel(label).fill(text);
-    await person.page.keyboard.press("Enter");
+  async function enter(user, label, text) {
+    await dialogOf(user).getByLabel(label).fill(text);
+    await user.page.keyboard.press("Enter");
   }
 
-  async function scan(person) {
-    await dialogOf(person).locator(".qr-code path").waitFor();
-    person.secret = (await dialogOf(person).locator("code").textContent()).replaceAll(" ", "");
+  async function scan(user) {
+    await dialogOf(user).locator(".qr-code path").waitFor();
+    user.secret = (await dialogOf(user).locator("code").textContent()).replaceAll(" ", "");
   }
 
-  async function saveCodes(person) {
-    person.codes = (await dialogOf(person).locator("pre").textContent()).split("\n");
-    assert.equal(person.codes.length, 10);
-    await press(person, "I have saved them");
+  async function saveCodes(user) {
+    user.codes = (await dialogOf(user).locator("pre").textContent()).split("\n");
+    assert.equal(user.codes.length, 10);
+    await press(user, "I have saved them");
   }
 
   it("is turned on in the settings, and this page stays logged in", limit, async () => {
     base = scene.node.url.slice(0, -1);
-    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga");
     await olga.createAccount("Olga");
     await olga.chooseSetting("Two-factor authentication");
     await scan(olga);
@@ -66,7 +66,7 @@ withNode("two-factor authentication", scene => {
 
   it("is set up after a registration where it is required", limit, async () => {
     await operate("PUT", "admin/settings/second-factor", { value: "all" });
-    zoe = await Person.arrive(scene.browser, base, "zoe");
+    zoe = await User.arrive(scene.browser, base, "zoe");
     await zoe.page.getByRole("tab", { name: "Register" }).click();
     await zoe.knock(PASSWORD);
     await scan(zoe);

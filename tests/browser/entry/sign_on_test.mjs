@@ -14,7 +14,7 @@ import { makeCertificate } from "../../process/lib/tls.mjs";
 import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { command } from "../support/over_http.mjs";
-import { launchBrowser, PASSWORD, Person } from "../support/person.mjs";
+import { launchBrowser, PASSWORD, User } from "../support/person.mjs";
 import { Provider } from "../support/provider.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { checkScreen } from "../support/screens.mjs";
@@ -24,7 +24,7 @@ const SECRET = "a secret: with+odd&characters%";
 
 describe("single sign-on", { timeout: LIMIT_MS }, () => {
   const cluster = new Cluster();
-  const folder = tempDir();
+  const directory = tempDir();
   let invitingPort, provider, proxy, browser, first, second, operator;
 
   async function setUp(node) {
@@ -38,8 +38,8 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   const start = node => startSignOn(node.http, { redirect_uri: proxy.url }, fetch);
 
   /** Starts the SSO flow on the node `from` and completes it on the node `to`. */
-  async function signOn(sub, claims, [from, to] = [first, second]) {
-    provider.people.set(sub, claims);
+  async function logInWithSso(sub, claims, [from, to] = [first, second]) {
+    provider.users.set(sub, claims);
     const { url, attempt } = await start(from);
     return finishSignOn(to.http, { attempt, url: await provider.confirm(url, sub) }, fetch);
   }
@@ -47,7 +47,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   /** Opens the web client with requests intercepted, because the provider's pages would load a font
    * from the internet. */
   const arrive = (address, base = proxy.url) =>
-    Person.arrive(browser, base + address, "visitor", {
+    User.arrive(browser, base + address, "visitor", {
       serviceWorkers: "allow",
       before: page => page.route(/googleapis/, route => route.abort()),
     });
@@ -55,7 +55,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
 
   before(async () => {
     provider = await Provider.reserve();
-    const secret = join(folder, "secret");
+    const secret = join(directory, "secret");
     writeFileSync(secret, `${SECRET}\n`, { mode: 0o600 });
     const args = ["--oidc", `issuer=${provider.issuer},client_id=chat,secret=${secret},label=Example,admin=staff`];
     first = await cluster.launch({ begins: true, args });
@@ -71,7 +71,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await proxy?.stop();
     provider.stop();
     await cluster.remove();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it("says that the provider is down, and works once it is up", async () => {
@@ -85,7 +85,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       { client_id: "chat", client_secret: SECRET, redirect_uris },
       { client_id: "public", token_endpoint_auth_method: "none", redirect_uris },
     ]);
-    provider.people.set("1", { preferred_username: "Ann@example.org", name: "Ann Lée" });
+    provider.users.set("1", { preferred_username: "Ann@example.org", name: "Ann Lée" });
     await button(ann.page).click();
     await provider.confirmIn(ann.page, "1");
     await ann.connected();
@@ -115,7 +115,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   });
 
   it("re-authenticates an admin at the provider, and a logout ends both sessions", async () => {
-    provider.people.set("ada", { preferred_username: "ada", groups: ["staff"] });
+    provider.users.set("ada", { preferred_username: "ada", groups: ["staff"] });
     const ada = await arrive("");
     await button(ada.page).click();
     await provider.confirmIn(ada.page, "ada");
@@ -142,7 +142,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   });
 
   it("keeps an account tied to the same identity when the claims change", async () => {
-    const idOf = async (sub, name) => (await signOn(sub, { preferred_username: name })).user;
+    const idOf = async (sub, name) => (await logInWithSso(sub, { preferred_username: name })).user;
     await ask("user.put", { user: "imported" });
     assert.deepEqual(
       [await idOf("1", "olga"), await idOf("3", "ann"), await idOf("4", "olga")],
@@ -156,13 +156,13 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
       [["x", "staff"], "admin"],
       [undefined, "member"],
     ]) {
-      const { user } = await signOn("3", { groups });
+      const { user } = await logInWithSso("3", { groups });
       const row = await ask("user.info", { user });
       assert.deepEqual([row.role, row.operator], [role, undefined]);
       await until("the audit line", () => second.said.includes(`role=oidc op=user.put user=ann2 new_role=${role}`));
     }
     await ask("user.put", { user: "ann2", disabled: true });
-    await assert.rejects(signOn("3", {}), /disabled/);
+    await assert.rejects(logInWithSso("3", {}), /disabled/);
     for (const line of [
       /op=oidc.finish user=ann2 .*address=127\S+ outcome=ok/,
       /op=oidc.finish address=127\S+ outcome=forbidden/,
@@ -184,7 +184,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   it("follows a rotation of the keys, with one fetch for many logins", async () => {
     assert.equal(provider.keyFetches, 2, "one for each node");
     provider.rotateKey();
-    const sessions = await Promise.all([1, 2, 3].map(() => signOn("6", { name: "Cleo" })));
+    const sessions = await Promise.all([1, 2, 3].map(() => logInWithSso("6", { name: "Cleo" })));
     assert.deepEqual(
       sessions.map(({ user }) => user),
       ["cleo", "cleo", "cleo"],
@@ -193,8 +193,8 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
   });
 
   it("trusts a private CA only if SSL_CERT_FILE names it", async t => {
-    makeCertificate(folder, "id");
-    const [cert, key] = ["id.pem", "id.key"].map(name => readFileSync(join(folder, name)));
+    makeCertificate(directory, "id");
+    const [cert, key] = ["id.pem", "id.key"].map(name => readFileSync(join(directory, name)));
     const secure = await Provider.reserve({ cert, key });
     await secure.start([]);
     t.after(() => secure.stop());
@@ -203,7 +203,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await assert.rejects(start(node), { code: "unavailable" });
     await until("the reason", () => /oidc_unavailable.*certificate/.test(node.said));
     await node.kill();
-    node.wrap = ["env", `SSL_CERT_FILE=${join(folder, "ca.pem")}`];
+    node.wrap = ["env", `SSL_CERT_FILE=${join(directory, "ca.pem")}`];
     await node.up();
     assert.equal(new URL((await start(node)).url).origin, secure.issuer);
   });
@@ -212,7 +212,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     const node = await Node.start({ args: ["--oidc", `issuer=${provider.issuer},client_id=public,trust_user=true`] });
     t.after(() => node.remove());
     await command(node.http, await setUp(node), "user.put", { user: "Dan" });
-    const enter = (sub, name) => signOn(sub, { preferred_username: name }, [node, node]);
+    const enter = (sub, name) => logInWithSso(sub, { preferred_username: name }, [node, node]);
     assert.equal((await enter("7", "Dan")).user, "Dan");
     for (const name of ["Dan", "olga"]) await assert.rejects(enter("8", name), /uses a different login method/);
   });

@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { Node } from "../../process/lib/node.mjs";
-import { DESK, launchBrowser, Person, PHONE } from "../support/person.mjs";
+import { DESK, launchBrowser, User, PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
@@ -43,13 +43,13 @@ it("ten users get from the setup link to a reply", { timeout: LIMIT_MS }, async 
   const browser = await launchBrowser();
   t.after(() => browser.close());
 
-  const anna = await Person.arrive(browser, await node.setupLink(), "Anna Berg");
+  const anna = await User.arrive(browser, await node.setupLink(), "Anna Berg");
   await anna.createAccount(anna.name);
   const link = await foundGroup(anna, "Chess club");
 
   const guests = [];
   for (const [index, name] of GUESTS.entries()) {
-    const guest = await Person.arrive(browser, link, name, { viewport: index % 3 ? PHONE : DESK });
+    const guest = await User.arrive(browser, link, name, { viewport: index % 3 ? PHONE : DESK });
     await guest.page.getByText("Anna Berg (anna.berg) invites you").waitFor();
     await guest.createAccount(name);
     await guest.page.locator(".chat-title", { hasText: "Chess club" }).waitFor();
@@ -61,13 +61,13 @@ it("ten users get from the setup link to a reply", { timeout: LIMIT_MS }, async 
   await anna.write(QUESTION);
   await ben.act(QUESTION, "Reply");
   await ben.write(RESPONSE);
-  for (const person of [anna, ...others]) {
-    const reply = person.message(RESPONSE);
+  for (const user of [anna, ...others]) {
+    const reply = user.message(RESPONSE);
     await reply.getByText(ben.name, { exact: true }).waitFor();
     assert.ok((await reply.locator(".quote").textContent()).includes(QUESTION));
   }
   await anna.page.getByRole("button", { name: "1 reply" }).click();
   await anna.page.getByRole("region", { name: "Thread" }).getByText(RESPONSE).waitFor();
   await checkScreen(anna.page, "ten_people");
-  await Promise.all([anna, ...guests].map(person => person.leave()));
+  await Promise.all([anna, ...guests].map(user => user.leave()));
 });

@@ -11,19 +11,19 @@ import { fileURLToPath } from "node:url";
 
 import { binary, freePort } from "../../process/lib/node.mjs";
 import { LOADED } from "../support/files.mjs";
-import { launchBrowser, Person } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 const HOME = fileURLToPath(new URL("../../../examples/marketplace/", import.meta.url));
 
 const chatOf = ({ page }) => page.frameLocator("iframe");
-const open = (person, name) => chatOf(person).getByRole("link", { name }).click();
-const sees = (person, hasText) => chatOf(person).locator(".message", { hasText }).waitFor();
+const open = (user, name) => chatOf(user).getByRole("link", { name }).click();
+const sees = (user, hasText) => chatOf(user).locator(".message", { hasText }).waitFor();
 
-async function write(person, text) {
-  await chatOf(person).locator("#composer").fill(text);
-  await chatOf(person).locator("#composer").press("Enter");
+async function write(user, text) {
+  await chatOf(user).locator("#composer").fill(text);
+  await chatOf(user).locator("#composer").press("Enter");
 }
 
 /** Runs in the browser. Returns a PNG in base64. */
@@ -51,7 +51,7 @@ describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
     for await (const line of createInterface(shop.stdout)) if ((url = /marketplace is at (\S+)/.exec(line)?.[1])) break;
     assert.ok(url, "start.sh has failed");
     browser = await launchBrowser();
-    [ann, sam] = await Promise.all(["ann", "sam"].map(user => Person.arrive(browser, url, user)));
+    [ann, sam] = await Promise.all(["ann", "sam"].map(user => User.arrive(browser, url, user)));
     await sam.page.getByRole("button", { name: "Sam" }).click();
   });
   after(async () => {
@@ -87,7 +87,7 @@ describe("examples/marketplace", { timeout: LIMIT_MS }, () => {
 
   it("removes an address, and says why it rejects a message", async () => {
     await write(ann, "Write to ann@example.org");
-    for (const person of [ann, sam]) await sees(person, "Write to [address removed]");
+    for (const user of [ann, sam]) await sees(user, "Write to [address removed]");
     await write(ann, "What is your IBAN?");
     await sees(ann, "Please pay through the marketplace.");
     await checkScreen(ann.page, "marketplace");

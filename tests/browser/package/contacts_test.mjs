@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusStore } from "../../../clients/javascript/store.js";
-import { People } from "../../../web/state/people.js";
+import { Users } from "../../../web/state/people.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
@@ -112,7 +112,7 @@ describe("the subscription to a group", () => {
 
   it("follows the open conversation", async () => {
     const node = twoGroups();
-    const people = new People((await connected(node)).client);
+    const users = new Users((await connected(node)).client);
     for (const [one, watched] of [
       [group("a"), ["a"]],
       [group("a"), ["a"]],
@@ -120,7 +120,7 @@ describe("the subscription to a group", () => {
       [{ conv: "d", peer: "ben" }, ["ben"]],
       [{ conv: "e", peer: "cleo", last: {} }, []],
     ]) {
-      people.watch(one);
+      users.watch(one);
       await settled();
       assert.deepEqual([...node.watched], watched);
     }

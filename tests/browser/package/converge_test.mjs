@@ -66,7 +66,7 @@ it("a client converges on its node's data", async () => {
     const pick = chance(seed);
     const node = new FakeNode();
     const group = node.addConversation("c", pick(40), { kind: "group" });
-    USERS.forEach(user => group.people.set(user, "owner"));
+    USERS.forEach(user => group.users.set(user, "owner"));
     const storage = new MemoryStorage();
     let { client, timers } = await connected(node, { storage });
     const waiting = [];
@@ -89,7 +89,7 @@ it("a client converges on its node's data", async () => {
     while (one.log.hasOlder) await client.loadOlder("c");
     assert.deepEqual(one.log.lines.map(plain), group.lines().map(plain), `seed ${seed}`);
     assert.equal(one.title, group.row.title, `seed ${seed}`);
-    assert.equal(one.members, group.people.size, `seed ${seed}`);
+    assert.equal(one.members, group.users.size, `seed ${seed}`);
     assert.deepEqual(one.last?.body, group.last().last?.body);
   }
 });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { PeopleSearch } from "../../../web/people/search.js";
+import { UserSearch } from "../../../web/people/search.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
@@ -45,7 +45,7 @@ it("the web client opens a conversation that is not on the first page", async ()
 
 it("the web client's user search loads the older conversations", async () => {
   const { client, timers } = await connected(manyConversations());
-  new PeopleSearch(new Store(client), () => {}).find("b");
+  new UserSearch(new Store(client), () => {}).find("b");
   await timers.advance(LONG_MS);
   assert.ok(client.hasAllConversations);
 });

@@ -23,21 +23,21 @@ const here = path => fileURLToPath(new URL(path, import.meta.url));
 /** Creates a folder with the example, and the packages that `npm install` would
  * add. */
 async function install() {
-  const folder = await mkdtemp(join(tmpdir(), "caucus-example-"));
-  await copyFile(here("bot_1_0.mjs"), join(folder, "bot.mjs"));
-  await mkdir(join(folder, "node_modules"));
-  await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
-  await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
-  return folder;
+  const directory = await mkdtemp(join(tmpdir(), "caucus-example-"));
+  await copyFile(here("bot_1_0.mjs"), join(directory, "bot.mjs"));
+  await mkdir(join(directory, "node_modules"));
+  await symlink(here("../../../clients/javascript"), join(directory, "node_modules/caucus-chat"));
+  await symlink(here("../node_modules/ws"), join(directory, "node_modules/ws"));
+  return directory;
 }
 
 class Bot {
   #process;
   #lines;
 
-  constructor(folder, base) {
+  constructor(directory, base) {
     this.#process = spawn(process.execPath, ["bot.mjs"], {
-      cwd: folder,
+      cwd: directory,
       stdio: ["ignore", "pipe", "inherit"],
       env: { ...process.env, BOT_URL: base, BOT_USER: "bot", BOT_PASSWORD: PASSWORD },
     });
@@ -62,23 +62,23 @@ class Bot {
 
 describe("the example bot of release 1.0.0", { timeout: LIMIT_MS }, () => {
   let node;
-  let folder;
+  let directory;
   let bot;
 
   before(async () => {
     node = await Node.start();
-    folder = await install();
+    directory = await install();
   });
   after(async () => {
     bot?.kill();
     await node?.remove();
-    await rm(folder, { recursive: true, force: true });
+    await rm(directory, { recursive: true, force: true });
   });
 
   it("answers, even after a kill of the node and a revoked token", async () => {
     const base = node.url.slice(0, -1);
     for (const user of ["anna", "bot"]) await register(base, { user, password: PASSWORD });
-    bot = new Bot(folder, base);
+    bot = new Bot(directory, base);
     await bot.says("up to date");
     const { token } = await login(base, { user: "anna", password: PASSWORD });
     const anna = new CaucusClient({ url: `${base.replace("http", "ws")}/ws`, token, WebSocket });

@@ -20,7 +20,7 @@ it("the first read receipt is sent at once, and those of the next second are bat
 
 it("a large group gets no delivery receipt", async () => {
   const { node, group } = oneGroup(1);
-  for (let i = 0; i < 99; ++i) group.people.set(`user${i}`, "member");
+  for (let i = 0; i < 99; ++i) group.users.set(`user${i}`, "member");
   const { timers } = await connected(node);
   node.tellEntry(node.append("c", "ben", "two"));
   await timers.advance(LONG_MS);

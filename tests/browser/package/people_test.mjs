@@ -72,7 +72,7 @@ describe("a change to a group", () => {
     const node = new FakeNode();
     const { client, timers } = await connected(node);
     const group = node.addConversation("c", 700, { kind: "group" });
-    group.people.set("ben", "owner");
+    group.users.set("ben", "owner");
     const added = group.add("ben", ["anna"]);
     group.row.read = added.seq;
     node.tell({ ev: "conv.added", conv: "c", kind: "group", title: "" });

@@ -35,8 +35,8 @@ describe("a client that reconnects", () => {
     node.tell({ ev: "mark", conv: "c", user: "ben", delivered: 10, read: 10 });
     assert.equal(readByBen(), 10);
     node.drop();
-    const { people } = node.conversations.get("c");
-    node.addConversation("c", 5, { kind: "group" }).people = people;
+    const { users } = node.conversations.get("c");
+    node.addConversation("c", 5, { kind: "group" }).users = users;
     await timers.advance(LONG_MS);
     assert.equal(readByBen(), 0);
     assert.equal(store.dividerOf("c"), 0);

@@ -34,7 +34,7 @@ function recordAlerts() {
 /** Creates groups with Anna, Ben and Tom. Anna has the web client open, and a second connection as
  * her phone. */
 async function meet(scene, ...titles) {
-  const [anna] = await scene.people("anna");
+  const [anna] = await scene.users("anna");
   const base = scene.node.url.slice(0, -1);
   const [phone, ben, tom] = await Promise.all(
     ["anna", "ben", "tom"].map(async name => {

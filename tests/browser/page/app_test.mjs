@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { it } from "node:test";
 
-import { Person } from "../support/person.mjs";
+import { User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -48,7 +48,7 @@ async function startSite(node) {
 
 withNode("the web client as a PWA", scene => {
   const arrive = (url, serviceWorkers = "allow") =>
-    Person.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
+    User.arrive(scene.browser, url, scene.name("anna"), { serviceWorkers });
 
   it("the bundled service worker renders the text of a push", { timeout: LIMIT_MS }, async () => {
     const anna = await arrive(scene.node.url);
@@ -80,7 +80,7 @@ withNode("the web client as a PWA", scene => {
   });
 
   it("another language takes one more request", { timeout: LIMIT_MS }, async t => {
-    const anna = await Person.arrive(scene.browser, scene.node.url, "anna", { locale: "ar" });
+    const anna = await User.arrive(scene.browser, scene.node.url, "anna", { locale: "ar" });
     await anna.page.getByLabel("اسم المستخدم").waitFor();
     const all = await transfersOf(anna.page);
     const catalogues = all.filter(({ name }) => name.includes("/catalogue."));
@@ -108,7 +108,7 @@ withNode("the web client as a PWA", scene => {
   });
 
   it("axe-core finds nothing in the account's menu and dialogs", { timeout: LIMIT_MS }, async () => {
-    const [anna] = await scene.people("anna");
+    const [anna] = await scene.users("anna");
     const { page } = anna;
     for (const [name, open] of Object.entries({
       account_menu: () => page.getByTitle("Account and status").click(),

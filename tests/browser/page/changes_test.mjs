@@ -11,10 +11,10 @@ withNode("message changes", scene => {
     await anna.write("Helo");
     await ben.sees("Helo");
     await anna.edit("Helo", "Hello");
-    for (const person of [anna, ben]) {
-      await person.sees("Hello");
-      await person.seesExactly(["Hello"]);
-      await person.page.getByText("(edited)").waitFor();
+    for (const user of [anna, ben]) {
+      await user.sees("Hello");
+      await user.seesExactly(["Hello"]);
+      await user.page.getByText("(edited)").waitFor();
     }
     await ben.row(anna.name).getByText("Hello").waitFor();
     await ben.page.reload();

@@ -60,19 +60,19 @@ withNode("two users in two browsers", scene => {
   });
 
   it("can create a group of three with a title", { timeout: LIMIT_MS }, async () => {
-    const people = await scene.people("anna", "ben", "clara");
-    const [anna, ben, clara] = people;
+    const users = await scene.users("anna", "ben", "clara");
+    const [anna, ben, clara] = users;
     await anna.startConversation([ben.name, clara.name], "Lisbon trip");
     await anna.write("Who is in?");
-    for (const person of [ben, clara]) {
-      await person.open("Lisbon trip");
-      await person.sees("Who is in?");
-      await person.write(`${person.name} is`);
-      await anna.sees(`${person.name} is`);
+    for (const user of [ben, clara]) {
+      await user.open("Lisbon trip");
+      await user.sees("Who is in?");
+      await user.write(`${user.name} is`);
+      await anna.sees(`${user.name} is`);
     }
     await anna.seesStatus("3 members, 3 online");
     await anna.seesTick("Who is in?", "read");
-    await scene.leave(...people);
+    await scene.leave(...users);
   });
 
   it("lose no message and see none twice when the node is killed", { timeout: LIMIT_MS }, async () => {
@@ -152,22 +152,22 @@ withNode("two users in two browsers", scene => {
 
 /** Takes the browser offline. The web client receives the `offline` event, probes its connection,
  * and gets no response. */
-async function cutOff(person) {
-  await person.context.setOffline(true);
+async function cutOff(user) {
+  await user.context.setOffline(true);
   // Chromium may fire its own `offline` event before it blocks traffic. The web client's probe
   // would then succeed, so fire the event again.
-  await person.page.evaluate(() => dispatchEvent(new Event("offline")));
-  await person.disconnected();
+  await user.page.evaluate(() => dispatchEvent(new Event("offline")));
+  await user.disconnected();
 }
 
-async function restore(person) {
-  await person.context.setOffline(false);
-  await person.connected();
+async function restore(user) {
+  await user.context.setOffline(false);
+  await user.connected();
 }
 
 /** Sends `count` numbered messages quickly, with an SDK client that uses the web client's session. */
-async function fill(person, count) {
-  await person.page.evaluate(
+async function fill(user, count) {
+  await user.page.evaluate(
     async ({ last }) => {
       const { CaucusClient: Client } = await import("/caucus.js");
       const { token } = JSON.parse(localStorage.getItem("caucus.session"));

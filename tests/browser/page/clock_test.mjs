@@ -4,18 +4,18 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { it } from "node:test";
 
-import { Person } from "../support/person.mjs";
+import { User } from "../support/person.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
 it("the web client reads the browser's clock only for drafts and idle detection", () => {
-  const folders = readdirSync(WEB, { withFileTypes: true })
+  const directories = readdirSync(WEB, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && entry.name !== "node_modules")
     .map(({ name }) => `${name}/`);
-  const readers = ["", ...folders]
-    .flatMap(folder => readdirSync(new URL(folder, WEB)).map(name => folder + name))
+  const readers = ["", ...directories]
+    .flatMap(directory => readdirSync(new URL(directory, WEB)).map(name => directory + name))
     .filter(path => path.endsWith(".js") && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
   // Only these files may read the device's clock. All others must use the server's time, `client.nodeTime()`.
   assert.deepEqual(readers, ["device.js", "state/written.js"]);
@@ -28,7 +28,7 @@ withNode("a browser whose clock is wrong", scene => {
       await ben.write("Hello");
       await anna.sees("Hello");
       await scene.leave(ben);
-      const wrong = await Person.arrive(scene.browser, anna.page.url(), anna.name, {
+      const wrong = await User.arrive(scene.browser, anna.page.url(), anna.name, {
         before: page =>
           page.addInitScript(offset => {
             const { now } = Date;

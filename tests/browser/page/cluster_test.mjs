@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
 import { Node } from "../../process/lib/node.mjs";
-import { launchBrowser, Person } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 const LIMIT_MS = 600_000;
@@ -58,10 +58,10 @@ function cluster(nodes, unsettled = 0) {
 
 /** Opens the status page. It asks for a token first. */
 async function arrive() {
-  const person = await Person.arrive(browser, `${node.url}cluster.html`, "op");
-  const { page } = person;
+  const user = await User.arrive(browser, `${node.url}cluster.html`, "op");
+  const { page } = user;
   return {
-    person,
+    user,
     page,
     card: number => page.locator(`.node[data-node="${number}"]`),
     async enter(token) {
@@ -85,7 +85,7 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
   });
 
   it("shows a real node, and keeps the token in the tab", async () => {
-    const { person, page, card, enter, sees } = await arrive();
+    const { user, page, card, enter, sees } = await arrive();
     await enter("rubbish");
     await page.locator(".problem", { hasText: /\w/ }).waitFor();
     await checkScreen(page, "cluster_token");
@@ -94,11 +94,11 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     await card(0).getByText("65 of 65").waitFor();
     await page.reload();
     await card(0).getByText("controller").waitFor();
-    await person.leave();
+    await user.leave();
   });
 
   it("shows changes, and says if it cannot reach the cluster", async () => {
-    const { person, page, card, enter, sees } = await arrive();
+    const { user, page, card, enter, sees } = await arrive();
     let response = { status: 200, json: cluster([row(0), row(1), row(2)]) };
     await page.route(PATH, route => route.fulfill(response));
     await enter("any");
@@ -118,11 +118,11 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     response = { status: 503, json: { detail: "nobody leads" } };
     await sees("nobody leads");
     assert.equal(await page.locator(".cluster.stale .node").count(), 3);
-    await person.leave();
+    await user.leave();
   });
 
   it("asks for a new token if the old one has expired", async () => {
-    const { person, page, enter, sees } = await arrive();
+    const { user, page, enter, sees } = await arrive();
     let response = { status: 200, json: cluster([row(0)]) };
     await page.route(PATH, route => route.fulfill(response));
     await enter("any");
@@ -131,6 +131,6 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     await sees("the token is old");
     await page.reload();
     await page.getByLabel("Token").waitFor();
-    await person.leave();
+    await user.leave();
   });
 });

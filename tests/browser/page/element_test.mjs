@@ -5,7 +5,7 @@ import { after, afterEach, it } from "node:test";
 
 import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
-import { Person } from "../support/person.mjs";
+import { User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 
@@ -43,7 +43,7 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
         addEventListener("unread", ({ target, detail }) => unread[target.id] = detail.count);
         document.querySelectorAll("caucus-chat").forEach(chat => chat.getToken = getToken);
       </script>`;
-    visitor = await Person.arrive(club.browser, site.origin, "visitor", {
+    visitor = await User.arrive(club.browser, site.origin, "visitor", {
       before: page => page.exposeFunction("getToken", getToken),
     });
     return visitor.page;

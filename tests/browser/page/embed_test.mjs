@@ -13,7 +13,7 @@ import WebSocket from "ws";
 import { CaucusClient } from "../../../web/caucus.js";
 import { Node } from "../../process/lib/node.mjs";
 import { giveFile, LOADED, makePhoto } from "../support/files.mjs";
-import { launchBrowser, Person } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/person.mjs";
 import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
@@ -96,18 +96,18 @@ function hear(client, text) {
 }
 
 describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
-  let folder;
+  let directory;
   let friend; // the origin that `node` allows
-  let stranger;
+  let outsider;
   let node;
   let closed; // a node without --allow-origin
   let browser;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), "caucus-embed-"));
-    const secret = join(folder, "secret");
+    directory = await mkdtemp(join(tmpdir(), "caucus-embed-"));
+    const secret = join(directory, "secret");
     await writeFile(secret, SECRET, { mode: 0o600 });
-    [friend, stranger] = [await Site.start(), await Site.start()];
+    [friend, outsider] = [await Site.start(), await Site.start()];
     node = await Node.start({
       args: [
         "--allow-origin",
@@ -124,8 +124,8 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
   after(async () => {
     await browser?.close();
     for (const each of [node, closed]) await each?.remove();
-    for (const each of [friend, stranger]) await each?.stop();
-    await rm(folder, { recursive: true, force: true });
+    for (const each of [friend, outsider]) await each?.stop();
+    await rm(directory, { recursive: true, force: true });
   });
 
   /** Opens `site` in a new browser tab, and runs `test(page)` with that tab. */
@@ -175,7 +175,7 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
   it("everything is blocked without --allow-origin, and for other origins", async () => {
     for (const [site, other] of [
       [friend, closed],
-      [stranger, node],
+      [outsider, node],
     ])
       await visit(site, async page => {
         for (const path of ["api/v1/sync", "api/v1/register", "", "metrics"])
@@ -220,7 +220,7 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
       renew = resolve;
     });
     const start = Date.now();
-    const ann = await Person.arrive(browser, friend.origin, "ann", {
+    const ann = await User.arrive(browser, friend.origin, "ann", {
       before: page =>
         page.exposeFunction("fetchChatToken", () => {
           if (Date.now() - start > TOKEN_S * 1000) renew();
@@ -263,12 +263,12 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
     const { conv } = await cleo.create({ kind: "group", members: ["ada", "bob"] });
     publish(conv);
     let user = "ada";
-    const person = await Person.arrive(browser, friend.origin, user, {
+    const member = await User.arrive(browser, friend.origin, user, {
       before: page => page.exposeFunction("fetchChatToken", () => tokenFor(user)),
     });
-    const frame = person.page.frameLocator("#chat");
+    const frame = member.page.frameLocator("#chat");
     const composer = frame.locator("#composer");
-    const tell = message => person.page.evaluate(data => frames[0].postMessage(data, "*"), message);
+    const tell = message => member.page.evaluate(data => frames[0].postMessage(data, "*"), message);
     const logIn = name => tell({ caucus: "token", token: tokenFor((user = name)) });
     /** Sends a message from the iframe, and returns the author that the server recorded. */
     const write = async text => {
@@ -296,7 +296,7 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
     await frame.getByText("This conversation is read-only.").waitFor();
     assert.equal(await composer.isVisible(), false);
     for (const client of [...clients, cleo]) client.close();
-    await person.leave();
+    await member.leave();
   });
 
   it("a frame on a subdomain takes its colours, and reports unread messages", async () => {
@@ -371,8 +371,8 @@ describe("cross-origin pages", { timeout: LIMIT_MS }, () => {
     });
     await page.goto(friend.origin);
     await isAsked;
-    await page.evaluate(showFrame, stranger.origin);
-    const other = page.frames().find(frame => frame.url().startsWith(stranger.origin));
+    await page.evaluate(showFrame, outsider.origin);
+    const other = page.frames().find(frame => frame.url().startsWith(outsider.origin));
     await other.evaluate(token => parent.frames[0].postMessage({ caucus: "token", token }, "*"), bad);
     admit();
     await page.frameLocator("#chat").getByText("You are not in this conversation").waitFor();

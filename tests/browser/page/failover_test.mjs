@@ -7,7 +7,7 @@ import { Client } from "../../process/lib/client.mjs";
 import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { password } from "../../process/lib/node.mjs";
-import { launchBrowser, Person } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/person.mjs";
 import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
@@ -52,7 +52,7 @@ describe("the web client in a three-node cluster", { timeout: LIMIT_MS }, () => 
   it("keeps chatting, logs out and logs in after its node is killed", async () => {
     const [own, , other] = cluster.nodes;
     const [, benAccount] = await own.accounts("anna", "ben");
-    const anna = await Person.arrive(browser, own.http, "anna");
+    const anna = await User.arrive(browser, own.http, "anna");
     await anna.logIn(password);
     await anna.startConversation(["ben"]);
     await anna.write("before");

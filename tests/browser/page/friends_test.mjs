@@ -7,7 +7,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("users who know each other", scene => {
   it("can mention each other, and users who were offline see it", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben, clara] = await scene.people("anna", "ben", "clara");
+    const [anna, ben, clara] = await scene.users("anna", "ben", "clara");
     await anna.startConversation([ben.name, clara.name], "Lunch");
     await ben.open("Lunch");
     await clara.page.goto("about:blank");
@@ -23,7 +23,7 @@ withNode("users who know each other", scene => {
     await ben.sees("I do");
     await clara.page.goto(scene.node.url);
     await clara.connected();
-    const mark = person => person.row("Lunch").getByRole("img", { name: "You are mentioned" });
+    const mark = user => user.row("Lunch").getByRole("img", { name: "You are mentioned" });
     // The mention badge must appear even though a newer message follows the mention.
     await mark(clara).waitFor();
     assert.equal(await mark(anna).count(), 0);
@@ -38,7 +38,7 @@ withNode("users who know each other", scene => {
   });
 
   it("can add contacts and see their status, without approval", { timeout: LIMIT_MS }, async () => {
-    const [anna, ben] = await scene.people("anna", "ben");
+    const [anna, ben] = await scene.users("anna", "ben");
     await anna.page.getByRole("button", { name: "Contacts", exact: true }).click();
     const row = anna.page.locator(`.contacts-dialog [data-user="${ben.name}"]`);
     const field = anna.page.getByLabel("Add a contact");

@@ -10,16 +10,16 @@ function wasTold({ page }, text) {
   return page.locator(".toast", { hasText: text }).waitFor({ state: "attached" });
 }
 
-/** Creates a group that Anna and Ben both have open. `strangers` are additional users who are not
+/** Creates a group that Anna and Ben both have open. `outsiders` are additional users who are not
  * members. */
-async function groupOfTwo(scene, ...strangers) {
-  const people = await scene.people("anna", "ben", ...strangers);
-  const [anna, ben] = people;
+async function groupOfTwo(scene, ...outsiders) {
+  const users = await scene.users("anna", "ben", ...outsiders);
+  const [anna, ben] = users;
   await anna.startConversation([ben.name], "Lunch");
   await anna.write("Where?");
   await ben.open("Lunch");
   await ben.sees("Where?");
-  return people;
+  return users;
 }
 
 withNode("a group", scene => {
@@ -125,10 +125,10 @@ withNode("a group", scene => {
     await ben.seesNotice(`${clara.name} joined`);
     await dialog.getByLabel("Title", { exact: true }).fill("Picnic");
     await dialog.getByRole("button", { name: "Save title" }).click();
-    for (const person of [ben, clara]) {
-      await person.seesNotice(`${anna.name} named the group “Picnic”`);
-      await person.row("Picnic").waitFor();
-      await person.page.locator(".chat-title", { hasText: "Picnic" }).waitFor();
+    for (const user of [ben, clara]) {
+      await user.seesNotice(`${anna.name} named the group “Picnic”`);
+      await user.row("Picnic").waitFor();
+      await user.page.locator(".chat-title", { hasText: "Picnic" }).waitFor();
     }
     await clara.page.locator("#new-conversation").click();
     await clara.page.getByLabel("Or join a public group").fill(link);

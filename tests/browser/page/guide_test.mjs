@@ -13,14 +13,14 @@ import { fileURLToPath } from "node:url";
 
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { Node, binary, freePort } from "../../process/lib/node.mjs";
-import { launchBrowser, Person } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/person.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 const here = path => fileURLToPath(new URL(path, import.meta.url));
 const GUIDE = readFileSync(here("../../../docs/guides/embed.md"), "utf8");
 
 describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
-  const folder = mkdtempSync(join(tmpdir(), "caucus-guide-"));
+  const directory = mkdtempSync(join(tmpdir(), "caucus-guide-"));
   const programs = [];
   const secrets = {}; // the guide's environment variables
   let port; // the port of the example shop
@@ -46,14 +46,14 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
   /** Extracts the file `name` from the guide and writes it to disk. */
   function write(name) {
     const [, text] = new RegExp(`\`\`\`\\w+\n((?://|<!--) ${name}.*?)\`\`\``, "s").exec(GUIDE);
-    writeFileSync(join(folder, name), hereAndNow(text));
+    writeFileSync(join(directory, name), hereAndNow(text));
   }
 
   /** Starts an example script from the guide, and returns its output lines. */
   function run(name) {
     write(name);
     const program = spawn(process.execPath, [name], {
-      cwd: folder,
+      cwd: directory,
       stdio: ["ignore", "pipe", "inherit"],
       env: { ...process.env, ...secrets },
     });
@@ -63,7 +63,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
 
   /** Opens the conversation about the order in Ann's inbox. */
   async function visit() {
-    const ann = await Person.arrive(browser, `http://localhost:${port}/chat.html`, "ann");
+    const ann = await User.arrive(browser, `http://localhost:${port}/chat.html`, "ann");
     const chat = ann.page.frameLocator("iframe");
     await chat.getByRole("link", { name: "Order 1234" }).click();
     const texts = chat.locator(".bubble .text");
@@ -85,8 +85,8 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     checkPort = await freePort();
     node = await Node.start({ args: ["--allow-origin", `http://localhost:${port}`, "--webhook-private"] });
     browser = await launchBrowser();
-    mkdirSync(join(folder, "node_modules"));
-    symlinkSync(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
+    mkdirSync(join(directory, "node_modules"));
+    symlinkSync(here("../../../clients/javascript"), join(directory, "node_modules/caucus-chat"));
     set("CAUCUS_KEY");
     set("HOOK_SECRET");
   });
@@ -94,7 +94,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     for (const program of programs) program.kill();
     await browser?.close();
     await node?.remove();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
 
   it("results in a page with chat, and a backend that receives its events", async () => {
@@ -102,7 +102,7 @@ describe("docs/guides/embed.md", { timeout: LIMIT_MS }, () => {
     const hooked = run("hook.mjs");
     await until(() => {
       try {
-        return readFileSync(join(folder, "cursor.txt"), "utf8");
+        return readFileSync(join(directory, "cursor.txt"), "utf8");
       } catch {
         return false; // the feed reader has not started yet
       }

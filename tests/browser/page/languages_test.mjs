@@ -6,7 +6,7 @@ import { it } from "node:test";
 
 import { extractMessages } from "../../../web/bundler/messages.js";
 import { button, withClub } from "../support/club.mjs";
-import { DESK, Person, PHONE } from "../support/person.mjs";
+import { DESK, User, PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { storeSessionOnce } from "../support/with_node.mjs";
 
@@ -99,7 +99,7 @@ withClub("translations", [], club => {
     const seq = await club.say("ann", conv, "2");
     await club.say("olga", conv, "3", { reply_to: seq });
     await club.ask("ben", "msg.report", { conv, seq });
-    const olga = await Person.arrive(club.browser, club.node.url, "olga", {
+    const olga = await User.arrive(club.browser, club.node.url, "olga", {
       locale: "ja",
       before: servePseudoLanguage,
     });

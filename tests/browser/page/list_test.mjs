@@ -7,9 +7,9 @@ import { laterTimestamp, until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-async function choose(person, name, item) {
-  await button(person.row(name).locator(".."), "Options").click();
-  await person.page.getByRole("menuitem", { name: item }).click();
+async function choose(user, name, item) {
+  await button(user.row(name).locator(".."), "Options").click();
+  await user.page.getByRole("menuitem", { name: item }).click();
 }
 
 const hasDraft = ({ page }, text) =>
@@ -181,9 +181,9 @@ withClub("the list of conversations", [], club => {
     await desk.begin("On Sunday");
     await desk.open("Books");
     await phone.row("On Sunday").getByText("Draft").waitFor();
-    for (const person of [desk, phone]) {
-      await person.open("Hikes");
-      await hasDraft(person, "On Sunday");
+    for (const user of [desk, phone]) {
+      await user.open("Hikes");
+      await hasDraft(user, "On Sunday");
     }
     await phone.page.locator("#composer").press("Enter");
     await hasDraft(desk, "");

@@ -7,7 +7,7 @@ import { login } from "../../../clients/javascript/caucus.js";
 import { backEnd } from "../../process/lib/back_end.mjs";
 import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -18,9 +18,9 @@ const PROGRAM = `<img src=x>${"w".repeat(100)}`;
 
 withNode("active sessions", scene => {
   it("are listed, and can be revoked one by one or all together", { timeout: LIMIT_MS }, async () => {
-    const anna = await Person.arrive(scene.browser, scene.node.url, "anna");
+    const anna = await User.arrive(scene.browser, scene.node.url, "anna");
     await anna.register();
-    const phone = await Person.arrive(scene.browser, scene.node.url, "anna", { userAgent: IPHONE });
+    const phone = await User.arrive(scene.browser, scene.node.url, "anna", { userAgent: IPHONE });
     await phone.logIn();
     await login(new URL(scene.node.url).origin, { user: "anna", password: PASSWORD }, (url, options) =>
       fetch(url, { ...options, headers: { ...options.headers, "User-Agent": PROGRAM } }),
@@ -60,7 +60,7 @@ withNode("active sessions", scene => {
     fetch(`${scene.node.url}api/v1/logins`, { headers: { Authorization: `Bearer ${token}` } });
 
   it("are renewed by use, but admin actions then need the password", { timeout: LIMIT_MS }, async () => {
-    const olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    const olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga");
     const { page } = olga;
     await olga.createAccount("Olga");
     await olga.connected();
@@ -113,7 +113,7 @@ withNode("active sessions", scene => {
   });
 
   it("are revoked on reconnect after an offline logout", { timeout: LIMIT_MS }, async () => {
-    const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
+    const ben = await User.arrive(scene.browser, scene.node.url, "ben");
     const { page } = ben;
     await ben.register();
     const token = await ben.storedToken();
@@ -137,7 +137,7 @@ withNode("active sessions", scene => {
   });
 
   it("the login page loads the server's settings on reconnect", { timeout: LIMIT_MS }, async () => {
-    const cleo = await Person.arrive(scene.browser, scene.node.url, "cleo");
+    const cleo = await User.arrive(scene.browser, scene.node.url, "cleo");
     const { page } = cleo;
     await cleo.register();
     await page.context().setOffline(true);

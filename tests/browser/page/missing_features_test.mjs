@@ -4,7 +4,7 @@ import { it } from "node:test";
 
 import { chooseFiles, LOADED } from "../support/files.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
-import { Person, PHONE } from "../support/person.mjs";
+import { User, PHONE } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { withNode } from "../support/with_node.mjs";
 
@@ -53,7 +53,7 @@ withNode("missing browser features", scene => {
       const group = await GroupScene.found(scene);
       await group.say("ben", "```\nmake test\n```");
       const before = page => page.addInitScript(script);
-      const anna = await Person.arrive(scene.browser, group.linkTo(), group.session.user, { before });
+      const anna = await User.arrive(scene.browser, group.linkTo(), group.session.user, { before });
       const { page } = anna;
       await anna.logIn();
       await page.getByText("Closing this page logs you out").waitFor({ state: "attached" });
@@ -79,7 +79,7 @@ withNode("missing browser features", scene => {
   it("an old browser, or one without JavaScript, shows the requirements", async () => {
     const before = page => page.addInitScript(() => delete HTMLElement.prototype.showPopover);
     for (const options of [{ before }, { javaScriptEnabled: false }]) {
-      const anna = await Person.arrive(scene.browser, scene.node.url, "anna", { viewport: PHONE, ...options });
+      const anna = await User.arrive(scene.browser, scene.node.url, "anna", { viewport: PHONE, ...options });
       await anna.page.getByText("Loading…").waitFor({ state: "hidden" });
       await anna.page.getByText("Caucus needs JavaScript and a recent browser").waitFor();
       if (options.before) await checkScreen(anna.page, "old_browser");

@@ -3,15 +3,15 @@
 import { it } from "node:test";
 
 import { caucus } from "../../process/lib/caucus.mjs";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const NEW_PASSWORD = "battery staple 8";
 const ENDED = "Your session has ended. Please log in again.";
 
 /** Logs the same user in on another device. */
-async function anotherDevice(scene, person) {
-  const other = await Person.arrive(scene.browser, scene.node.url, person.name);
+async function anotherDevice(scene, user) {
+  const other = await User.arrive(scene.browser, scene.node.url, user.name);
   await other.logIn();
   return other;
 }
@@ -48,7 +48,7 @@ withNode("the user's own account", scene => {
   });
 
   it("may have any id that the API accepts", { timeout: LIMIT_MS }, async () => {
-    const arrive = (name, hash = "") => Person.arrive(scene.browser, scene.node.url + hash, name);
+    const arrive = (name, hash = "") => User.arrive(scene.browser, scene.node.url + hash, name);
     const ids = ["Bob", "bob", "dora@shop.example", "_a|b+c=d~"];
     for (const id of ids) {
       const { text } = await caucus("admin", "invite", id, "--data", scene.node.data);
@@ -70,7 +70,7 @@ withNode("the user's own account", scene => {
   });
 
   it("can be logged out everywhere, after a confirmation", { timeout: LIMIT_MS }, async () => {
-    const [anna] = await scene.people("anna");
+    const [anna] = await scene.users("anna");
     const phone = await anotherDevice(scene, anna);
     await anna.chooseSetting("Log out everywhere");
     await anna.confirm("Cancel");

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { Importer, redisOfCase } from "../../process/lib/importer.mjs";
 import { password } from "../../process/lib/node.mjs";
-import { chromiumIsHere, launchBrowser, Person } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, User } from "../support/person.mjs";
 
 test("redis-capital-name: Bob logs in with his old password", {
   skip: chromiumIsHere() ? false : "needs Chromium",
@@ -16,7 +16,7 @@ test("redis-capital-name: Bob logs in with his old password", {
   try {
     const { code, text } = await importer.runRedis(redis);
     assert.equal(code, 0, text);
-    const bob = await Person.arrive(browser, `${importer.node.http}/`, "Bob");
+    const bob = await User.arrive(browser, `${importer.node.http}/`, "Bob");
     await bob.logIn(password);
     await bob.open("1");
     await bob.sees("hello");

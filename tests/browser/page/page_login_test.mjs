@@ -53,7 +53,7 @@ describe("the login page", {
     registered = [];
     node = new FakeNode();
     group = node.addConversation("g:a b/c", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map([["ben", "owner"]]);
+    group.users = new Map([["ben", "owner"]]);
     group.say("ben", "When?");
   });
 

@@ -30,7 +30,7 @@ describe("mentioning users", {
   beforeEach(() => {
     node = new FakeNode();
     group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map(["anna", "ben", "clara", "claus"].map(name => [name, "member"]));
+    group.users = new Map(["anna", "ben", "clara", "claus"].map(name => [name, "member"]));
     group.say("ben", "When?");
     group.row.read = 1;
   });

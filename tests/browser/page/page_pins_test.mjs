@@ -72,7 +72,7 @@ describe("pinned messages", {
   });
 
   it("can be changed only with permission", { timeout: LIMIT_MS }, async () => {
-    group.people.set("anna", "member");
+    group.users.set("anna", "member");
     const anna = await annaInGroup();
     await anna.message("When?").locator(".bubble").hover();
     await anna.page.getByRole("button", { name: "React" }).waitFor();

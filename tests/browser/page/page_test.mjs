@@ -156,7 +156,7 @@ describe("the web client", {
   });
 
   it("offers only the actions that the user's role allows", { timeout: LIMIT_MS }, async () => {
-    group.people = new Map([
+    group.users = new Map([
       ["anna", "member"],
       ["ben", "owner"],
     ]);

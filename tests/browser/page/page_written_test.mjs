@@ -34,10 +34,10 @@ const texts = () =>
     .map(({ body }) => body.text);
 
 /** Makes the node unreachable until the test changes that. */
-async function loseNode(person) {
+async function loseNode(user) {
   node.reachable = false;
   node.drop();
-  await person.disconnected();
+  await user.disconnected();
 }
 
 function rejectMessages(err) {
@@ -63,7 +63,7 @@ describe("unsent text", {
   beforeEach(() => {
     node = new FakeNode();
     group = node.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map([
+    group.users = new Map([
       ["anna", "owner"],
       ["ben", "member"],
     ]);
@@ -228,9 +228,9 @@ describe("unsent text", {
     await press(box, "Enter", { keyCode: 13 });
     await anna.sees("お昼");
     await anna.page.locator("#new-conversation").click();
-    const people = anna.page.locator("#new-dialog").getByLabel("People");
-    await people.fill("ben");
-    await press(people, "Enter", { keyCode: 229 });
+    const users = anna.page.locator("#new-dialog").getByLabel("People");
+    await users.fill("ben");
+    await press(users, "Enter", { keyCode: 229 });
     assert.equal(await anna.page.locator(".chip").count(), 0);
     await anna.leave();
   });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -16,7 +16,7 @@ withNode("behind a proxy with a path prefix", scene => {
 
   it("two users register and talk, and no request leaves the prefix", { timeout: LIMIT_MS }, async () => {
     const [anna, ben] = await Promise.all(
-      ["anna", "ben"].map(name => Person.arrive(scene.browser, proxy.url, scene.name(name))),
+      ["anna", "ben"].map(name => User.arrive(scene.browser, proxy.url, scene.name(name))),
     );
     await anna.register();
     await ben.register();
@@ -40,7 +40,7 @@ withNode("behind a proxy with a path prefix", scene => {
     it(`the web client and the log name a missing ${header} header`, { timeout: LIMIT_MS }, async t => {
       const broken = await ReverseProxy.start(scene.node, "/", { dropsUpgrade: true, ...options });
       t.after(() => broken.stop());
-      const anna = await Person.arrive(scene.browser, broken.url, scene.name("anna"));
+      const anna = await User.arrive(scene.browser, broken.url, scene.name("anna"));
       await anna.page.getByRole("tab", { name: "Register" }).click();
       await anna.knock(PASSWORD);
       await anna.page.getByText(RegExp(`reverse proxy must forward .*${header}`)).waitFor();
@@ -49,7 +49,7 @@ withNode("behind a proxy with a path prefix", scene => {
     });
 
   it("the PWA and its service worker are scoped to the prefix", { timeout: LIMIT_MS }, async () => {
-    const anna = await Person.arrive(scene.browser, proxy.url, scene.name("anna"), { serviceWorkers: "allow" });
+    const anna = await User.arrive(scene.browser, proxy.url, scene.name("anna"), { serviceWorkers: "allow" });
     const { start, scope } = await anna.page.evaluate(async () => {
       const link = document.querySelector("link[rel=manifest]").href;
       const manifest = await (await fetch(link)).json();

@@ -17,10 +17,10 @@ const MATCHES_WORDING = new RegExp(
   "i",
 );
 
-const sourcesIn = folder =>
-  readdirSync(new URL(folder, ROOT), { withFileTypes: true }).flatMap(entry => {
+const sourcesIn = directory =>
+  readdirSync(new URL(directory, ROOT), { withFileTypes: true }).flatMap(entry => {
     if (/^(\..*|node_modules|dist|tests)$/.test(entry.name)) return [];
-    const path = `${folder}/${entry.name}`;
+    const path = `${directory}/${entry.name}`;
     if (entry.isDirectory()) return sourcesIn(path);
     return /\.(m?js|jsx|tsx?|html|py|[ch]pp)$/.test(path) ? [path] : [];
   });

@@ -80,7 +80,7 @@ describe("a mention", () => {
   });
 
   it("may be a name that was typed in full, if only one member has it", () => {
-    const people = new Map(
+    const users = new Map(
       Object.entries({
         u1: "Anna Lee",
         u2: "Jörg Ott",
@@ -101,7 +101,7 @@ describe("a mention", () => {
       ["`@Anna` x.org/@Anna @Anna", "`@Anna` x.org/@Anna @u1"],
       ["@Jörg?", undefined, "Jörg"],
     ])
-      assert.deepEqual(withIds(typed, people), { text, ambiguous });
+      assert.deepEqual(withIds(typed, users), { text, ambiguous });
   });
 
   it("is sent for at most as many users as the node allows", () => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { button, withClub } from "../support/club.mjs";
-import { Person } from "../support/person.mjs";
+import { User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 function openTab({ page }, name) {
@@ -40,7 +40,7 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     await page.keyboard.press("Escape");
     await checkScreen(page, "invite_form");
 
-    const nina = await Person.arrive(club.browser, club.node.url, "Nina");
+    const nina = await User.arrive(club.browser, club.node.url, "Nina");
     await nina.page.locator(".brand", { hasText: "St Mary’s" }).waitFor();
     await nina.register();
     await nina.page.locator(".chat-title", { hasText: "Choir" }).waitFor();

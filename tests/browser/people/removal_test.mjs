@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { register } from "../../../clients/javascript/caucus.js";
-import { PASSWORD, Person } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/person.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
@@ -20,9 +20,9 @@ withNode("account deletion", scene => {
   let olga;
 
   it("deletes one's own account, and others see a former member", limit, async () => {
-    olga = await Person.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga");
     await olga.createAccount("Olga");
-    const ben = await Person.arrive(scene.browser, scene.node.url, "ben");
+    const ben = await User.arrive(scene.browser, scene.node.url, "ben");
     await ben.register();
     await ben.startConversation(["olga"]);
     await ben.write("Goodbye");

@@ -25,18 +25,18 @@ withNode(
       const club = await GroupScene.found(scene);
       const anna = await club.arrive();
       const { page } = anna;
-      const draftCard = page.locator(".composer .link-card");
+      const draftPreview = page.locator(".composer .link-card");
       await anna.begin(`Without ${url}`);
-      await draftCard.getByText("The <b>final</b>").waitFor();
+      await draftPreview.getByText("The <b>final</b>").waitFor();
       await page.getByRole("button", { name: "Remove preview" }).click();
       await page.keyboard.type(" please\n");
       await anna.seesTick(`Without ${url} please`, "sent");
       await page.locator("#composer").fill(`\`http://chess.test/code\` and ${url}, http://chess.test/second`);
-      await draftCard.locator("img[data-state=loaded]").waitFor();
+      await draftPreview.locator("img[data-state=loaded]").waitFor();
       await checkScreen(page, "link_preview_draft");
       await page.locator("#composer").press("Enter");
       await page.locator(".message[data-seq] .link-card").waitFor();
-      assert.equal(await draftCard.count(), 0);
+      assert.equal(await draftPreview.count(), 0);
       const { messages } = await club.ask("ben", "msg.history");
       assert.deepEqual(
         messages.map(({ link_preview }) => link_preview?.url),

@@ -25,15 +25,15 @@ const site = await Site.start();
 async function startAssistant(t, { base, node }, user = "assistant") {
   const model = createServer().listen(0, "127.0.0.1");
   await once(model, "listening");
-  const folder = join(node.data, `example-${user}`);
-  await mkdir(join(folder, "node_modules"), { recursive: true });
-  await copyFile(here("../../../examples/assistant/assistant.mjs"), join(folder, "assistant.mjs"));
-  await symlink(here("../../../clients/javascript"), join(folder, "node_modules/caucus-chat"));
-  await symlink(here("../node_modules/ws"), join(folder, "node_modules/ws"));
+  const directory = join(node.data, `example-${user}`);
+  await mkdir(join(directory, "node_modules"), { recursive: true });
+  await copyFile(here("../../../examples/assistant/assistant.mjs"), join(directory, "assistant.mjs"));
+  await symlink(here("../../../clients/javascript"), join(directory, "node_modules/caucus-chat"));
+  await symlink(here("../node_modules/ws"), join(directory, "node_modules/ws"));
   const key = await addKey(node, user, "member");
   const start = env =>
     spawn(process.execPath, ["assistant.mjs"], {
-      cwd: folder,
+      cwd: directory,
       env: {
         ...process.env,
         CAUCUS_URL: base,

@@ -46,7 +46,7 @@ export function oneConversation(count = 0) {
 export function oneGroup(count = 0, fields = {}) {
   const node = new FakeNode();
   const group = node.addConversation("c", count, { kind: "group", ...fields });
-  group.people = new Map([
+  group.users = new Map([
     ["anna", "owner"],
     ["ben", "member"],
   ]);

@@ -6,7 +6,7 @@ import { after, afterEach, before, describe } from "node:test";
 import { login, register } from "../../../clients/javascript/caucus.js";
 import { Node } from "../../process/lib/node.mjs";
 import { command } from "./over_http.mjs";
-import { launchBrowser, PASSWORD, Person } from "./person.mjs";
+import { launchBrowser, PASSWORD, User } from "./person.mjs";
 import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
 
 /** Display names by user id. Olga is the server's operator. */
@@ -16,7 +16,7 @@ class Club {
   sessions = {};
   /** The commands that web clients have sent in this test. */
   sent = [];
-  #people = [];
+  #users = [];
   #lastCid = 0;
 
   async begin(options) {
@@ -57,7 +57,7 @@ class Club {
 
   /** Opens the web client as `user`. The page closes at the end of the test. */
   async visit(user, path = "", options = {}) {
-    const person = await Person.arrive(this.browser, this.node.url + path, user, {
+    const member = await User.arrive(this.browser, this.node.url + path, user, {
       permissions: ["clipboard-read", "clipboard-write"],
       ...options,
       before: page => {
@@ -67,14 +67,14 @@ class Club {
         return page.addInitScript(storeSessionOnce, this.sessions[user]);
       },
     });
-    this.#people.push(person);
-    await person.connected();
-    return person;
+    this.#users.push(member);
+    await member.connected();
+    return member;
   }
 
   async closePages() {
     this.sent = [];
-    await Promise.all(this.#people.splice(0).map(person => person.leave()));
+    await Promise.all(this.#users.splice(0).map(user => user.leave()));
   }
 }
 

@@ -6,7 +6,7 @@ export class FakeConversation {
   /** All events of the conversation as they were first sent. Later edits and deletions do not modify them. */
   log = [];
   /** user -> role */
-  people = new Map();
+  users = new Map();
   /** The seqs of the pinned messages, newest first. */
   pins = [];
 
@@ -62,17 +62,17 @@ export class FakeConversation {
   }
 
   add(from, members) {
-    members.forEach(user => this.people.set(user, "member"));
+    members.forEach(user => this.users.set(user, "member"));
     return this.put(from, { ev: "conv.member_added", members });
   }
 
   remove(from, members) {
-    members.forEach(user => this.people.delete(user));
+    members.forEach(user => this.users.delete(user));
     return this.put(from, { ev: "conv.member_removed", members });
   }
 
   giveRole(from, members, role) {
-    members.forEach(user => this.people.set(user, role));
+    members.forEach(user => this.users.set(user, role));
     return this.put(from, { ev: "conv.updated", members, role });
   }
 
@@ -137,8 +137,8 @@ export class FakeConversation {
   rowFor(user) {
     const messages = this.lines().filter(({ ev, deleted }) => ev === undefined && deleted === undefined);
     return {
-      role: this.people.get(user) ?? "member",
-      members: this.people.size || 2,
+      role: this.users.get(user) ?? "member",
+      members: this.users.size || 2,
       ...this.row,
       head: this.log.length,
       ...(this.pins.length > 0 && { has_pins: true }),

@@ -71,7 +71,7 @@ export class FakeNode {
   /** Adds the group "g" with anna as owner and ben as member. Anna has no unread messages. */
   addLunchGroup() {
     const group = this.addConversation("g", 0, { kind: "group", title: "Lunch" });
-    group.people = new Map([
+    group.users = new Map([
       ["anna", "owner"],
       ["ben", "member"],
     ]);
@@ -143,7 +143,7 @@ export class FakeNode {
       case "conv.members":
         return {
           conv: command.conv,
-          members: [...one.people].map(([user, role]) => ({
+          members: [...one.users].map(([user, role]) => ({
             user,
             role,
             delivered: 0,
@@ -161,11 +161,11 @@ export class FakeNode {
       case "sync":
         return this.#sync(command);
       default:
-        return this.#tellPeople(command) ?? this.#enter(one, command) ?? {};
+        return this.#tellUsers(command) ?? this.#enter(one, command) ?? {};
     }
   }
 
-  #tellPeople({ op, user, users, conv, replaces, status, after = "", limit = 50 }) {
+  #tellUsers({ op, user, users, conv, replaces, status, after = "", limit = 50 }) {
     const row = name => ({ user: name, status: "online", last_seen: 0 });
     switch (op) {
       case "presence.set":

@@ -4,7 +4,7 @@
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 
-import { Person } from "./person.mjs";
+import { User } from "./person.mjs";
 
 const FILES = process.env.CAUCUSD
   ? new URL("web/", pathToFileURL(process.env.CAUCUSD))
@@ -47,7 +47,7 @@ function logInOnce(user) {
 /** Opens the web client as the fake node's user. `path` is the path prefix of a simulated reverse
  * proxy. `before(page)` runs before the page loads. */
 export async function arriveAt(node, browser, { hash = "", path = "/", loggedIn = true, before, ...options } = {}) {
-  return Person.arrive(browser, `${ORIGIN}${path}${hash}`, node.user, {
+  return User.arrive(browser, `${ORIGIN}${path}${hash}`, node.user, {
     ...options,
     before: async page => {
       await connect(node, page, path);
@@ -58,8 +58,8 @@ export async function arriveAt(node, browser, { hash = "", path = "/", loggedIn 
 }
 
 /** Opens another tab in the same browser, with the same storage. */
-export async function openTab(node, person, hash = "") {
-  const page = await person.context.newPage();
+export async function openTab(node, user, hash = "") {
+  const page = await user.context.newPage();
   await connect(node, page);
   await page.goto(`${ORIGIN}/${hash}`);
   return page;

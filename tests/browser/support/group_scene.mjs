@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 
 import { Client } from "../../process/lib/client.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
-import { PASSWORD, Person } from "./person.mjs";
+import { PASSWORD, User } from "./person.mjs";
 
 export class GroupScene {
   /** name -> Client */
@@ -77,7 +77,7 @@ export class GroupScene {
           JSON.stringify(this.session),
         );
     };
-    this.anna = await Person.arrive(this.scene.browser, this.linkTo(seq), this.session.user, { before, ...options });
+    this.anna = await User.arrive(this.scene.browser, this.linkTo(seq), this.session.user, { before, ...options });
     return this.anna;
   }
 

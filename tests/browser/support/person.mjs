@@ -55,30 +55,30 @@ function serious(text) {
   return !/WebSocket connection|Failed to load resource|ERR_/.test(text);
 }
 
-export class Person {
+export class User {
   faults = [];
 
   /** Opens `url` in a new browser context. `before(page)` runs before the page loads. */
   static async arrive(browser, url, name, { before, ...options } = {}) {
-    const person = new Person();
-    person.name = name;
+    const user = new User();
+    user.name = name;
     // Disable animations, which are expensive without a GPU and delay each click. Block service
     // workers, which would hide requests from `page.route`.
-    person.context = await browser.newContext({
+    user.context = await browser.newContext({
       viewport: DESK,
       reducedMotion: "reduce",
       serviceWorkers: "block",
       ...options,
     });
-    person.context.setDefaultTimeout(WITHIN_MS);
-    person.page = await person.context.newPage();
-    person.page.on("pageerror", error => person.faults.push(error.stack));
-    person.page.on("console", message => {
-      if (message.type() === "error" && serious(message.text())) person.faults.push(message.text());
+    user.context.setDefaultTimeout(WITHIN_MS);
+    user.page = await user.context.newPage();
+    user.page.on("pageerror", error => user.faults.push(error.stack));
+    user.page.on("console", message => {
+      if (message.type() === "error" && serious(message.text())) user.faults.push(message.text());
     });
-    await before?.(person.page);
-    await person.page.goto(url);
-    return person;
+    await before?.(user.page);
+    await user.page.goto(url);
+    return user;
   }
 
   /** Returns the stored token, after replacing it with `next` if that is given. */
@@ -118,11 +118,11 @@ export class Person {
     await this.page.locator("form .primary").click();
   }
 
-  async startConversation(people, title) {
+  async startConversation(users, title) {
     await this.page.locator("#new-conversation").click();
     const dialog = this.page.locator("#new-dialog");
     const field = dialog.getByLabel("People");
-    for (const name of people) {
+    for (const name of users) {
       await field.fill(name);
       await field.press("Enter");
     }
@@ -308,7 +308,7 @@ export class Person {
 
 /** Two users register and open their direct conversation, using the forms. */
 export async function pairByForms(browser, url, first, second) {
-  const [a, b] = await Promise.all([Person.arrive(browser, url, first), Person.arrive(browser, url, second)]);
+  const [a, b] = await Promise.all([User.arrive(browser, url, first), User.arrive(browser, url, second)]);
   await a.register();
   await b.register();
   // Both users must start the direct conversation, because the other user sees it only after the first message.

@@ -11,7 +11,7 @@ import { freePort } from "../../process/lib/node.mjs";
 
 export class Provider {
   /** sub -> claims */
-  people = new Map();
+  users = new Map();
   /** The number of JWKS requests so far. */
   keyFetches = 0;
   #clients;
@@ -50,7 +50,7 @@ export class Provider {
       ttl: { IdToken: 60, AccessToken: 60, Interaction: 600, Session: 600, Grant: 600 },
       findAccount: (_, sub) => ({
         accountId: sub,
-        claims: () => ({ sub, ...this.people.get(sub) }),
+        claims: () => ({ sub, ...this.users.get(sub) }),
       }),
     }).callback();
   }

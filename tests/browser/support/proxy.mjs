@@ -12,13 +12,13 @@ export class ReverseProxy {
   #port = 0;
   #sockets = new Set();
 
-  /** `folder` is a path such as "/chat/". Like nginx by default, a proxy with `dropsUpgrade` forwards
+  /** `directory` is a path such as "/chat/". Like nginx by default, a proxy with `dropsUpgrade` forwards
    * WebSocket handshakes as plain requests, and one with `host` replaces that header. `prelude` is code
    * that the proxy prepends to the web client's main script. */
-  static async start(node, folder, { dropsUpgrade = false, host, prelude } = {}) {
+  static async start(node, directory, { dropsUpgrade = false, host, prelude } = {}) {
     const proxy = new ReverseProxy();
     proxy.#server = createServer((asked, response) => {
-      const path = proxy.#innerPath(asked.url, folder);
+      const path = proxy.#innerPath(asked.url, directory);
       if (path === null) return response.writeHead(404).end();
       const hasPrelude = prelude && /^\/app-\w+\.js$/.test(path);
       if (hasPrelude) delete asked.headers["accept-encoding"];
@@ -42,9 +42,9 @@ export class ReverseProxy {
     });
     proxy.#server.on("connection", socket => proxy.#keep(socket));
     if (!dropsUpgrade)
-      proxy.#server.on("upgrade", (asked, socket, head) => proxy.#upgrade(node, folder, asked, socket, head));
+      proxy.#server.on("upgrade", (asked, socket, head) => proxy.#upgrade(node, directory, asked, socket, head));
     await proxy.listen();
-    proxy.url = `http://127.0.0.1:${proxy.#port}${folder}`;
+    proxy.url = `http://127.0.0.1:${proxy.#port}${directory}`;
     return proxy;
   }
 
@@ -68,8 +68,8 @@ export class ReverseProxy {
     await gone;
   }
 
-  #innerPath(url, folder) {
-    if (url.startsWith(folder)) return url.slice(folder.length - 1);
+  #innerPath(url, directory) {
+    if (url.startsWith(directory)) return url.slice(directory.length - 1);
     this.strays.push(url);
     return null;
   }
@@ -80,8 +80,8 @@ export class ReverseProxy {
     socket.on("close", () => this.#sockets.delete(socket));
   }
 
-  #upgrade(node, folder, asked, outer, head) {
-    const path = this.#innerPath(asked.url, folder);
+  #upgrade(node, directory, asked, outer, head) {
+    const path = this.#innerPath(asked.url, directory);
     if (path === null) return outer.destroy();
     const inner = connect(node.port, "127.0.0.1");
     this.#keep(inner);

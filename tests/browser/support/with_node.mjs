@@ -7,7 +7,7 @@ import { after, before, beforeEach, describe } from "node:test";
 import { Client } from "../../process/lib/client.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node } from "../../process/lib/node.mjs";
-import { DESK, launchBrowser, PASSWORD, Person } from "./person.mjs";
+import { DESK, launchBrowser, PASSWORD, User } from "./person.mjs";
 
 /** The time limit of one test. It is generous, because a busy machine may stall. */
 export const LIMIT_MS = 600_000;
@@ -45,7 +45,7 @@ class Scene {
   }
 
   /** Registers users, and opens a logged-in web client for each. */
-  async people(...names) {
+  async users(...names) {
     const sessions = await this.#register(names);
     return Promise.all(sessions.map(session => this.#arrive(session)));
   }
@@ -60,16 +60,16 @@ class Scene {
         const client = await Client.open(this.node, session);
         const { conv } = await client.ask("conv.create", { kind: "direct", members: [sessions[1 - i].user] });
         await client.close();
-        const person = await this.#arrive(session, `#/c/${encodeURIComponent(conv)}`, viewport);
-        await person.page.locator("#composer").waitFor();
-        return person;
+        const user = await this.#arrive(session, `#/c/${encodeURIComponent(conv)}`, viewport);
+        await user.page.locator("#composer").waitFor();
+        return user;
       }),
     );
   }
 
   /** Closes the browser tabs of these users. Fails if any tab logged an error. */
-  async leave(...people) {
-    for (const person of people) await person.leave();
+  async leave(...users) {
+    for (const user of users) await user.leave();
   }
 
   /** Registers the users through the REST API and returns their sessions. The web client's forms
@@ -92,9 +92,9 @@ class Scene {
 
   async #arrive(session, hash = "", viewport = DESK) {
     const before = page => page.addInitScript(storeSessionOnce, session);
-    const person = await Person.arrive(this.browser, this.node.url + hash, session.user, { viewport, before });
-    await person.connected();
-    return person;
+    const user = await User.arrive(this.browser, this.node.url + hash, session.user, { viewport, before });
+    await user.connected();
+    return user;
   }
 }
 

@@ -28,9 +28,9 @@ bool finds(bootstrap_mutant mutant, const std::string& failure) {
 /// A Paxos round for bootstrapping a cluster. Three voters have promised to
 /// accept the ballot of `self`, whose next step is to propose.
 struct three_voters {
-  static greeting make_voter(std::uint64_t folder) {
-    return {.row = {.cluster_address = std::to_string(folder)},
-            .vote = {folder, {2, 1}},
+  static greeting make_voter(std::uint64_t directory_id) {
+    return {.row = {.cluster_address = std::to_string(directory_id)},
+            .vote = {directory_id, {2, 1}},
             .expected = 3};
   }
 
@@ -43,7 +43,7 @@ struct three_voters {
   greeting self = make_voter(1);
   std::vector<greeting> others{make_voter(2), make_voter(3)};
   bootstrap rules{
-    0, [](initial_cluster& draft) { draft.map.cluster = cluster_id{7}; }};
+    0, [](initial_cluster& proposal) { proposal.map.cluster = cluster_id{7}; }};
   std::string awaited;
 };
 
@@ -82,7 +82,8 @@ TEST_CASE_FIXTURE(
   "if two initial members request the same node id, one gets it") {
   others[0].wanted = others[1].wanted = node_id{0};
   REQUIRE(proposes());
-  CHECK(self.vote.proposal.folders == std::vector<std::uint64_t>{2, 1, 3});
+  CHECK(self.vote.proposal.directory_ids
+        == std::vector<std::uint64_t>{2, 1, 3});
   CHECK(self.vote.proposal.map.nodes.at(2).node == node_id{2});
 }
 

@@ -30,7 +30,7 @@ message append(std::initializer_list<entry_kind> kinds) {
 constexpr auto command = entry_kind::command;
 constexpr auto change = entry_kind::change;
 
-using people = std::vector<member>;
+using member_list = std::vector<member>;
 
 member voter(std::uint64_t id) {
   return {replica_id{id}, true};
@@ -43,10 +43,10 @@ member standby(std::uint64_t id) {
 /// A Raft group that server 1 leads. Its membership configuration is at log
 /// index 50, and the log ends at 200.
 struct leading {
-  people current;
+  member_list current;
   std::map<std::uint64_t, std::uint64_t> match{{1, 200}, {2, 200}, {3, 200}};
 
-  bool may_become(const people& proposed) {
+  bool may_become(const member_list& proposed) {
     change_context now;
     now.self = replica_id{1};
     now.current = &current;
@@ -167,7 +167,7 @@ TEST_CASE("G5: members change one at a time and start as standbys") {
 
 TEST_CASE("G5: a standby is promoted when it has nearly all entries") {
   leading it{{voter(1), voter(2), standby(3)}};
-  people promoted{voter(1), voter(2), voter(3)};
+  member_list promoted{voter(1), voter(2), voter(3)};
   CHECK(it.may_become(promoted));
   it.match[3] = 200 - limits::raft_promotion_lag_max;
   CHECK(it.may_become(promoted));

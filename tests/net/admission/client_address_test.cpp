@@ -118,7 +118,7 @@ TEST_CASE("a dozen addresses leave slots for each kind of request") {
   const std::pair<request_needs, std::size_t> pools[]{
     {{}, 2000},
     {{.has_large_body = true}, limits::large_body_share.size},
-    {{.is_sign_on = true}, limits::sign_ons_max}};
+    {{.is_sso = true}, limits::sso_requests_max}};
   for (const auto& [needs, size] : pools) {
     address_guard guard{rules, {}, 2000};
     std::vector<address_guard::admission> held;
@@ -139,11 +139,13 @@ TEST_CASE("a dozen addresses leave slots for each kind of request") {
 TEST_CASE("it takes hundreds of addresses to hold all slots for transfers") {
   address_guard guard{rules, {}};
   std::vector<ip_prefix_slots::slot> held;
-  for (address_key site = 1; site < 300; ++site) {
+  for (address_key prefix = 1; prefix < 300; ++prefix) {
     const auto before = held.size();
-    while (auto slot = guard.transfers().acquire(site << 20))
+    while (auto slot = guard.transfers().acquire(prefix << 20))
       held.push_back(std::move(slot));
-    CHECK(held.size() - before >= (site <= 13 ? 10U : site <= 256 ? 2U : 0U));
+    CHECK(held.size() - before >= (prefix <= 13    ? 10U
+                                   : prefix <= 256 ? 2U
+                                                   : 0U));
   }
   CHECK(held.size()
         == limits::transfer_share.size + limits::reserved_transfers);

@@ -7,7 +7,7 @@
 
 #include <string>
 
-namespace caucus::net::people_codec_test {
+namespace caucus::net::user_codec_test {
 
 using test::bad;
 using test::good;
@@ -88,4 +88,4 @@ TEST_CASE("rows in answers have the same fields as the presence event") {
         == json{{"contacts", json::array()}, {"next", "x"}});
 }
 
-} // namespace caucus::net::people_codec_test
+} // namespace caucus::net::user_codec_test

@@ -46,7 +46,7 @@ struct meaning {
     if (!request.from.value().empty())
       result["from"] = request.from.value();
     put(result, "reply_to", request.reply_to.value());
-    put(result, "link_preview", request.card_code);
+    put(result, "link_preview", request.preview_code);
     if (const auto& stream = request.stream) {
       result["stream"] = true;
       result["body"]

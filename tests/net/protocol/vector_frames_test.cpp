@@ -507,10 +507,11 @@ std::optional<frame::reply> directory_reply(const std::string& op,
   if (op == "msg.search")
     return match_page(from);
   if (op == "link.preview") {
-    const auto& card = from.at("card");
+    const auto& preview = from.at("card");
     return frame::link_previewed{
-      link_card{text(card, "url"), text(card, "host"), text(card, "title"),
-                text(card, "description"), file_id{text(card, "picture")}},
+      link_preview_data{text(preview, "url"), text(preview, "host"),
+                        text(preview, "title"), text(preview, "description"),
+                        file_id{text(preview, "picture")}},
       text(from, "code")};
   }
   if (from.contains("profiles_unchanged_ms"))

@@ -78,13 +78,13 @@ test("the join of a node is audited", async t => {
 });
 
 test("a weak password is rejected wherever it is set, but an existing one logs in", async () => {
-  const person = { user: "cvandermeer", name: "Carol Smith" };
-  await shop("PUT", `users/${person.user}`, { name: person.name, password_hash });
-  const { token } = await post("login", { user: person.user, password: "password" });
-  const { code } = await operate("POST", `admin/users/${person.user}/reset`);
-  for (const weak of ["password", person.user, person.name])
+  const user = { user: "cvandermeer", name: "Carol Smith" };
+  await shop("PUT", `users/${user.user}`, { name: user.name, password_hash });
+  const { token } = await post("login", { user: user.user, password: "password" });
+  const { code } = await operate("POST", `admin/users/${user.user}/reset`);
+  for (const weak of ["password", user.user, user.name])
     for (const [path, fields] of [
-      ...[{}, { invite: "x" }, { setup: "x" }].map(link => ["register", { ...person, ...link, password: weak }]),
+      ...[{}, { invite: "x" }, { setup: "x" }].map(link => ["register", { ...user, ...link, password: weak }]),
       ["password", { password: "password", new_password: weak }],
       [`resets/${code}`, { password: weak }],
     ])

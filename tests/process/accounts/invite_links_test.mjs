@@ -14,7 +14,7 @@ const cluster = new Cluster();
 let node, other, shop, root, ann, bob;
 const codes = [];
 
-async function person(user, fields = {}, at = other) {
+async function member(user, fields = {}, at = other) {
   await shop.ask("user.put", { user, restricted: false, ...fields });
   return Client.open(at, await shop.ask("user.token", { user }));
 }
@@ -28,8 +28,8 @@ before(async () => {
   // Wait for stable shard leaders, because revoking an API key writes to every shard.
   await cluster.leadersPlaced();
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  root = await person("root", { role: "admin", name: "Ruth Root" });
-  [ann, bob] = await Promise.all([person("ann"), person("bob")]);
+  root = await member("root", { role: "admin", name: "Ruth Root" });
+  [ann, bob] = await Promise.all([member("ann"), member("bob")]);
 });
 after(() => cluster.remove());
 
@@ -91,8 +91,8 @@ test("max_uses holds when users race on two nodes", async () => {
   assert.equal(await race(["twin", "twin"], toServer), 1);
   assert.equal(await race(["r1", "r2", "r3", "r4", "r5", "r6"], toServer), 2);
   const code = await link(ann, { conv: await group(ann), max_uses: 2 });
-  const people = await Promise.all([0, 1, 2, 3, 4, 5].map(i => person(`p${i}`, {}, cluster.nodes[i % 2])));
-  assert.equal(await count(people.map(async one => (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
+  const users = await Promise.all([0, 1, 2, 3, 4, 5].map(i => member(`p${i}`, {}, cluster.nodes[i % 2])));
+  assert.equal(await count(users.map(async one => (await outcome(one.ask("invite.accept", { code }))).conv)), 2);
 });
 
 test("a member's link is only for users who have an account", async () => {
@@ -122,7 +122,7 @@ test("a link stops working when it expires, its group is deleted, or its creator
     ({ user }) => shop.ask("user.put", { user, disabled: true }),
     ({ conv }) => shop.ask("conv.delete", { conv }),
   ].entries()) {
-    const host = await person(`host${i}`);
+    const host = await member(`host${i}`);
     const conv = await group(ann, [host.user]);
     await ann.ask("conv.update", { conv, members: [host.user], role: "admin" });
     const code = await link(host, { conv });
@@ -131,7 +131,7 @@ test("a link stops working when it expires, its group is deleted, or its creator
     await assertDead(code, "revoked");
     assert.equal((await root.ask("invite.list", { conv })).invites[0].state, "revoked");
   }
-  const former = await person("former", { role: "admin" });
+  const former = await member("former", { role: "admin" });
   const links = [await link(former), await link(former, { conv: await group(ann) })];
   await shop.ask("user.put", { user: "former", role: "member" });
   for (const code of links) await assertDead(code, "revoked");
@@ -140,7 +140,7 @@ test("a link stops working when it expires, its group is deleted, or its creator
 });
 
 test("admins list the links of others without their codes, and members only their own", async () => {
-  const eve = await person("eve");
+  const eve = await member("eve");
   const conv = await group(ann, ["eve"]);
   await ann.ask("conv.update", { conv, open: true });
   const own = await eve.ask("invite.create", { conv });

@@ -50,7 +50,7 @@ async function newScene(kind) {
   const { id } = await shop.ask("invite.create", {});
   const hook = kind.kind === "group" ? await ann.ask("hook.create", { conv, name: SECRET }) : undefined;
   const link = { id, code: "unknown" };
-  return { conv, seq, file, link, hook, members: ["bob"], strangers: ["cat"], user: "bob", token: shop.token };
+  return { conv, seq, file, link, hook, members: ["bob"], outsiders: ["cat"], user: "bob", token: shop.token };
 }
 
 async function compareCommands(kind, index) {

@@ -15,7 +15,7 @@ const connect = async account => Object.assign(await Client.open(node, account),
 const newKey = async (user, role) => connect({ user, token: await addKey(node, user, role) });
 
 /// Registers and connects a user with a password, and applies the given `user.put` fields.
-async function newPerson(rights = {}) {
+async function newUser(rights = {}) {
   const [account] = await node.accounts(`person-${++count}`);
   await root.ask("user.put", { user: account.user, ...rights });
   return connect(account);
@@ -37,7 +37,7 @@ after(() => node?.remove());
 // -- operators ----------------------------------------------------------------
 
 test("an operator's token can use the operator endpoints, and an admin's cannot", async () => {
-  const admin = await newPerson({ role: "admin" });
+  const admin = await newUser({ role: "admin" });
   assert.deepEqual(
     [root, admin].map(({ session }) => [session.role, session.operator]),
     [
@@ -58,7 +58,7 @@ test("a demotion or a logout holds from the next request on", async () => {
     ["user.put", { disabled: true }, 401],
     ["user.logout", {}, 401],
   ]) {
-    const second = await newPerson({ operator: true });
+    const second = await newUser({ operator: true });
     assert.equal(await statusAt(second, "admin/keys"), 200);
     await root.ask(op, { user: second.user, ...fields });
     assert.equal(await statusAt(second, "admin/keys"), status);
@@ -68,7 +68,7 @@ test("a demotion or a logout holds from the next request on", async () => {
 });
 
 test("no admin or API key can become, take over or lock out an operator", async () => {
-  const admin = await newPerson({ role: "admin" });
+  const admin = await newUser({ role: "admin" });
   const senders = [[admin], [await newKey("helpdesk", "admin")], [shop], [shop, "root"]];
   for (const [sender, as] of senders)
     for (const [op, fields] of [
@@ -105,8 +105,8 @@ test("neither an operator's password nor the role can come from an API key", asy
 // -- password reset links -----------------------------------------------------
 
 test("a reset link works once, logs out everywhere, and shows who created it", async () => {
-  const [admin, person] = [await newPerson({ role: "admin" }), await newPerson()];
-  const { user } = person;
+  const [admin, member] = [await newUser({ role: "admin" }), await newUser()];
+  const { user } = member;
   const link = await admin.ask("user.reset", { user });
   assert.equal(Math.round((link.expires - Date.now()) / 3_600_000), 24);
   assert.deepEqual((await check(link)).body, { user, by: admin.user });
@@ -115,8 +115,8 @@ test("a reset link works once, logs out everywhere, and shows who created it", a
   assert.deepEqual(responses.map(({ status }) => status).toSorted(), [200, 403, 403]);
   assert.match((await check(link)).body.detail, /has been used/);
 
-  assert.equal((await person.end()).code, 4101);
-  const rejection = (await call(node, person.token, "GET", "sync")).body;
+  assert.equal((await member.end()).code, 4101);
+  const rejection = (await call(node, member.token, "GET", "sync")).body;
   assert.deepEqual(
     [rejection.code, rejection.reason, rejection.detail],
     ["bad_token", "password_reset", `Your password was reset with a link from ${admin.user}.`],
@@ -141,10 +141,10 @@ test("a link stops working when its creator loses permission, or the account cha
     [admin, {}, "maker", "user.put", { disabled: true }],
     [{ operator: true }, admin, "maker", "user.put", { operator: false }],
   ]) {
-    const people = { maker: await newPerson(makerRights), owner: await newPerson(ownerRights) };
-    const link = await people.maker.ask("user.reset", { user: people.owner.user });
+    const users = { maker: await newUser(makerRights), owner: await newUser(ownerRights) };
+    const link = await users.maker.ask("user.reset", { user: users.owner.user });
     assert.equal((await check(link)).status, 200);
-    await root.ask(op, { user: people[whom].user, ...fields });
+    await root.ask(op, { user: users[whom].user, ...fields });
     assert.equal((await use(link)).status, 403, JSON.stringify([whom, op, fields]));
   }
 });
@@ -154,8 +154,8 @@ test("a token alone cannot replace its own password", async () => {
 });
 
 test("an admin cannot reset another admin, not even after demoting them", async () => {
-  const admin = await newPerson({ role: "admin" });
-  const { user } = await newPerson({ role: "admin" });
+  const admin = await newUser({ role: "admin" });
+  const { user } = await newUser({ role: "admin" });
   assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
   await admin.ask("user.put", { user, role: "member" });
   assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
@@ -163,7 +163,7 @@ test("an admin cannot reset another admin, not even after demoting them", async 
 });
 
 test("after an admin's reset, a promotion needs an operator's reset", async () => {
-  const [admin, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
+  const [admin, { user }] = [await newUser({ role: "admin" }), await newUser()];
   const { body } = await use(await admin.ask("user.reset", { user }), password);
   const stolen = await backEnd(node, body.token)("POST", "password", { password, new_password: "covers the tracks" });
   for (const rights of [{ role: "admin" }, { operator: true }])
@@ -175,7 +175,7 @@ test("after an admin's reset, a promotion needs an operator's reset", async () =
 });
 
 test("a link is tied to its creator's current tokens, however it was created", async () => {
-  const [maker, { user }] = [await newPerson({ operator: true }), await newPerson()];
+  const [maker, { user }] = [await newUser({ operator: true }), await newUser()];
   await root.ask("user.logout", { user: maker.user });
   for (const makeLink of [
     session => session.ask("user.reset", { user }),
@@ -189,7 +189,7 @@ test("a link is tied to its creator's current tokens, however it was created", a
 });
 
 test("a link is revoked with the session that created it, and with no other", async () => {
-  const [maker, { user }] = [await newPerson({ role: "admin" }), await newPerson()];
+  const [maker, { user }] = [await newUser({ role: "admin" }), await newUser()];
   const other = await node.login(maker.user);
   const link = await maker.ask("user.reset", { user });
   await backEnd(node, maker.token)("DELETE", "logins/others");
@@ -200,7 +200,7 @@ test("a link is revoked with the session that created it, and with no other", as
 });
 
 test("only an operator's link opens an account without a login method", async () => {
-  const [admin, user] = [await newPerson({ role: "admin" }), "unclaimed"];
+  const [admin, user] = [await newUser({ role: "admin" }), "unclaimed"];
   for (const fields of [{}, { password_hash: "" }]) {
     await shop.ask("user.put", { user, ...fields });
     assert.equal(await admin.rejection("user.reset", { user }), "forbidden");
@@ -242,7 +242,7 @@ test("the links of a stolen API key stop working with it, and revoking clears th
 });
 
 test("caucus admin reset-link lets an operator back in", async () => {
-  const { user } = await newPerson({ operator: true });
+  const { user } = await newUser({ operator: true });
   const { text } = await adminAt(node, "reset-link", user);
   const [, page, code] = /^(\S+)\/#reset=(\S+)/.exec(text);
   assert.equal(page, node.http);

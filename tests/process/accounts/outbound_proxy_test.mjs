@@ -11,13 +11,13 @@ import { Node, tempDir } from "../lib/node.mjs";
 import { makeCertificate } from "../lib/tls.mjs";
 import { until } from "../lib/wait.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
-import { serveProvider, signOn } from "./provider.mjs";
+import { serveProvider, logInWithSso } from "./provider.mjs";
 
 test("operator-configured URLs and push services use the proxy, and user-supplied URLs do not", async t => {
-  const folder = tempDir();
-  t.after(() => rmSync(folder, { recursive: true }));
-  makeCertificate(folder, "id");
-  const [cert, key] = ["pem", "key"].map(end => readFileSync(`${folder}/id.${end}`));
+  const directory = tempDir();
+  t.after(() => rmSync(directory, { recursive: true }));
+  makeCertificate(directory, "id");
+  const [cert, key] = ["pem", "key"].map(end => readFileSync(`${directory}/id.${end}`));
   const issuer = "https://127.0.0.1:1"; // nothing listens there
   const provider = createTlsServer({ cert, key }, serveProvider(issuer));
   const asked = new Set();
@@ -31,7 +31,7 @@ test("operator-configured URLs and push services use the proxy, and user-supplie
   });
   await once(proxy.listen(0, "127.0.0.1").unref(), "listening");
   const node = await Node.start({
-    wrap: ["env", `SSL_CERT_FILE=${folder}/ca.pem`, "no_proxy=*"],
+    wrap: ["env", `SSL_CERT_FILE=${directory}/ca.pem`, "no_proxy=*"],
     args: [
       "--oidc",
       `issuer=${issuer},client_id=chat`,
@@ -40,7 +40,7 @@ test("operator-configured URLs and push services use the proxy, and user-supplie
     ],
   });
   t.after(() => node.remove());
-  assert.equal((await signOn(node, { sub: "1", name: "Ida" })).user, "ida");
+  assert.equal((await logInWithSso(node, { sub: "1", name: "Ida" })).user, "ida");
 
   const token = await addKey(node, "shop");
   await askWebhooks(node, token, "PUT", "/feed", { url: "https://shop.invalid/" });

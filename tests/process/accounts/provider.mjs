@@ -32,7 +32,7 @@ export async function startProvider() {
 }
 
 /// Logs in through SSO with these claims. Returns the response body: { user, token }, or an error.
-export async function signOn(node, claims, fields = {}) {
+export async function logInWithSso(node, claims, fields = {}) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
   const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });
   if (!body.url) return body;

@@ -182,11 +182,11 @@ test("after a purge, no file has erased or expired text", async () => {
 });
 
 test("an export through one node has what is left in the cluster", async () => {
-  const folder = join(place, "export");
-  const { code, text } = await caucus("export", "--all", folder, "--url", cluster.nodes[1].http, "--key", key);
+  const directory = join(place, "export");
+  const { code, text } = await caucus("export", "--all", directory, "--url", cluster.nodes[1].http, "--key", key);
   assert.equal(code, 0, text);
-  assert.deepEqual(await wordsIn(folder, [...erased, ...expired, ...kept]), kept);
-  assert.deepEqual(await wordsIn(join(folder, "files"), inFiles), [kept.at(-1)]);
+  assert.deepEqual(await wordsIn(directory, [...erased, ...expired, ...kept]), kept);
+  assert.deepEqual(await wordsIn(join(directory, "files"), inFiles), [kept.at(-1)]);
 });
 
 test("a restore replays a list of erasures", async t => {

@@ -11,14 +11,14 @@ import { Node, password, tempDir } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
 import { adminToken, claims, keyOf, sign } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
-import { signOn, startProvider } from "./provider.mjs";
+import { logInWithSso, startProvider } from "./provider.mjs";
 
 const secret = "s".repeat(32);
-const folder = tempDir();
+const directory = tempDir();
 let node, shop, invite;
 
 before(async () => {
-  writeFileSync(`${folder}/secret`, secret, { mode: 0o600 });
+  writeFileSync(`${directory}/secret`, secret, { mode: 0o600 });
   node = await Node.start({
     args: [
       "--registration",
@@ -26,7 +26,7 @@ before(async () => {
       "--oidc",
       await startProvider(),
       "--jwt-issuer",
-      `issuer=idp,secret=${folder}/secret`,
+      `issuer=idp,secret=${directory}/secret`,
     ],
   });
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
@@ -34,7 +34,7 @@ before(async () => {
 });
 after(async () => {
   await node?.remove();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const post = async (path, body) => (await node.post(`/api/v1/${path}`, body)).body;
@@ -68,7 +68,7 @@ const ways = {
         () => undefined,
       ),
   issuer: user => jwt(user),
-  sign_on: async user => (await signOn(node, { sub: user, name: user })).token,
+  sign_on: async user => (await logInWithSso(node, { sub: user, name: user })).token,
 };
 
 const disable = (user, disabled = true) => shop.ask("user.put", { user, disabled });
@@ -187,7 +187,7 @@ test("an author name in imported messages can be claimed only with authorisation
   for (const user of ["ceo", "fan"]) {
     for (const fields of [{}, { invite }])
       assert.equal((await post("register", { user, password, ...fields })).code, "user_exists");
-    assert.equal((await signOn(node, { sub: user, name: user })).user, `${user}2`);
+    assert.equal((await logInWithSso(node, { sub: user, name: user })).user, `${user}2`);
   }
   for (const program of authors.slice(-2)) assert(!(await works(jwt(program))), program);
   for (const token of [ways.activation("ceo"), ways.back_end("cfo"), jwt("cto"), addKey(node, "billing")])

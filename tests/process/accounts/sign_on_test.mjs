@@ -7,7 +7,7 @@ import { Client } from "../lib/client.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
 import { until } from "../lib/wait.mjs";
-import { signOn, startProvider } from "./provider.mjs";
+import { logInWithSso, startProvider } from "./provider.mjs";
 
 const provider = await startProvider();
 const email = "ida.berg@acme.example";
@@ -21,7 +21,7 @@ async function start(t, options, ...imported) {
   for (const user of imported) await shop.ask("user.put", { user, origin: "slack:1" });
   /// Attempts an SSO login. `wanted` is the expected user id, or a pattern for the rejection reason.
   async function expect(wanted, claims, fields) {
-    const response = await signOn(node, claims, fields);
+    const response = await logInWithSso(node, claims, fields);
     if (typeof wanted === "string") assert.equal(response.user, wanted, response.detail);
     else assert.match(response.detail ?? `got in as ${response.user}`, wanted);
     return response;

@@ -10,7 +10,7 @@ import { Client } from "../lib/client.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { claims, sign } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
-import { signOn, startProvider } from "./provider.mjs";
+import { logInWithSso, startProvider } from "./provider.mjs";
 
 const secret = "s".repeat(32);
 let node, shop, serviceKey, issuer;
@@ -43,7 +43,7 @@ const rejectsToken = token => assert.rejects(Client.open(node, { token }), { cod
 const closes = client => until("the connection to close", () => client.closed);
 
 async function viaSso(user, sub, name = user, fields = {}) {
-  const login = await signOn(node, { sub, preferred_username: name }, fields);
+  const login = await logInWithSso(node, { sub, preferred_username: name }, fields);
   assert.equal(login.user, user, login.detail);
   return Client.open(node, login);
 }
@@ -93,7 +93,7 @@ describe("account linking", () => {
     await viaJwt("id-cal", "id-cal");
     await shop.ask("user.put", { user: "id-cal", disabled: true });
     await enableSso();
-    assert.match((await signOn(node, { sub: "id-cal", name: "Cal" })).detail, /disabled/);
+    assert.match((await logInWithSso(node, { sub: "id-cal", name: "Cal" })).detail, /disabled/);
     await viaSso("dan", "id-dan");
     await shop.ask("user.remove", { user: "dan", messages: "keep" });
     await rejectsToken(jwt("id-dan"));
@@ -154,7 +154,7 @@ describe("account linking", () => {
     const [boss] = await node.accounts("boss");
     await shop.ask("user.put", { user: "boss", role: "admin" });
     const withPassword = await Client.open(node, boss);
-    assert.match((await signOn(node, { sub: "id-boss", preferred_username: "boss" })).detail, /different login/);
+    assert.match((await logInWithSso(node, { sub: "id-boss", preferred_username: "boss" })).detail, /different login/);
     await enableSso();
     const duplicate = await viaSso("boss2", "id-boss", "boss");
     for (const token of [boss.token, serviceKey])

@@ -128,12 +128,12 @@ describe("users", () => {
   });
 
   test("get their name back from a squatter", async () => {
-    const [stranger] = await node.accounts("vip");
-    const client = await Client.open(node, stranger);
+    const [outsider] = await node.accounts("vip");
+    const client = await Client.open(node, outsider);
     assert.equal(await rejection("POST", "users/vip/token"), "403 forbidden");
     await ask("PUT", "users/vip", { password_hash: "" });
     await client.end();
-    assert.equal((await call(stranger.token, "GET", "/api/v1/sync")).status, 401);
+    assert.equal((await call(outsider.token, "GET", "/api/v1/sync")).status, 401);
     const account = await ask("POST", "users/vip/token", { ttl_s: 600 });
     const own = await Client.open(node, account);
     await ask("PUT", "users/vip", { password_hash: "" }); // a retry must not log the user out again

@@ -16,7 +16,7 @@ import { until } from "../lib/wait.mjs";
 let cluster, node, other, shop, ann;
 let count = 0;
 
-async function person(user) {
+async function member(user) {
   await shop.ask("user.put", { user, restricted: false });
   return Client.open(node, await shop.ask("user.token", { user }));
 }
@@ -27,14 +27,14 @@ before(async () => {
   await cluster.leadersPlaced();
   [node, other] = cluster.alive;
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  ann = await person("ann");
+  ann = await member("ann");
 });
 after(() => cluster?.remove());
 
 /// Creates a group owned by Ann, in which a new admin, `user`, creates an incoming webhook.
 async function newHook() {
   const user = `admin-${++count}`;
-  const admin = await person(user);
+  const admin = await member(user);
   const { conv } = await ann.ask("conv.create", { kind: "group", members: [user] });
   await ann.ask("conv.update", { conv, members: [user], role: "admin" });
   return { conv, user, admin, ...(await admin.ask("hook.create", { conv, name: "Alerts" })) };

@@ -85,7 +85,7 @@ test("no response or event reveals whether an unrelated user exists", async () =
       cid: "c",
       user,
       members: [user],
-      strangers: [user],
+      outsiders: [user],
       crowd: [user],
     }));
     const probes = [

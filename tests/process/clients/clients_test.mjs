@@ -15,12 +15,12 @@ import { until } from "../lib/wait.mjs";
 
 const home = fileURLToPath(new URL("../../../clients/python/", import.meta.url));
 const guide = readFileSync(new URL("../../../docs/guides/embed.md", import.meta.url), "utf8");
-const folder = tempDir();
+const directory = tempDir();
 let python;
 
 /// Runs a program to its end. Returns its whole output.
 function run(program, ...args) {
-  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", cwd: folder });
+  const { status, stdout, stderr, error } = spawnSync(program, args, { encoding: "utf8", cwd: directory });
   const output = error ?? stdout + stderr;
   assert.equal(status, 0, `${program} ${args.join(" ")} said:\n${output}`);
   return output;
@@ -30,7 +30,7 @@ describe("the Python SDK", () => {
   before(() => {
     python = execFileSync(join(home, "../../scripts/deps/python.sh"), { encoding: "utf8" }).trim();
   });
-  after(() => rmSync(folder, { recursive: true, force: true }));
+  after(() => rmSync(directory, { recursive: true, force: true }));
 
   test("passes its own tests", () => {
     assert.match(run(python, "-m", "unittest", "discover", "-s", join(home, "tests")), /^Ran \d\d tests/m);
@@ -50,7 +50,7 @@ describe("the Python SDK", () => {
     const node = await Node.start({ args: ["--user-commands-per-second", "0"] });
     t.after(() => node.remove());
     const args = [join(home, "tests/mistakes.py"), node.http, await addKey(node, "shop")];
-    assert.match((await promisify(execFile)(python, args, { cwd: folder })).stderr, /^OK$/m);
+    assert.match((await promisify(execFile)(python, args, { cwd: directory })).stderr, /^OK$/m);
   });
 
   test("finishes a streamed reply after a restart, and waits for an approval", async t => {
@@ -65,7 +65,7 @@ describe("the Python SDK", () => {
         (
           await promisify(execFile)(python, [join(home, program), node.http, node.ws, key, ann.token], {
             encoding: "utf8",
-            cwd: folder,
+            cwd: directory,
           })
         ).stdout,
         /all worked/,
@@ -101,10 +101,10 @@ describe("the Python SDK", () => {
     const [key] = /ck_\S+/.exec(text);
     const programs = ["events.py", "shop.py"].map(name => {
       const [, code] = new RegExp(`\`\`\`python\n(# ${name}.*?)\`\`\``, "s").exec(guide);
-      writeFileSync(join(folder, name), code.replace("8080", node.port).replace("3000", new URL(shop).port));
+      writeFileSync(join(directory, name), code.replace("8080", node.port).replace("3000", new URL(shop).port));
       return () =>
         spawn(python, [name], {
-          cwd: folder,
+          cwd: directory,
           stdio: ["ignore", "pipe", "inherit"],
           env: { ...process.env, CAUCUS_KEY: key },
         });
@@ -112,7 +112,7 @@ describe("the Python SDK", () => {
     const events = programs[0]();
     let backEnd;
     try {
-      await until("the feed to begin", () => existsSync(join(folder, "cursor.txt")));
+      await until("the feed to begin", () => existsSync(join(directory, "cursor.txt")));
       backEnd = programs[1]();
       const token = await until("the shop to open", () =>
         fetch(`${shop}/chat-token`).then(

@@ -16,12 +16,12 @@ import { ClientTap } from "../lib/traffic/client_tap.mjs";
 import { HeadlessPage } from "../lib/traffic/headless_page.mjs";
 import { until } from "../lib/wait.mjs";
 
-const PEOPLE = 101; // the smallest company with a large group
+const USERS = 101; // the smallest company with a large group
 const ACTORS = [0, 1, 5]; // user 5 has no direct conversation with the others
 const CONVERSATIONS = 11; // per user
 const CHECKPOINT_MS = 120_000;
 const LONG_TIMER_MS = 30_000;
-const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${PEOPLE}`);
+const [REAL, GENERATED] = ["real", "generated"].map(prefix => `${prefix}-c${USERS}`);
 // @ is a placeholder for the company's name.
 const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 
@@ -109,7 +109,7 @@ let node, tap, generator, pages;
 const startGenerator = (url, key, prefix) =>
   spawn(
     join(dirname(binary), "caucus"),
-    ["load", "--scenario", "day", "--users", PEOPLE, "--scripted", "--url", url, "--key", key, "--user-prefix", prefix],
+    ["load", "--scenario", "day", "--users", USERS, "--scripted", "--url", url, "--key", key, "--user-prefix", prefix],
     { stdio: ["pipe", "ignore", "inherit"] },
   );
 
@@ -117,13 +117,13 @@ async function createCompany(key, prefix) {
   const child = startGenerator(node.ws, key, prefix);
   child.stdin.end();
   assert.deepEqual(await once(child, "close"), [0, null]);
-  for (const person of ACTORS) {
-    const client = await Client.open(node, mint(node, `${prefix}-c${PEOPLE}-00${person}`));
+  for (const user of ACTORS) {
+    const client = await Client.open(node, mint(node, `${prefix}-c${USERS}-00${user}`));
     await until("all memberships", async () => (await client.ask("conv.list")).conversations.length === CONVERSATIONS);
     await client.close();
   }
   const service = await Client.open(node, { user: "day", token: key });
-  await service.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${PEOPLE}`), seq: 1, on: true });
+  await service.ask("msg.pin", { conv: SMALL.replace("@", `${prefix}-c${USERS}`), seq: 1, on: true });
   await service.close();
 }
 
@@ -145,7 +145,7 @@ before(async () => {
   const key = await addKey(node, "day");
   await Promise.all(["real", "generated"].map(prefix => createCompany(key, prefix)));
   generator = startGenerator(tap.ws, key, "generated");
-  pages = Object.fromEntries(ACTORS.map(person => [person, makePage(`${REAL}-00${person}`)]));
+  pages = Object.fromEntries(ACTORS.map(user => [user, makePage(`${REAL}-00${user}`)]));
 });
 
 after(async () => {
@@ -181,9 +181,9 @@ const countOf = start => commandsOf(REAL).filter(line => line.startsWith(start))
 
 async function perform(action, ...awaited) {
   const counts = awaited.map(countOf);
-  const [person, verb, word] = action.replaceAll("@", REAL).split(" ");
+  const [user, verb, word] = action.replaceAll("@", REAL).split(" ");
   generator.stdin.write(`${action.replaceAll("@", GENERATED)}\n`);
-  await pages[person][verb](word);
+  await pages[user][verb](word);
   try {
     await until(
       `${awaited} after ${action}`,

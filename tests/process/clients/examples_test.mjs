@@ -114,15 +114,15 @@ async function checkPrinted(example, perRound) {
 }
 
 test("a reader of a CursorFile never sees a partial cursor", async t => {
-  const folder = tempDir();
-  t.after(() => rmSync(folder, { recursive: true }));
-  const cursor = new CursorFile(join(folder, "cursor"));
+  const directory = tempDir();
+  t.after(() => rmSync(directory, { recursive: true }));
+  const cursor = new CursorFile(join(directory, "cursor"));
   assert.equal(await cursor.load(), "");
   await cursor.save("0");
   const saves = [..."123456789"].map(cursor.save);
   for (let text; text !== "9"; ) assert.match((text = await cursor.load()), /^\d$/);
   await Promise.all(saves);
-  writeFileSync(join(folder, "cursor"), "");
+  writeFileSync(join(directory, "cursor"), "");
   await assert.rejects(cursor.load(), /is empty/);
 });
 

@@ -13,7 +13,7 @@ import { until } from "../lib/wait.mjs";
 
 const inRepository = path => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const read = path => readFileSync(inRepository(path), "utf8");
-const folder = tempDir();
+const directory = tempDir();
 const conv = "a:ops";
 let node, key, client, backend, agent, ann, eve;
 
@@ -23,7 +23,7 @@ async function startServer() {
   await client.connect(
     new StdioClientTransport({
       command: process.execPath,
-      args: [join(folder, "server.mjs")],
+      args: [join(directory, "server.mjs")],
       env: { ...process.env, ...env, CAUCUS_URL: node.http, CAUCUS_KEY: key },
     }),
   );
@@ -45,13 +45,13 @@ async function openRequest(text) {
 }
 
 before(async () => {
-  copyFileSync(inRepository("examples/mcp/server.mjs"), join(folder, "server.mjs"));
-  mkdirSync(join(folder, "node_modules/@modelcontextprotocol"), { recursive: true });
+  copyFileSync(inRepository("examples/mcp/server.mjs"), join(directory, "server.mjs"));
+  mkdirSync(join(directory, "node_modules/@modelcontextprotocol"), { recursive: true });
   for (const [name, version] of Object.entries(JSON.parse(read("examples/mcp/package.json")).dependencies)) {
     const isOurs = name === "caucus-chat";
     const source = isOurs ? "clients/javascript" : `tests/process/node_modules/${name}`;
     if (!isOurs) assert.equal(JSON.parse(read(`${source}/package.json`)).version, version);
-    symlinkSync(inRepository(source), join(folder, "node_modules", name));
+    symlinkSync(inRepository(source), join(directory, "node_modules", name));
   }
   node = await Node.start({ args: ["--user-commands-per-second", "0"] });
   key = await addKey(node, "agent", "member");
@@ -66,7 +66,7 @@ before(async () => {
 after(async () => {
   await client?.close();
   await node?.remove();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test("the agent lists, reads, searches and sends only in its own conversations", async () => {

@@ -7,7 +7,7 @@ import { Node } from "../lib/node.mjs";
 
 const conv = "a:tea";
 
-async function usePeople({ shop, ann, bob }) {
+async function useUsers({ shop, ann, bob }) {
   const profile = await ann.setProfile({ name: "Ann Lee" });
   assert.deepEqual((await bob.profiles(["ann"])).profiles, [profile]);
   assert.deepEqual((await bob.searchUsers({ text: "lee" })).profiles, [profile]);
@@ -128,6 +128,6 @@ test("the methods of CaucusServer work with a real node", async t => {
   t.after(() => node.remove());
   await node.accounts("ann", "bob");
   const shop = new CaucusServer({ url: node.http, key: await addKey(node, "shop") });
-  for (const use of [usePeople, useMessages, useGroups, useWebhooks, useAccounts])
+  for (const use of [useUsers, useMessages, useGroups, useWebhooks, useAccounts])
     await use({ shop, ann: shop.asUser("ann"), bob: shop.asUser("bob") });
 });

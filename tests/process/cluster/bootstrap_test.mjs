@@ -23,7 +23,7 @@ const says = (node, pattern) =>
 const status = node => caucus("admin", "status", "--data", node.data);
 
 /// Runs a single node, registers these users, and returns its data directory.
-async function singleFolder(...users) {
+async function singleDirectory(...users) {
   const node = await Node.start();
   try {
     await node.accounts(...users);
@@ -61,17 +61,17 @@ describe("bootstrap", { concurrency: true }, () => {
 
   test("a node with data grows into a cluster, an unused data directory is set aside, and a second used one or an old copy is rejected", async t => {
     const cluster = newCluster(t);
-    const folders = await Promise.all([singleFolder("ann"), singleFolder(), singleFolder("bob")]);
+    const directories = await Promise.all([singleDirectory("ann"), singleDirectory(), singleDirectory("bob")]);
     const launch = data => cluster.launch({ expect: 3, data, files: null });
     const snapshot = tempDir();
-    cpSync(folders[0], snapshot, { recursive: true });
-    const used = await launch(folders[0]);
-    const unused = await launch(folders[1]);
+    cpSync(directories[0], snapshot, { recursive: true });
+    const used = await launch(directories[0]);
+    const unused = await launch(directories[1]);
     await cluster.ready();
     await unused.login("ann");
     assert(existsSync(join(unused.data, "unused-1/db")));
 
-    const rival = await launch(folders[2]);
+    const rival = await launch(directories[2]);
     await says(rival, /already contains data.*move this data directory aside/);
     await until("it to end", () => !rival.alive);
     rival.args = [];
@@ -98,7 +98,7 @@ describe("bootstrap", { concurrency: true }, () => {
 
   test("a node with a copied data directory refuses to start, or exits when it meets the original", async t => {
     const cluster = newCluster(t);
-    const [data, copied] = [await singleFolder("ann"), tempDir()];
+    const [data, copied] = [await singleDirectory("ann"), tempDir()];
     cpSync(data, copied, { recursive: true });
     const links = `127.0.0.1:${await freePort()}`;
     const original = await cluster.launch({ expect: 3, data, files: null, args: ["--discovery-seed", links] });

@@ -32,10 +32,10 @@ async function findLeader(cluster, writer, conv) {
 test("exactly one click wins, and each vote counts once, although the leader dies", async t => {
   const cluster = await Cluster.start(3);
   const [first] = cluster.nodes;
-  const people = names.map((name, i) => new Roamer(mint(first, name), () => cluster.nodes, { first: i }));
+  const users = names.map((name, i) => new Roamer(mint(first, name), () => cluster.nodes, { first: i }));
   let feed;
   t.after(async () => {
-    people.forEach(person => person.close());
+    users.forEach(user => user.close());
     await feed?.stop();
     await cluster.remove();
   });
@@ -51,19 +51,19 @@ test("exactly one click wins, and each vote counts once, although the leader die
     body: { next },
   } = await readEvents(first, key);
   feed = new FeedReader(() => cluster.alive, key, next);
-  await Promise.all(people.map(person => person.client()));
+  await Promise.all(users.map(user => user.client()));
   const leader = await findLeader(cluster, bot, conv);
 
   let attempts = 0;
   const click = (i, { seq }, action, cid) =>
-    outcome(people[i].ask("msg.act", { conv, seq, action, cid }, { tried: () => ++attempts }));
+    outcome(users[i].ask("msg.act", { conv, seq, action, cid }, { tried: () => ++attempts }));
   const decide = (i, approval) => click(i, approval, actions[i % 2].id, `click-${approval.seq}`);
   const responses = approvals.map(() => []);
   let responded = 0;
   // Three users, one per node, race to click the same approval message. Four such teams start at
   // different messages, so four races are in progress when the leader is killed.
   await Promise.all(
-    people.map(async (_, i) => {
+    users.map(async (_, i) => {
       for (let step = 0; step < APPROVALS; ++step) {
         const round = (step + (Math.floor(i / 3) * APPROVALS) / 4) % APPROVALS;
         const [decision, vote] = await Promise.all([
@@ -87,7 +87,7 @@ test("exactly one click wins, and each vote counts once, although the leader die
       Array(names.length - 1).fill({ error: "conflict" }),
     );
     assert.deepEqual(
-      await Promise.all(people.map((_, i) => decide(i, approval))),
+      await Promise.all(users.map((_, i) => decide(i, approval))),
       responses[round],
       "a retry gets the first answer",
     );

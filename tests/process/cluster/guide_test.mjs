@@ -41,7 +41,7 @@ class Machine extends Node {
       wrap: [...network.wrap(place), "env", "-C", root, "sh", "-c", 'exec "$0" --config etc/caucus/caucus.conf'],
     });
     this.root = root;
-    for (const folder of ["etc/caucus", "var/lib/caucus"]) mkdirSync(join(root, folder), { recursive: true });
+    for (const directory of ["etc/caucus", "var/lib/caucus"]) mkdirSync(join(root, directory), { recursive: true });
   }
 
   /// Copies these files from the folder `from`.

@@ -124,7 +124,7 @@ test("a new node survives two kills while it receives replicas", t =>
       await fresh.kill();
       console.log(`killed with ${seen.replicas} of ${seen.placed} replicas`);
       assert(seen.replicas < seen.placed, "the kill came too late");
-      disks.mend("fresh");
+      disks.repair("fresh");
       fresh.launch();
     }
     await fresh.ready();

@@ -15,9 +15,9 @@ test("nodes find each other although all addresses have changed", async () => {
     const { conv } = await ann.ask("conv.create", { kind: "group", members: [], title: "Tea" });
     await ann.send(conv, "still here");
     await ann.close();
-    const folders = before.nodes.map(node => node.data);
+    const directories = before.nodes.map(node => node.data);
     await Promise.all(before.nodes.map(node => node.stop()));
-    for (const data of folders) await after.launch({ data });
+    for (const data of directories) await after.launch({ data });
     await after.ready();
     const [, second] = after.nodes;
     const again = await Client.open(second, await second.login("ann"));

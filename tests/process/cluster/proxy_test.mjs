@@ -14,15 +14,15 @@ import { until } from "../lib/wait.mjs";
 
 const guide = readFileSync(new URL("../../../docs/guides/load_balancer.md", import.meta.url), "utf8");
 const cluster = new Cluster();
-const folder = tempDir();
+const directory = tempDir();
 let haproxy, front, accounts;
 let said = ""; // HAProxy's output
 
 /// Returns the guide's configuration with this test's addresses. The `global` section is omitted,
 /// because only root can switch users.
 function configuration() {
-  const pem = join(folder, "chat.pem");
-  writeFileSync(pem, ["pem", "key"].map(end => readFileSync(join(folder, `proxy.${end}`))).join(""));
+  const pem = join(directory, "chat.pem");
+  writeFileSync(pem, ["pem", "key"].map(end => readFileSync(join(directory, `proxy.${end}`))).join(""));
   return /```haproxy\nglobal\n.*?\n\n(.*?)```/s
     .exec(guide)[1]
     .replace(":443", `127.0.0.1:${front.port}`)
@@ -38,8 +38,8 @@ function frontFrom(localAddress) {
 }
 
 before(async () => {
-  front = new TlsNode({ port: await freePort(), ca: makeCertificate(folder, "proxy").ca });
-  const config = join(folder, "caucus.conf");
+  front = new TlsNode({ port: await freePort(), ca: makeCertificate(directory, "proxy").ca });
+  const config = join(directory, "caucus.conf");
   writeFileSync(
     config,
     /^client-url = .*\ntrusted-proxy = .*\n/m
@@ -52,8 +52,8 @@ before(async () => {
   await cluster.ready();
   await cluster.settled();
   for (const node of cluster.nodes) await until("a node to catch up", async () => (await node.readiness()) === "ready");
-  writeFileSync(join(folder, "haproxy.cfg"), configuration());
-  haproxy = spawn("haproxy", ["-f", join(folder, "haproxy.cfg")]);
+  writeFileSync(join(directory, "haproxy.cfg"), configuration());
+  haproxy = spawn("haproxy", ["-f", join(directory, "haproxy.cfg")]);
   haproxy.stderr.on("data", bytes => (said += bytes));
   await once(haproxy, "spawn");
   await until(
@@ -67,7 +67,7 @@ before(async () => {
 after(async () => {
   haproxy?.kill("SIGKILL");
   await cluster.remove();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test("the nodes limit each client by its real IP address, whatever its headers claim", async () => {

@@ -10,8 +10,8 @@ import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
 test("a node serves logins, and warns, while nobody reads its log", async t => {
-  const folder = tempDir();
-  const fifo = join(folder, "log");
+  const directory = tempDir();
+  const fifo = join(directory, "log");
   execFileSync("mkfifo", [fifo]);
   const pipe = openSync(fifo, constants.O_RDWR | constants.O_NONBLOCK);
   const node = await Node.start({ wrap: ["sh", "-c", 'exec "$@" 2>"$0"', fifo] });
@@ -19,7 +19,7 @@ test("a node serves logins, and warns, while nobody reads its log", async t => {
     await node.kill();
     await node.remove();
     closeSync(pipe);
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   assert.throws(
     () => {

@@ -50,10 +50,10 @@ test("a leader whose fsync takes seconds transfers its leadership", async () => 
     await rest(watchMs);
     assert.equal(await leaders(), 0);
     assert(traffic.history.slowest(begin) < writableMs);
-    disks.mend(name);
+    disks.repair(name);
     console.log(`slow disk: ${await traffic.end(cluster)}`);
   } finally {
-    for (const name of ["a", "b", "c"]) disks.mend(name);
+    for (const name of ["a", "b", "c"]) disks.repair(name);
     await traffic?.close();
     await cluster.remove();
     disks.remove();

@@ -9,7 +9,7 @@ import { Node, tempDir } from "../lib/node.mjs";
 import { download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
-export const objectsIn = folder => readdirSync(folder).filter(name => /^[0-9a-f]{64}/.test(name));
+export const objectsIn = directory => readdirSync(directory).filter(name => /^[0-9a-f]{64}/.test(name));
 
 /// Returns the output of a run of `caucus` that must succeed.
 export async function succeeds(run) {

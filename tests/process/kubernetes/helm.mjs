@@ -192,7 +192,7 @@ const steps = {
   async "the budget allows one eviction, and a pod that lost its disk is ready with its replicas"() {
     const evict = name =>
       api.ask("POST", `pods/${name}/eviction`, { apiVersion: "policy/v1", kind: "Eviction", metadata: { name } });
-    kubelet.beforeMount = folder => rmSync(folder, { recursive: true });
+    kubelet.beforeMount = directory => rmSync(directory, { recursive: true });
     await replacePods(1, async () => {
       await until("the first eviction", () => evict("chat-0").catch(() => null));
       await assert.rejects(evict("chat-1"), /disruption budget/);

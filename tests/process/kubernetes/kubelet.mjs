@@ -188,15 +188,15 @@ export class Kubelet {
 
   async #prepareVolume({ metadata, spec }, name) {
     const { secret } = spec.volumes.find(volume => volume.name === name);
-    const folder = join(this.#options.dir, `${name}-${metadata.name}`);
-    if (!secret) this.beforeMount(folder);
-    mkdirSync(folder, { recursive: true });
-    chownSync(folder, 0, spec.securityContext.fsGroup);
-    chmodSync(folder, secret ? 0o750 : 0o2770);
+    const directory = join(this.#options.dir, `${name}-${metadata.name}`);
+    if (!secret) this.beforeMount(directory);
+    mkdirSync(directory, { recursive: true });
+    chownSync(directory, 0, spec.securityContext.fsGroup);
+    chmodSync(directory, secret ? 0o750 : 0o2770);
     const { data = {} } = secret ? await this.#options.api.ask("GET", `secrets/${secret.secretName}`) : {};
     for (const [key, value] of Object.entries(data))
-      writeFileSync(join(folder, key), value, { encoding: "base64", mode: secret.defaultMode });
-    return folder;
+      writeFileSync(join(directory, key), value, { encoding: "base64", mode: secret.defaultMode });
+    return directory;
   }
 
   /// Writes the names of headless services into the pods' /etc/hosts.

@@ -29,7 +29,7 @@ export const poll = {
 
 /// A scene is the test data that a command runs against:
 /// - `conv`: a group with the users `members` and the message `seq`, which is a `poll`
-/// - `strangers`: users who are not in the group
+/// - `outsiders`: users who are not in the group
 /// - `known` (optional): current and former members
 /// - `user`: a user whom a backend manages
 /// - `link`: an invite link to the group, if the case sets `needsLink`
@@ -83,11 +83,11 @@ const cases = {
   typing: { fields: ({ conv }) => ({ conv, on: true }) },
   "conv.create": { fields: s => ({ kind: "group", cid: s.cid ?? randomUUID(), members: s.crowd ?? [], data: s.data }) },
   "conv.put": {
-    fields: s => ({ conv: s.conv, title: "put", members: s.strangers, data: s.data }),
+    fields: s => ({ conv: s.conv, title: "put", members: s.outsiders, data: s.data }),
     undo: "conv.remove",
   },
   "conv.delete": { fields: ({ conv }) => ({ conv }) },
-  "conv.add": { fields: s => ({ conv: s.conv, members: s.strangers }), undo: "conv.remove" },
+  "conv.add": { fields: s => ({ conv: s.conv, members: s.outsiders }), undo: "conv.remove" },
   "conv.remove": { fields: s => ({ conv: s.conv, members: s.known ?? s.members }), undo: "conv.add" },
   "conv.join": { fields: ({ conv }) => ({ conv }), undo: "conv.leave" },
   "conv.leave": { fields: ({ conv }) => ({ conv }) },
@@ -115,11 +115,11 @@ const cases = {
   "notifications.get": { fields: () => ({}) },
   "notifications.set": { fields: () => ({ quiet_hours: { from: 1320, to: 420, time_zone: "Europe/Berlin" } }) },
   "presence.unwatch": { fields: () => ({}) },
-  "contact.add": { fields: s => ({ user: s.strangers[0] }), undo: "contact.remove" },
-  "contact.remove": { fields: s => ({ user: s.strangers[0] }), undo: "contact.add" },
+  "contact.add": { fields: s => ({ user: s.outsiders[0] }), undo: "contact.remove" },
+  "contact.remove": { fields: s => ({ user: s.outsiders[0] }), undo: "contact.add" },
   "contact.list": { fields: () => ({}) },
-  "block.add": { fields: s => ({ user: s.strangers[0] }), undo: "block.remove" },
-  "block.remove": { fields: s => ({ user: s.strangers[0] }), undo: "block.add" },
+  "block.add": { fields: s => ({ user: s.outsiders[0] }), undo: "block.remove" },
+  "block.remove": { fields: s => ({ user: s.outsiders[0] }), undo: "block.add" },
   "block.list": { fields: () => ({}) },
   "conv.move": { fields: ({ conv }) => ({ conv, folder: "archive" }) },
   "conv.draft": {

@@ -16,7 +16,7 @@ import { WebhookReceiver, askWebhooks } from "../lib/webhook.mjs";
 import { makeFrame, repeat } from "./visitor.mjs";
 
 export const times = (count, work) => Promise.all(Array.from({ length: count }, (_, i) => work(i)));
-const each = async (people, work) => (await Promise.all(people.map(work))).flat();
+const each = async (users, work) => (await Promise.all(users.map(work))).flat();
 const never = () => new Promise(() => {});
 const codeOf = asked =>
   asked.then(

@@ -8,7 +8,7 @@ import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const SIZE = 4999; // with the creator, the longest allowed member list (`limits::people_list_max`)
+const SIZE = 4999; // with the creator, the longest allowed member list (`limits::user_list_max`)
 const SECONDS = 4; // how long each attack lasts
 // The maximum chat latency during an attack, in ms. About 500 ms is normal on an idle machine. Without rate limiting,
 // the first test's groups would take over a minute to create.

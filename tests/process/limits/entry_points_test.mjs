@@ -9,7 +9,7 @@ import { openapi, readText } from "../lib/contract/contract_files.mjs";
 import { Node } from "../lib/node.mjs";
 import { within } from "../lib/wait.mjs";
 import { WebSites } from "../lib/web_sites.mjs";
-import { signOnArgs, startProvider } from "../releases/sign_on.mjs";
+import { ssoArgs, startProvider } from "../releases/sign_on.mjs";
 import { attacks, times } from "./attacks.mjs";
 import { Visitor, visitorArgs } from "./visitor.mjs";
 
@@ -64,14 +64,14 @@ for (const isProxied of [false, true])
       node = await Node.start({
         ulimit: "-n 2000",
         wrap: [...(await startProvider()), ...sites.wrap],
-        args: [...visitorArgs, ...signOnArgs, "--registration", "open", "--push-private", "--io-threads", "4"],
+        args: [...visitorArgs, ...ssoArgs, "--registration", "open", "--push-private", "--io-threads", "4"],
       });
       shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
     });
     after(() => node?.remove());
 
     /// Creates a Visitor with an account, an authenticated connection in `client`, and a group in `own`.
-    async function makePerson(t, address) {
+    async function makeUser(t, address) {
       const who = new Visitor(node, address, isProxied);
       t.after(() => who.leave());
       await shop.ask("user.put", { user: address, restricted: false });
@@ -83,10 +83,10 @@ for (const isProxied of [false, true])
 
     for (const [row, { name, paths }] of ways.entries())
       test(`a bystander is served despite ${name}`, async t => {
-        const people = await times(13, i => makePerson(t, `127.1.${row}.${i + 1}`));
-        const [bystander, ...attackers] = people;
+        const users = await times(13, i => makeUser(t, `127.1.${row}.${i + 1}`));
+        const [bystander, ...attackers] = users;
         const conv = `a:${row}`;
-        await shop.ask("conv.put", { conv, members: people.map(({ user }) => user) });
+        await shop.ask("conv.put", { conv, members: users.map(({ user }) => user) });
         const { flood, probe, verify } = await attacks[name]({
           t,
           node,

@@ -16,7 +16,7 @@ const tokens = { stranger: "" };
 let count = 0;
 const newName = () => `name-${++count}`;
 const url = "http://127.0.0.1:9/";
-const signOn = { redirect_uri: url, verifier: "v".repeat(43) };
+const sso = { redirect_uri: url, verifier: "v".repeat(43) };
 
 async function newUser(fields) {
   const user = newName();
@@ -36,7 +36,7 @@ const withReset = fields => async () => ({
   ...fields,
   code: (await operate("POST", `admin/users/${await newUser()}/reset`)).code,
 });
-async function withSecondFactor() {
+async function withTwoFactor() {
   const proof = { user: await newUser(), password: "password" };
   return { ...proof, otp: (await enroll(node, proof)).recovery_codes[0] };
 }
@@ -67,10 +67,10 @@ const cases = {
     "second_factor.start": { user: "root" },
     // Use the next TOTP code, which stays valid while the node restarts.
     "second_factor.enable": () => withUser({ password: "password", secret, new_otp: codeOf(secret, 1) })(),
-    "second_factor.disable": withSecondFactor,
-    "second_factor.renew": withSecondFactor,
-    "oidc.start": { ...signOn, state: "s", status: 403 },
-    "oidc.finish": { ...signOn, code: "c", status: 403 },
+    "second_factor.disable": withTwoFactor,
+    "second_factor.renew": withTwoFactor,
+    "oidc.start": { ...sso, state: "s", status: 403 },
+    "oidc.finish": { ...sso, code: "c", status: 403 },
   },
   user: {
     "token.refresh": withToken(),
@@ -116,7 +116,7 @@ const cases = {
     "reset.create": withUser(),
     "sso.link": async () => ({ ...(await withUser()()), issuer: "https://id.example", sub: newName() }),
     "sso.unlink": async () => ({ ...(await withUser()()), remove_password: true }),
-    "second_factor.remove": async () => ({ user: (await withSecondFactor()).user }),
+    "second_factor.remove": async () => ({ user: (await withTwoFactor()).user }),
   },
 };
 

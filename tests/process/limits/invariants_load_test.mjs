@@ -17,7 +17,7 @@ const data = { x: "x".repeat(4088) };
 const text = "x".repeat(16300);
 const crowd = range(4800, i => `u${i}`);
 const longNames = range(75, i => `${i}`.padEnd(64, "n"));
-const strangers = longNames.slice(25);
+const outsiders = longNames.slice(25);
 
 const cluster = new Cluster();
 const tokens = {};
@@ -97,7 +97,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
     data,
     crowd,
     since,
-    strangers,
+    outsiders,
     known: longNames,
     user: "whale",
     members: longNames.slice(0, 25),
@@ -138,7 +138,7 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   // Apply `conv.mute` to only one member, because the others must still be able to add reactions.
   if (op === "conv.mute") scene.members = [crowd[1]];
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;
-  if (undo === "conv.remove") await shop.ask("conv.add", { conv, members: strangers });
+  if (undo === "conv.remove") await shop.ask("conv.add", { conv, members: outsiders });
   if (undo) await run(commandNamed(undo), scene);
   whale.events = [];
   return scene;
@@ -242,7 +242,7 @@ test("invariant 2: over the daily quota, no command keeps storing more data", as
     const scenes = await parallel(commands, 1, async ({ op }) => {
       const { conv } = await eve.ask("conv.create", { kind: "group", members: [] });
       const { seq } = await eve.send(conv, "hi", op === "msg.act" ? poll : {});
-      return { conv, seq, members: ["bob"], strangers: ["joe"], user: "bob", newCid: randomUUID, ...account };
+      return { conv, seq, members: ["bob"], outsiders: ["joe"], user: "bob", newCid: randomUUID, ...account };
     });
     await until("the limit", async () => (await outcome(eve.send(scenes[0].conv, text))).error === "quota_exceeded");
     for (const [i, { op, name, fields, takesAway }] of commands.entries())

@@ -99,7 +99,7 @@ async function createScene(isDirect, { needsStream = false, needsFile } = {}) {
           client.ask("conv.update", { conv, members: [host], role: "owner" }),
         ]),
   ]);
-  return { conv, user, host, token, client, seq, file, hook, ownLink, link, members: ["friend"], strangers: ["guest"] };
+  return { conv, user, host, token, client, seq, file, hook, ownLink, link, members: ["friend"], outsiders: ["guest"] };
 }
 
 /// Runs the attempts in `list` sequentially on shared test data, which is set up for the first attempt.

@@ -22,7 +22,7 @@ const args = [
 ];
 /// Each user is named after their role in the test group. `stranger` is a non-member, and `root` is
 /// a server admin who is in no group.
-const people = ["stranger", "member", "author", "admin", "owner", "root"];
+const users = ["stranger", "member", "author", "admin", "owner", "root"];
 
 let node, shop;
 const tokens = {};
@@ -39,10 +39,10 @@ before(async () => {
   tokens.shop = await addKey(node, "shop");
   tokens.helpdesk = await addKey(node, "helpdesk", "admin");
   await connect();
-  for (const user of [...people, "heir", "victim", "guest"])
+  for (const user of [...users, "heir", "victim", "guest"])
     await shop.ask("user.put", { user, restricted: false, role: user === "root" ? "admin" : "member" });
   await shop.ask("user.put", forgetful);
-  for (const user of people) tokens[user] = (await shop.ask("user.token", { user })).token;
+  for (const user of users) tokens[user] = (await shop.ask("user.token", { user })).token;
   // Date the token an hour ahead, so that actions that require a recent login work for the whole run.
   tokens.root = aged(node, tokens.root, -3600);
   await connect();
@@ -74,7 +74,7 @@ async function newGroup({ open = false, author = "author", stream, withAllRanks 
 async function newScene(group = {}) {
   const user = `user-${++count}`;
   const [made] = await Promise.all([group && newGroup(group), shop.ask("user.put", { user, restricted: false })]);
-  return { ...made, user, members: ["victim"], strangers: ["guest"], cid: "c1" };
+  return { ...made, user, members: ["victim"], outsiders: ["guest"], cid: "c1" };
 }
 
 /// Adds an incoming webhook, or an invite link created by `as`, to the test data (`scene`) if a command in `list` needs
@@ -96,10 +96,10 @@ async function withFile(scene, list, { by, as }) {
 // -- invariants 3 and 7: permissions and auditing -----------------------------
 
 const senders = [
-  ...people.map(who => ({ by: who, who })),
+  ...users.map(who => ({ by: who, who })),
   { by: "helpdesk", who: "root" },
   { by: "shop", who: "shop" },
-  ...people.map(who => ({ by: "shop", as: who, who })),
+  ...users.map(who => ({ by: "shop", as: who, who })),
 ];
 
 const roleAllows = ({ sender }, who) =>
@@ -192,7 +192,7 @@ for (const command of commands)
 test("invariant 3: an admin can do nothing in a direct conversation of others", async () => {
   const { conv } = await clients.author.ask("conv.create", { kind: "direct", members: ["member"] });
   const { seq } = await clients.author.send(conv, "secret");
-  const scene = { conv, seq, members: ["member"], strangers: ["root"] };
+  const scene = { conv, seq, members: ["member"], outsiders: ["root"] };
   const search = async ({ by, as }) => (await clients[by].ask("msg.search", { conv, text: "secret", as })).messages;
   await until("the index", async () => (await search({ by: "member" })).length > 0);
   for (const sender of [{ by: "root" }, { by: "helpdesk" }, { by: "shop", as: "root" }]) {

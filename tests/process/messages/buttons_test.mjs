@@ -75,9 +75,9 @@ test("a decision names its credential, and keeps its text through later edits", 
   const [account] = await node.accounts("cat");
   const conv = await newGroup({ members: ["ann", "cat"] });
   const reader = await connect(t, "ann");
-  const person = new CaucusServer({ url: node.http, key: account.token });
+  const user = new CaucusServer({ url: node.http, key: account.token });
   for (const [clicker, credential] of [
-    [person, { by: "cat", credential: "login" }],
+    [user, { by: "cat", credential: "login" }],
     [reader, { credential: "token", key: "shop" }],
     [shop.asUser("ann"), { credential: "key", key: "shop" }],
   ]) {
@@ -203,12 +203,12 @@ test("onClick gets each click once and in order, also those during a lost connec
   await click(bot, poll, "yes");
   await until("the first click", () => heard.length === 1);
   bot.close();
-  for (const [person, action] of [
+  for (const [user, action] of [
     [ann, "yes"],
     [bob, "no"],
     [ann, "no"],
   ])
-    await click(person, poll, action);
+    await click(user, poll, action);
   const stop = bot.on("entries", () => {
     // Close the client again while it is loading the missed clicks.
     stop();

@@ -10,7 +10,7 @@ const cluster = new Cluster();
 const conv = "d:ann:bob";
 let node, shop, root, ann, bob;
 
-async function person(user, role) {
+async function member(user, role) {
   await shop.ask("user.put", { user, restricted: false, role });
   return Client.open(node, await shop.ask("user.token", { user }));
 }
@@ -19,7 +19,7 @@ before(async () => {
   node = await cluster.launch({ begins: true });
   await cluster.ready();
   shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-  [root, ann, bob] = await Promise.all([person("root", "admin"), person("ann"), person("bob")]);
+  [root, ann, bob] = await Promise.all([member("root", "admin"), member("ann"), member("bob")]);
   await ann.ask("conv.create", { kind: "direct", members: ["bob"] });
 });
 after(() => cluster.remove());

@@ -28,7 +28,7 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   const node = await Node.start();
   t.after(() => node.remove());
   const [account] = await node.accounts("ann");
-  const folder = join(node.data, "search");
+  const directory = join(node.data, "search");
   let ann = await Client.open(node, account);
   assert.equal(ann.session.search, true);
   const conv = await newGroup(ann);
@@ -42,12 +42,12 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   await ann.ask("msg.delete", { conv, seq });
   await ann.ask("msg.edit", { conv, seq: seq + 1, body: { text: words[1] } });
   assert.deepEqual(await find(ann, { conv, text: "kraft" }), [words[1]]);
-  assert.deepEqual(await wordsIn(folder, words), words);
+  assert.deepEqual(await wordsIn(directory, words), words);
   assert.equal((await adminAt(node, "purge")).code, 0);
-  assert.deepEqual(await wordsIn(folder, words), [words[1]]);
+  assert.deepEqual(await wordsIn(directory, words), [words[1]]);
 
   await node.kill();
-  for (const name of readdirSync(folder)) writeFileSync(join(folder, name), "x".repeat(9000));
+  for (const name of readdirSync(directory)) writeFileSync(join(directory, name), "x".repeat(9000));
   await node.up();
   ann = await Client.open(node, account);
   assert.deepEqual(await until("the index", () => find(ann, { conv, text: "kraft" })), [words[1]]);
@@ -59,7 +59,7 @@ test("the index is purged, is rebuilt after corruption, and is deleted by --sear
   ann = await Client.open(node, account);
   assert.equal(ann.session.search, undefined);
   assert.equal(await ann.rejection("msg.search", { text: "kraft" }), "forbidden");
-  assert.equal(existsSync(folder), false);
+  assert.equal(existsSync(directory), false);
 });
 
 test("indexing is charged to the sender, however the text is written", async t => {

@@ -166,8 +166,8 @@ test("a restored node replicates shards that were never written to", async () =>
 });
 
 test("the guide restores a dead node from a directory", async t => {
-  const folder = tempDir();
-  await followBackupGuide(t, folder).finally(() => t.after(() => rmSync(folder, { recursive: true })));
+  const directory = tempDir();
+  await followBackupGuide(t, directory).finally(() => t.after(() => rmSync(directory, { recursive: true })));
 });
 
 test("backups continue after a failure, the death of the backup node, and a loss of quorum", async t => {
@@ -195,13 +195,13 @@ test("backups continue after a failure, the death of the backup node, and a loss
   rmSync(dir);
   await untilStatus(/^(?![^]*backups? failed)/);
   const [expired, recent] = [2020, 2999].map(year => {
-    const folder = join(dir, `cluster-${year}`);
-    mkdirSync(join(folder, "backups"), { recursive: true });
-    writeFileSync(join(folder, "backups", `0000000001-${year}-01-01T000000Z-0`), "");
-    return folder;
+    const directory = join(dir, `cluster-${year}`);
+    mkdirSync(join(directory, "backups"), { recursive: true });
+    writeFileSync(join(directory, "backups", `0000000001-${year}-01-01T000000Z-0`), "");
+    return directory;
   });
   await untilStatus(/expired backups of other clusters.*: cluster-2020(?! cluster)/);
-  for (const folder of [expired, recent]) rmSync(folder, { recursive: true });
+  for (const directory of [expired, recent]) rmSync(directory, { recursive: true });
   await (await findWriter()).kill();
   await (await findWriter()).kill();
   await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);

@@ -128,9 +128,9 @@ test("a large gap loses the messages in it and keeps the others", () =>
   }));
 
 test("after a loss, a member's name stays taken, and a shared folder can be taken over", async t => {
-  const folder = tempDir();
-  const node = await Node.start({ args: ["--files", folder] });
-  t.after(() => node.remove().finally(() => rmSync(folder, { recursive: true })));
+  const directory = tempDir();
+  const node = await Node.start({ args: ["--files", directory] });
+  t.after(() => node.remove().finally(() => rmSync(directory, { recursive: true })));
   const album = await Album.begin(node);
   await album.add(node);
   const begin = walSize(node);
@@ -139,7 +139,7 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   await album.ask(node, "conv.create", { kind: "group", title: "t", members: ["bob"] });
   await node.kill();
   damage(node, end - begin, begin);
-  writeFileSync(join(folder, `${"f".repeat(64)}-${"0".repeat(32)}`), "an upload whose row is lost");
+  writeFileSync(join(directory, `${"f".repeat(64)}-${"0".repeat(32)}`), "an upload whose row is lost");
 
   assert.match(await repair(node), /--take-over/);
   assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 401);
@@ -150,7 +150,7 @@ test("after a loss, a member's name stays taken, and a shared folder can be take
   await until("the warning", async () => /belongs to another cluster/.test((await adminAt(node, "status")).text), {
     pause: 200,
   });
-  await succeeds(adminAt(node, "files", "move", "--take-over", folder));
+  await succeeds(adminAt(node, "files", "move", "--take-over", directory));
   await album.add(node);
   await until("the scan for orphans", () => /orphaned_files.*\b1 uploads/.test(node.said));
   await album.check(node);

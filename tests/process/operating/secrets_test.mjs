@@ -16,7 +16,7 @@ import { WebhookReceiver, askWebhooks } from "../lib/webhook.mjs";
 
 const guide = readFileSync(new URL("../../../docs/guides/secrets.md", import.meta.url), "utf8");
 const cluster = new Cluster();
-const folder = tempDir();
+const directory = tempDir();
 let first, second, third, logins, ann, bob, conv, file, address, key, crm, phone;
 
 /// Runs a command of the guide, and returns what it prints.
@@ -58,13 +58,13 @@ async function connect() {
 
 before(async () => {
   [crm, phone] = await Promise.all([WebhookReceiver.start(), Receiver.start()]);
-  writeFileSync(join(folder, "issuer"), "s".repeat(32), { mode: 0o600 });
+  writeFileSync(join(directory, "issuer"), "s".repeat(32), { mode: 0o600 });
   const args = [
     "--push-private",
     "--registration",
     "open",
     "--jwt-issuer",
-    `issuer=shop,secret=${join(folder, "issuer")}`,
+    `issuer=shop,secret=${join(directory, "issuer")}`,
   ];
   for (let i = 0; i < 3; ++i) await cluster.launch({ begins: i === 0, args });
   await cluster.ready();
@@ -83,7 +83,7 @@ before(async () => {
 });
 after(async () => {
   await Promise.all([cluster.remove(), crm.stop(), phone.stop()]);
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 test("both API keys of a service work until the old one is retired", () =>

@@ -19,7 +19,7 @@ const random = new Random();
 const model = new Model(new Map(), new Map([["bob", "fay"]]));
 /// user -> {sessions, active, isBusy, heldFrom}. Notifications for messages from the index
 /// `heldFrom` on must be deferred.
-const people = new Map();
+const members = new Map();
 let cluster, node, receiver;
 
 const pushesTo = device => receiver.taken(device).filter(({ type }) => type === "message");
@@ -43,7 +43,7 @@ before(async () => {
     const sessions = await Promise.all(
       cluster.nodes.slice(0, 2).map(one => Client.open(one, mint(one, user), { active: false })),
     );
-    people.set(user, { sessions, active: new Set(), isBusy: false, heldFrom: Infinity });
+    members.set(user, { sessions, active: new Set(), isBusy: false, heldFrom: Infinity });
   }
   for (const members of [users, users, users.slice(1), users.slice(0, 4), ["ann", "bob"], ["cat", "eve"]]) {
     const { conv } = await ask(members[0], "conv.create", {
@@ -119,7 +119,7 @@ const actions = {
     await ask(message.from, "msg.delete", { conv, seq: message.seq });
     message.isDeleted = true;
     for (const [user, news] of message.news)
-      news.mayBePushed &&= model.messages.indexOf(message) < people.get(user).heldFrom;
+      news.mayBePushed &&= model.messages.indexOf(message) < members.get(user).heldFrom;
   },
   async read(user, conv) {
     const seq = Math.max((await headOf(user, conv)) - random.below(3), 1);
@@ -139,12 +139,12 @@ const actions = {
 /// release deferred ones.
 async function changePresence(user, { active, isBusy }) {
   checkNothingWrongIsTold(user);
-  const person = people.get(user);
-  const staysHeld = (isBusy && person.isBusy) || [...active].some(one => person.active.has(one));
-  for (const session of person.sessions) await session.ask("session.set", { active: active.has(session) });
+  const member = members.get(user);
+  const staysHeld = (isBusy && member.isBusy) || [...active].some(one => member.active.has(one));
+  for (const session of member.sessions) await session.ask("session.set", { active: active.has(session) });
   await ask(user, "presence.set", { status: isBusy ? "busy" : "online" });
-  Object.assign(person, { active, isBusy });
-  if (!staysHeld) person.heldFrom = isBusy || active.size > 0 ? model.messages.length : Infinity;
+  Object.assign(member, { active, isBusy });
+  if (!staysHeld) member.heldFrom = isBusy || active.size > 0 ? model.messages.length : Infinity;
 }
 
 function checkNothingWrongIsTold(user) {
@@ -152,7 +152,7 @@ function checkNothingWrongIsTold(user) {
     for (const push of pushesTo(device)) {
       const message = model.find(push.conv, push.seq);
       assert(message?.news.get(user).mayBePushed, `not meant: ${JSON.stringify(push)}`);
-      assert(model.messages.indexOf(message) < people.get(user).heldFrom, `not held: ${JSON.stringify(push)}`);
+      assert(model.messages.indexOf(message) < members.get(user).heldFrom, `not held: ${JSON.stringify(push)}`);
       assert.equal(push.text, device.endsWith("phone") ? message.text : undefined);
       assert.equal(push.thread, message.threadOnly ? message.root.seq : undefined);
     }
@@ -161,7 +161,7 @@ function checkNothingWrongIsTold(user) {
 async function checkAllIsTold() {
   const untold = () =>
     users
-      .filter(user => people.get(user).heldFrom === Infinity)
+      .filter(user => members.get(user).heldFrom === Infinity)
       .flatMap(user =>
         devicesOf(user).flatMap(device =>
           model.untold(user, pushesTo(device)).map(({ conv, seq }) => `${device} ${conv} ${seq}`),
@@ -178,7 +178,7 @@ test("every message that should notify a user is read or pushed, and no other me
   t.diagnostic(`CAUCUS_TEST_SEED=${random.seed}`);
   const choices = [...Object.keys(actions), "send", "send", "reply", "reply", "read"];
   for (let hour = 0; hour < hours; ++hour) {
-    for (const [user, { sessions }] of people)
+    for (const [user, { sessions }] of members)
       await changePresence(user, {
         active: new Set(sessions.filter(() => random.chance(0.25))),
         isBusy: random.chance(0.2),

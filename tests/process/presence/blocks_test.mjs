@@ -16,7 +16,7 @@ after(() => cluster.remove());
 
 const open = async (node, user) => Client.open(node, await node.login(user));
 
-function threePeople() {
+function threeUsers() {
   ++round;
   return Promise.all(
     ["ann", "bob", "cat"].map(async (name, i) => {
@@ -27,7 +27,7 @@ function threePeople() {
 }
 
 const direct = ({ user }) => ({ kind: "direct", members: [user] });
-const group = (...people) => ({ kind: "group", members: people.map(({ user }) => user) });
+const group = (...users) => ({ kind: "group", members: users.map(({ user }) => user) });
 
 /// Returns the presence statuses of a user that `client` has received, in single or batched events.
 const heard = (client, { user }) =>
@@ -37,7 +37,7 @@ const heard = (client, { user }) =>
     .map(({ status }) => status);
 
 test("a block closes the direct conversation for both, until it ends", async () => {
-  const [ann, bob] = await threePeople();
+  const [ann, bob] = await threeUsers();
   const { conv } = await bob.ask("conv.create", direct(ann));
   const { seq } = await bob.send(conv, "hi", { cid: "early" });
   await ann.send(conv, "go away");
@@ -50,7 +50,7 @@ test("a block closes the direct conversation for both, until it ends", async () 
     ["msg.edit", { seq, body: {} }],
     ["msg.react", { seq, reaction: "x" }],
   ])
-    for (const person of [bob, ann]) assert.equal(await person.rejection(op, { conv, ...fields }), "forbidden", op);
+    for (const user of [bob, ann]) assert.equal(await user.rejection(op, { conv, ...fields }), "forbidden", op);
   assert.equal((await bob.send(conv, "hi", { cid: "early" })).seq, seq, "a retry");
   await bob.ask("msg.delete", { conv, seq });
   await ann.event("the deletion", ({ ev }) => ev === "message.deleted");
@@ -67,7 +67,7 @@ test("a block closes the direct conversation for both, until it ends", async () 
 });
 
 test("a blocked user cannot initiate contact with the blocker", async () => {
-  const [ann, bob, cat] = await threePeople();
+  const [ann, bob, cat] = await threeUsers();
   const empty = await cat.ask("conv.create", direct(ann));
   for (const { user } of [bob, cat]) await ann.ask("block.add", { user });
   await assert.rejects(cat.send(empty.conv, "hi"), { code: "forbidden" });
@@ -86,9 +86,9 @@ test("a blocked user cannot initiate contact with the blocker", async () => {
 });
 
 test("no path shows presence across a block, in either direction", async () => {
-  const [ann, bob, cat] = await threePeople();
+  const [ann, bob, cat] = await threeUsers();
   const { conv } = await cat.ask("conv.create", { ...group(), open: true });
-  for (const person of [ann, bob]) await person.ask("conv.join", { conv });
+  for (const user of [ann, bob]) await user.ask("conv.join", { conv });
   await cat.ask("presence.watch", { conv });
   const both = check => Promise.all([check(ann, bob), check(bob, ann)]);
   await ann.ask("block.add", { user: bob.user });
@@ -109,9 +109,9 @@ test("no path shows presence across a block, in either direction", async () => {
       Array(5).fill(["offline", 0]),
     );
   });
-  await both(async person => {
-    await person.ask("presence.set", { status: "busy" });
-    await cat.when("the new status", () => heard(cat, person).includes("busy"));
+  await both(async user => {
+    await user.ask("presence.set", { status: "busy" });
+    await cat.when("the new status", () => heard(cat, user).includes("busy"));
   });
   await cat.ask("presence.set", { status: "away" });
   await both(async (viewer, other) => {
@@ -126,7 +126,7 @@ test("no path shows presence across a block, in either direction", async () => {
 });
 
 test("a block survives the death of all nodes right after it is acknowledged", async () => {
-  const [ann, bob] = await threePeople();
+  const [ann, bob] = await threeUsers();
   const { conv } = await bob.ask("conv.create", direct(ann));
   await ann.ask("block.add", { user: bob.user });
   await Promise.all(cluster.nodes.map(node => node.kill()));

@@ -21,15 +21,15 @@ async function startFcm(t) {
     response.end('{"access_token":"T","expires_in":3600}');
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
-  const [url, folder] = [`http://127.0.0.1:${server.address().port}`, tempDir()];
+  const [url, directory] = [`http://127.0.0.1:${server.address().port}`, tempDir()];
   t.after(() => {
     server.close();
     server.closeAllConnections();
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
   });
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const private_key = privateKey.export({ type: "pkcs8", format: "pem" });
-  const key = join(folder, "account.json");
+  const key = join(directory, "account.json");
   writeFileSync(key, JSON.stringify({ project_id: "p", client_email: "a@b", private_key, token_uri: `${url}/token` }));
   return { option: `key=${key},url=${url}`, messages };
 }

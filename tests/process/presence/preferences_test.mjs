@@ -149,13 +149,13 @@ test("pushes follow levels and blocks", async () => {
     blocker: { level: "all" },
   };
   const mentions = Object.keys(levels);
-  const people = await Promise.all(mentions.map(arrive));
+  const users = await Promise.all(mentions.map(arrive));
   const conv = await newGroup([...mentions, "bob", "troll"]);
-  for (const person of people) {
-    await person.ask("conv.notify", { conv, ...levels[person.user] });
-    await person.ask("push.register", receiver.webhook(person.user));
-    if (/picky|blocker/.test(person.user)) await person.ask("block.add", { user: "troll" });
-    await person.close();
+  for (const user of users) {
+    await user.ask("conv.notify", { conv, ...levels[user.user] });
+    await user.ask("push.register", receiver.webhook(user.user));
+    if (/picky|blocker/.test(user.user)) await user.ask("block.add", { user: "troll" });
+    await user.close();
   }
   await waitUntil("them to be offline", async () => {
     const { presence } = await ann.ask("presence.watch", { users: mentions });

@@ -16,7 +16,7 @@ import { rest, until } from "../lib/wait.mjs";
 const args = ["--push-private"];
 
 let node, ann, receiver;
-let people = 0;
+let users = 0;
 
 const open = (name, hello) => Client.open(node, mint(node, name), hello);
 
@@ -40,7 +40,7 @@ const gone = (who, conv, user) =>
 
 /// Creates a user who registers a device, has a conversation with ann, and disconnects.
 async function away(device) {
-  const user = `u${++people}`;
+  const user = `u${++users}`;
   await node.register(user);
   const client = await open(user);
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: [user] });

@@ -63,6 +63,6 @@ test("`presence.get` leaves out unknown users, and the status in `unless`", asyn
 });
 
 test("a login causes at most 40 presence events, in ten groups of 50", async () => {
-  const { events } = await countLoginPresence(node, { people: 50, groupsEach: 10, groupSize: 50 });
+  const { events } = await countLoginPresence(node, { userCount: 50, groupsEach: 10, groupSize: 50 });
   assert(events <= 40, `${events} events`);
 });

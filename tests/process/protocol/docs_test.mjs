@@ -85,11 +85,11 @@ test("every known issue has a unique id, a severity, an area, a symptom and a wo
 });
 
 test("the architecture names every top-level folder", () => {
-  const folders = [...new Set(files.match(/^\w+\//gm))];
-  assert(folders.length > 15);
+  const directories = [...new Set(files.match(/^\w+\//gm))];
+  assert(directories.length > 15);
   const page = read("docs/internals/architecture.md");
   assert.deepEqual(
-    folders.filter(folder => !page.includes(`\`${folder}\``)),
+    directories.filter(directory => !page.includes(`\`${directory}\``)),
     [],
   );
 });
@@ -216,22 +216,22 @@ test("the terminal client guide's script prints the documented output", async ()
 });
 
 test("Caucus accepts the tokens that docs/guides/accounts.md signs", async () => {
-  const folder = tempDir();
+  const directory = tempDir();
   const guide = read("docs/guides/accounts.md");
   const secret = /^head .* > shop\.secret$/m.exec(guide)[0];
-  execFileSync("sh", ["-c", `${secret}; chmod 600 shop.secret`], { cwd: folder });
+  execFileSync("sh", ["-c", `${secret}; chmod 600 shop.secret`], { cwd: directory });
   const [, issuer] = /jwt-issuer = "(\S+secret64\S+)"/.exec(guide);
-  const node = await Node.start({ args: ["--jwt-issuer", issuer.replace("/etc/caucus", folder)] });
+  const node = await Node.start({ args: ["--jwt-issuer", issuer.replace("/etc/caucus", directory)] });
   const [, code] = /```js\n(\/\/ token\.mjs\n.*?)```/s.exec(guide);
-  writeFileSync(join(folder, "token.mjs"), code);
+  writeFileSync(join(directory, "token.mjs"), code);
   const token = execFileSync(
     process.execPath,
     ["--input-type=module", "-e", 'console.log((await import("./token.mjs")).chat_token("ann"))'],
-    { cwd: folder, encoding: "utf8" },
+    { cwd: directory, encoding: "utf8" },
   ).trim();
   const { status } = await fetch(`${node.http}/api/v1/sync`, { headers: { authorization: `Bearer ${token}` } });
   assert.equal(status, 200);
   await node.stop();
   await node.remove();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });

@@ -125,19 +125,19 @@ async function exhaust(node, own, op) {
   const ask = () => (op === "hello" ? Client.open(node, account) : own.ask(op, worst[op]()));
   // Send cheap commands in batches, or a slow machine would never reach the rate limit.
   const together = ["conv.info", "mark.read"].includes(op) ? 200 : 1;
-  let paidUntil = 0;
-  while (paidUntil === 0)
+  let chargedUntil = 0;
+  while (chargedUntil === 0)
     await Promise.all(
       Array.from({ length: together }, () =>
         ask().catch(error => {
           if (error.code === "too_many_in_flight") return;
           assert.equal(error.code, "rate_limited", op);
-          paidUntil = Math.max(paidUntil, Date.now() + error.retryAfterMs);
+          chargedUntil = Math.max(chargedUntil, Date.now() + error.retryAfterMs);
         }),
       ),
     );
   const bucketMs = 2000;
-  return (unitsPerSecond * (bucketMs + paidUntil - began)) / 1000;
+  return (unitsPerSecond * (bucketMs + chargedUntil - began)) / 1000;
 }
 
 test("a command is charged for the work that it causes", async () => {
@@ -145,11 +145,11 @@ test("a command is charged for the work that it causes", async () => {
     await withProcess({ args: ["--user-commands-per-second", `${unitsPerSecond}`] }, async node => {
       const own = await Client.open(node, account);
       const before = await workOfRedis();
-      const paid = await exhaust(node, own, op);
+      const charged = await exhaust(node, own, op);
       const { calls, bytes } = await workOfRedis();
       // Allow a margin: costs are rounded down, and Redis also counts scripts and events.
-      assert(calls - before.calls <= 20 * paid, `${op}: calls`);
-      assert(bytes - before.bytes <= 12 * 1024 * paid, `${op}: bytes`);
+      assert(calls - before.calls <= 20 * charged, `${op}: calls`);
+      assert(bytes - before.bytes <= 12 * 1024 * charged, `${op}: bytes`);
     });
 });
 
@@ -189,15 +189,15 @@ test("a user has limits of bytes and of connections", () =>
   }));
 
 test("unrelated users cannot use up a user's room quota", async () => {
-  const [victim, ...strangers] = await parallel(await free.accounts("victim", "s1", "s2", "s3", "s4", "s5"), 6, one =>
+  const [victim, ...outsiders] = await parallel(await free.accounts("victim", "s1", "s2", "s3", "s4", "s5"), 6, one =>
     Client.open(free, one),
   );
-  const add = stranger => stranger.ask("conv.create", group(["victim"]));
-  for (const stranger of strangers.slice(0, 4)) {
-    await parallel(Array(250).fill(), 50, () => add(stranger));
-    await assert.rejects(add(stranger), { code: "too_large" });
+  const add = outsider => outsider.ask("conv.create", group(["victim"]));
+  for (const outsider of outsiders.slice(0, 4)) {
+    await parallel(Array(250).fill(), 50, () => add(outsider));
+    await assert.rejects(add(outsider), { code: "too_large" });
   }
-  await assert.rejects(add(strangers[4]), { code: "too_large" });
+  await assert.rejects(add(outsiders[4]), { code: "too_large" });
   assert.equal((await victim.ask("conv.create", group())).created, true);
 });
 

@@ -9,32 +9,33 @@ import { knownPart } from "./exchanges.mjs";
 /// The name of each export's folder, and its options.
 export const exportKinds = { export: ["--all"], export_of_ann: ["--user", "ann"] };
 
-export async function writeExports(node, key, folder) {
+export async function writeExports(node, key, directory) {
   for (const [name, options] of Object.entries(exportKinds)) {
-    const { code, text } = await caucus("export", join(folder, name), ...options, "--url", node.http, "--key", key);
+    const { code, text } = await caucus("export", join(directory, name), ...options, "--url", node.http, "--key", key);
     assert.equal(code, 0, text);
   }
 }
 
 /// Maps the path of each file to its rows, or for an upload to its bytes in hex.
-export function readExport(folder) {
+export function readExport(directory) {
   const read = path =>
     path.startsWith("files/")
-      ? readFileSync(join(folder, path), "hex")
-      : readFileSync(join(folder, path), "utf8")
+      ? readFileSync(join(directory, path), "hex")
+      : readFileSync(join(directory, path), "utf8")
           .split("\n")
           .filter(Boolean)
           .map(line => JSON.parse(line));
   return Object.fromEntries(
-    readdirSync(folder, { recursive: true })
-      .filter(path => statSync(join(folder, path)).isFile())
+    readdirSync(directory, { recursive: true })
+      .filter(path => statSync(join(directory, path)).isFile())
       .map(path => [path, read(path)]),
   );
 }
 
-/// Checks that the export in `folder` contains everything in the `released` export. Extra fields and
+/// Checks that the export in `directory` contains everything in the `released` export. Extra fields and
 /// files are allowed.
-export const expectExport = (folder, released) => assert.deepEqual(knownPart(readExport(folder), released), released);
+export const expectExport = (directory, released) =>
+  assert.deepEqual(knownPart(readExport(directory), released), released);
 
 /// Checks that the export contains every field that export_format.md documents for a full server export.
 export function checkFields(files) {

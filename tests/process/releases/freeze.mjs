@@ -76,10 +76,10 @@ async function catchWork(node, story) {
   return crashes;
 }
 
-/// Kills the node, and archives `folders`, which are siblings of its data directory.
-async function writeArchive(name, node, folders, session) {
+/// Kills the node, and archives `directories`, which are siblings of its data directory.
+async function writeArchive(name, node, directories, session) {
   await node.kill();
-  pack(join(release, name), dirname(node.data), folders, {
+  pack(join(release, name), dirname(node.data), directories, {
     nowMs: Date.now(),
     args,
     operator: adminToken(node),
@@ -119,10 +119,10 @@ async function freezeRows(node) {
 async function freezeLogs(node) {
   const story = new Story(node);
   const exchanges = await story.tell({ purges: false });
-  const folder = dirname(node.data);
-  await writeExports(node, story.key, folder);
-  checkFields(readExport(join(folder, "export")));
-  checkUserFields(readExport(join(folder, "export_of_ann")));
+  const directory = dirname(node.data);
+  await writeExports(node, story.key, directory);
+  checkFields(readExport(join(directory, "export")));
+  checkUserFields(readExport(join(directory, "export_of_ann")));
   await writeArchive("logs.tar.xz", node, ["data", ...Object.keys(exportKinds)], { exchanges, key: story.key });
 }
 

@@ -31,18 +31,18 @@ export function parseSession(text) {
 
 /// rc.1 stored incoming webhook tokens and invite codes in plaintext. Starts a node and returns it once the plaintext
 /// is gone from its data directory, so that the replayed requests use the migrated secrets.
-export async function hideSecrets(folder, { operator, exchanges }, start) {
+export async function hideSecrets(directory, { operator, exchanges }, start) {
   const secrets = [
     exchanges.find(({ body }) => body?.op === "invite.accept").body.code,
     exchanges.find(({ path }) => path.startsWith("/hooks/")).path.split("/")[2],
   ];
-  assert.deepEqual(await wordsIn(folder, secrets), secrets);
+  assert.deepEqual(await wordsIn(directory, secrets), secrets);
   const node = await start();
   await until(
     "the secrets to leave the files",
     async () => {
       await send(node, { token: operator, method: "POST", path: "/api/v1/admin/purge" });
-      return (await wordsIn(folder, secrets)).length === 0;
+      return (await wordsIn(directory, secrets)).length === 0;
     },
     { pause: 500 },
   );

@@ -6,9 +6,9 @@ import { parsed } from "../lib/contract/contract_files.mjs";
 import { breakingChanges } from "./breaking_changes.mjs";
 import { isCandidate, releases } from "./releases.mjs";
 
-const contractIn = async folder => ({
-  "asyncapi.yaml": await parsed(`${folder}/asyncapi.yaml`),
-  "openapi.yaml": await parsed(`${folder}/openapi.yaml`),
+const contractIn = async directory => ({
+  "asyncapi.yaml": await parsed(`${directory}/asyncapi.yaml`),
+  "openapi.yaml": await parsed(`${directory}/openapi.yaml`),
 });
 const current = await contractIn("docs/reference");
 

@@ -17,7 +17,7 @@ import { expectExport, exportKinds, readExport, writeExports } from "./exports.m
 import * as rc1 from "./rc1.mjs";
 import { fixturesAt, previousVersion, releases } from "./releases.mjs";
 import { dropTables, isTransient, missingRows } from "./rows.mjs";
-import { signOn, startProvider } from "./sign_on.mjs";
+import { logInWithSso, startProvider } from "./sign_on.mjs";
 
 const withProvider = await startProvider();
 const work = tempDir();
@@ -38,8 +38,8 @@ const unpackServed = (release, archive) => ({
 /// Sets the node's clock to the time at which the archive was written, so that nothing has expired.
 const wrapOf = ({ nowMs }) => [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
 
-async function start(t, session, folder) {
-  const node = await Node.start({ data: session.path(folder), args: session.args, wrap: wrapOf(session) });
+async function start(t, session, directory) {
+  const node = await Node.start({ data: session.path(directory), args: session.args, wrap: wrapOf(session) });
   t.after(() => node.remove());
   return node;
 }
@@ -53,7 +53,7 @@ async function expectResponses(node, { version, nowMs, operator, exchanges }, mo
     answer: response,
   });
   for (const exchange of [...exchanges, ...more]) await replay(node, exchange);
-  assert.equal((await signOn(node, nowMs)).user, "sam");
+  assert.equal((await logInWithSso(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
   await replay(node, operate("GET", "cluster", { jobs: [] }));
   if (version === rc1.version) await rc1.expectEarlierLogins(node, exchanges);
@@ -165,10 +165,10 @@ for (const release of releases) {
 
   test(`exports of the data of ${version} contain everything that the release exported`, async t => {
     const logs = unpackServed(release, "logs.tar.xz");
-    const folder = mkdtempSync(join(work, "exports-"));
-    await writeExports(await start(t, logs, "data"), logs.key, folder);
+    const directory = mkdtempSync(join(work, "exports-"));
+    await writeExports(await start(t, logs, "data"), logs.key, directory);
     const original = unpackOriginal(release, "logs.tar.xz");
-    for (const name in exportKinds) expectExport(join(folder, name), readExport(original.path(name)));
+    for (const name in exportKinds) expectExport(join(directory, name), readExport(original.path(name)));
   });
 
   test(`an import of the export of ${version} brings all of it`, async t => {
@@ -177,10 +177,10 @@ for (const release of releases) {
     t.after(() => target.remove());
     const { code, text } = await target.run("caucus", logs.path("export"));
     assert.equal(code, 0, text);
-    const folder = mkdtempSync(join(work, "exports-"));
-    await writeExports(target.node, target.key, folder);
+    const directory = mkdtempSync(join(work, "exports-"));
+    await writeExports(target.node, target.key, directory);
     const released = readExport(logs.path("export"));
     for (const row of Object.values(released).flat()) if (row.stream === "open") row.stream = "failed"; // an import marks unfinished streams as failed
-    expectExport(join(folder, "export"), released);
+    expectExport(join(directory, "export"), released);
   });
 }

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-const folder = fileURLToPath(new URL("../../releases/", import.meta.url));
+const directory = fileURLToPath(new URL("../../releases/", import.meta.url));
 
 const versionHeader = readFileSync(new URL("../../../model/version.hpp", import.meta.url), "utf8");
 
@@ -12,14 +12,14 @@ export const newestVersion = Number(/newest_version = (\d+)/.exec(versionHeader)
 export const previousVersion = newestVersion - 1;
 
 function readRelease(version) {
-  const dir = folder + version;
+  const dir = directory + version;
   const formats = readFileSync(`${dir}/formats.txt`, "utf8");
   const clusterVersion = Number([...formats.matchAll(/^\[version (\d+)\]/gm)].at(-1)[1]);
   return { version, dir, formats, clusterVersion };
 }
 
 /// [{ version, dir, formats, clusterVersion }]
-export const releases = readdirSync(folder)
+export const releases = readdirSync(directory)
   .filter(name => /^\d/.test(name))
   .map(readRelease);
 assert(releases.length > 0);
@@ -29,4 +29,6 @@ export const isCandidate = version => version.includes("-rc.");
 
 /// Returns the directory whose archives hold the release's data at `clusterVersion` or later.
 export const fixturesAt = (release, clusterVersion) =>
-  release.clusterVersion >= clusterVersion ? release.dir : `${folder}upgraded-to-${clusterVersion}/${release.version}`;
+  release.clusterVersion >= clusterVersion
+    ? release.dir
+    : `${directory}upgraded-to-${clusterVersion}/${release.version}`;

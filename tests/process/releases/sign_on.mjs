@@ -11,7 +11,7 @@ import { until } from "../lib/wait.mjs";
 // Stored identities depend on the issuer, so the issuer URL must never change.
 const port = 10093;
 export const issuer = `http://127.0.0.1:${port}`;
-export const signOnArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
+export const ssoArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
 export const deviceUrl = `${issuer}/push`;
 export const checkUrl = `${issuer}/check`;
 
@@ -46,7 +46,7 @@ export async function startProvider() {
 }
 
 /// Logs the provider's only user in. Returns { user, token }. `nowMs` is the time of the node's clock.
-export async function signOn(node, nowMs) {
+export async function logInWithSso(node, nowMs) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
   const url = await until(
     "the node to reach the provider",

@@ -14,7 +14,7 @@ import { parallel, until } from "../lib/wait.mjs";
 import { pixel } from "../lib/web_sites.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { command, replay, send } from "./exchanges.mjs";
-import { checkUrl, deviceUrl, issuer, signOn, signOnArgs } from "./sign_on.mjs";
+import { checkUrl, deviceUrl, issuer, logInWithSso, ssoArgs } from "./sign_on.mjs";
 
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };
@@ -28,7 +28,7 @@ const range = count => [...Array(count).keys()];
 /// The node's arguments. The daily quota is small, so that its usage is persisted after only a few
 /// messages.
 export const storyArgs = [
-  ...signOnArgs,
+  ...ssoArgs,
   "--push-private",
   "--webhook-private",
   "--stream-silence",
@@ -143,7 +143,7 @@ export class Story {
     for (const { user, token } of await node.accounts("ann", "bob", "cat", "dan", "eve", "fay", "kim", "lou"))
       this.#tokens[user] = token;
     this.#tokens.shop = await addKey(node, "shop");
-    await Client.open(node, await signOn(node, Date.now())); // stays online
+    await Client.open(node, await logInWithSso(node, Date.now())); // stays online
     await this.#ask("shop", "user.put", {
       user: "buyer",
       name: "A Buyer",

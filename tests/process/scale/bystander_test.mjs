@@ -215,10 +215,10 @@ test("a message that is sent right after the response to hello arrives as a fram
 });
 
 test("a connection on the node receives the presence of a watched user", async () => {
-  const stranger = await open(bystander, await createUser("stranger"));
-  await stranger.ask("presence.watch", { users: [ann.user] });
-  await changeStatus(stranger);
-  await stranger.close();
+  const outsider = await open(bystander, await createUser("stranger"));
+  await outsider.ask("presence.watch", { users: [ann.user] });
+  await changeStatus(outsider);
+  await outsider.close();
 });
 
 test("a connection on the node receives the events of a watched large group", async () => {

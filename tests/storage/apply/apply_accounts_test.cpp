@@ -290,7 +290,8 @@ TEST_CASE_FIXTURE(of_ann,
 
 TEST_CASE_FIXTURE(of_ann,
                   "an SSO account is accessible only to its own identity") {
-  sign_on first{.user = ann, .identity = "1", .creates = true, .claims = true};
+  sso_login first{
+    .user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(first).fresh);
   // Repeating the first SSO login changes nothing. It is repeated if the
   // mapping from the SSO identity to the account was lost.
@@ -302,30 +303,31 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(by_token() == errc::forbidden);
   CHECK(put({.password_hash = "eve"}) == errc::forbidden);
   put({.disabled = true});
-  CHECK(run(sign_on{ann, "1"}).error == errc::forbidden);
+  CHECK(run(sso_login{ann, "1"}).error == errc::forbidden);
 }
 
 TEST_CASE_FIXTURE(of_ann, "linking replaces the password and 2FA, once") {
   CHECK(run(set_identity{ann, "", "1"}).error == errc::user_not_found);
   by_registration();
-  run(set_second_factor{ann, login().tokens.epoch, "", "box", {"hash"}, 7, 5});
-  REQUIRE(login().second_factor.has_value());
+  run(set_two_factor{ann, login().tokens.epoch, "", "box", {"hash"}, 7, 5});
+  REQUIRE(login().two_factor.has_value());
   const auto epoch = login().tokens.epoch;
   const set_identity link{.user = ann, .after = "1", .now_ms = 5000};
   CHECK(run(link).fresh);
   CHECK(run(link) == apply_result{});
   CHECK(login().tokens.epoch == epoch + 1);
   CHECK(login().password_hash.empty());
-  CHECK_FALSE(login().second_factor.has_value());
+  CHECK_FALSE(login().two_factor.has_value());
   CHECK(run(set_identity{ann, "", "2"}).error == errc::conflict);
-  CHECK(run(sign_on{ann, "1"}).error == errc::none);
+  CHECK(run(sso_login{ann, "1"}).error == errc::none);
 }
 
 TEST_CASE_FIXTURE(of_ann, "a matching name never claims an unlinked account") {
   by_issuer();
   CHECK(run(set_identity{.user = ann, .now_ms = 5000}).fresh);
   CHECK(by_issuer() == errc::user_exists);
-  sign_on claim{.user = ann, .identity = "1", .creates = true, .claims = true};
+  sso_login claim{
+    .user = ann, .identity = "1", .creates = true, .claims = true};
   CHECK(run(claim).error == errc::user_exists);
   claim.invited_ms = 4999;
   CHECK(run(claim).error == errc::user_exists);
@@ -336,7 +338,7 @@ TEST_CASE_FIXTURE(of_ann, "a matching name never claims an unlinked account") {
 TEST_CASE_FIXTURE(of_ann,
                   "only its own issuer gives a JWT account an identity") {
   by_issuer();
-  sign_on adoption{.user = ann, .identity = "1", .jwt_issuer = 8};
+  sso_login adoption{.user = ann, .identity = "1", .jwt_issuer = 8};
   CHECK(run(adoption).error == errc::user_not_found);
   adoption.jwt_issuer = 7;
   CHECK(run(adoption).fresh);

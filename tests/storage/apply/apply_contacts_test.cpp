@@ -17,8 +17,8 @@ namespace {
 const user_id ann{"ann"};
 const user_id bob{"bob"};
 
-struct person : test::machine_fixture {
-  person() : machine_fixture(shard_of(ann)) {
+struct user_fixture : test::machine_fixture {
+  user_fixture() : machine_fixture(shard_of(ann)) {
     // Make Ann a restricted user, who joins no default groups. Creating her
     // then queues no update for other shards in the outbox.
     run(create_user{.user = ann,
@@ -54,7 +54,7 @@ struct person : test::machine_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(
-  person,
+  user_fixture,
   "a contact is added and removed once, and its shard is notified each time") {
   const apply_result changed{.fresh = true, .outbox_rows = 1};
   CHECK(add(bob) == changed);
@@ -75,15 +75,16 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(
-  person,
+  user_fixture,
   "unknown users, users of other shards and the user itself are refused") {
   CHECK(add(user_id{"not a name"}).error == errc::bad_request);
   CHECK(add(ann).error == errc::bad_request);
-  user_id stranger{"s"};
-  while (shard_of(stranger) == shard_of(ann))
-    stranger = user_id{stranger.value() + 's'};
-  CHECK(run(add_contact{stranger, ann}).error == errc::internal);
-  CHECK(run(note_watcher{stranger, {ann, 1, false}}).error == errc::internal);
+  user_id non_contact{"s"};
+  while (shard_of(non_contact) == shard_of(ann))
+    non_contact = user_id{non_contact.value() + 's'};
+  CHECK(run(add_contact{non_contact, ann}).error == errc::internal);
+  CHECK(run(note_watcher{non_contact, {ann, 1, false}}).error
+        == errc::internal);
   user_id nobody{"n"};
   while (shard_of(nobody) != shard_of(ann))
     nobody = user_id{nobody.value() + 'n'};
@@ -92,7 +93,7 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(row<outbox_row>(keys.outbox(1)));
 }
 
-TEST_CASE_FIXTURE(person, "the number of contacts is limited") {
+TEST_CASE_FIXTURE(user_fixture, "the number of contacts is limited") {
   const auto name
     = [](std::size_t i) { return user_id{"u" + std::to_string(i)}; };
   for (std::size_t i = 0; i < limits::contacts_max; ++i)
@@ -103,7 +104,7 @@ TEST_CASE_FIXTURE(person, "the number of contacts is limited") {
   CHECK(add(bob).fresh);
 }
 
-TEST_CASE_FIXTURE(person, "the newest watcher update wins") {
+TEST_CASE_FIXTURE(user_fixture, "the newest watcher update wins") {
   CHECK(note(bob, 5, false).fresh);
   CHECK(seen(bob) == watcher_row{{}, 5, false});
   CHECK(note(bob, 5, false) == apply_result{});
@@ -114,7 +115,7 @@ TEST_CASE_FIXTURE(person, "the newest watcher update wins") {
   CHECK_FALSE(seen(bob).gone);
 }
 
-TEST_CASE_FIXTURE(person, "changes in one batch see the previous ones") {
+TEST_CASE_FIXTURE(user_fixture, "changes in one batch see the previous ones") {
   CHECK(apply(add_contact{ann, bob}).fresh);
   CHECK_FALSE(apply(add_contact{ann, bob}).fresh);
   CHECK(apply(remove_contact{ann, bob}).fresh);

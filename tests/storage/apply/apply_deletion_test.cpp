@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(club, "a new conversation continues the numbers of the "
   CHECK(test::position_in(said).seq == message_seq{8});
   // Leaving must get a higher membership version than the group's creation, or
   // Bob's shard would ignore the update as outdated.
-  const auto gone = run(remove_people{group, bob, {bob}, next()});
+  const auto gone = run(remove_group_members{group, bob, {bob}, next()});
   CHECK(test::position_in(gone).seq == message_seq{9});
   CHECK(work(works()).as<membership_row>()->version == message_seq{9});
 }

@@ -38,7 +38,8 @@ struct club : test::machine_fixture {
     return run(reserve_invite{code, {user, attempt}, 7}).error;
   }
   errc join(const user_id& user) {
-    return run(add_people{group, user, {user}, next_id(), 0, false, code})
+    return run(
+             add_group_members{group, user, {user}, next_id(), 0, false, code})
       .error;
   }
 

@@ -27,8 +27,12 @@ struct hall : test::machine_fixture {
       creation.members.emplace_back("u" + std::to_string(10000 + i));
     return run(creation);
   }
-  apply_result add() { return run(add_people{group, owner, {zoe}, next()}); }
-  apply_result leave() { return run(remove_people{group, zoe, {zoe}, next()}); }
+  apply_result add() {
+    return run(add_group_members{group, owner, {zoe}, next()});
+  }
+  apply_result leave() {
+    return run(remove_group_members{group, zoe, {zoe}, next()});
+  }
   apply_result say(const char* cid) {
     return run(append_message{group, owner, cid, "{}", {}, next()});
   }

@@ -9,7 +9,7 @@
 
 #include <string>
 
-namespace apply_people_test {
+namespace apply_members_test {
 
 using namespace caucus;
 using namespace caucus::storage;
@@ -21,7 +21,7 @@ const user_id bob{"bob"};
 const user_id cat{"cat"};
 const user_id dan{"dan"};
 const conv_id group{"g:1"};
-using people = std::vector<user_id>;
+using user_ids = std::vector<user_id>;
 
 /// A group. Ann is the owner, bob and cat are members.
 struct club : test::machine_fixture {
@@ -33,13 +33,14 @@ struct club : test::machine_fixture {
   message_id next() {
     return snowflake::make(snowflake::epoch_ms + ++last, node_id{1}, 0);
   }
-  apply_result add(const user_id& who, const people& users) {
-    return run(add_people{group, who, users, next()});
+  apply_result add(const user_id& who, const user_ids& users) {
+    return run(add_group_members{group, who, users, next()});
   }
-  apply_result remove(const user_id& who, const people& users) {
-    return run(remove_people{group, who, users, next()});
+  apply_result remove(const user_id& who, const user_ids& users) {
+    return run(remove_group_members{group, who, users, next()});
   }
-  apply_result give(const user_id& who, const people& users, member_role role) {
+  apply_result give(const user_id& who, const user_ids& users,
+                    member_role role) {
     return run(set_roles{group, who, users, role, next()});
   }
   apply_result open(const user_id& who) {
@@ -66,9 +67,9 @@ TEST_CASE_FIXTURE(club,
   const auto done = add(ann, {bob, dan});
   CHECK(done.fresh);
   CHECK(test::position_in(done).seq == message_seq{2});
-  CHECK(test::members_in(done) == people{dan}); // bob is a member already
+  CHECK(test::members_in(done) == user_ids{dan}); // bob is a member already
   CHECK(done.outbox_rows == 1);
-  CHECK(get<members_added_entry>(entry(2).content).users == people{dan});
+  CHECK(get<members_added_entry>(entry(2).content).users == user_ids{dan});
   CHECK(conv().member_count == 4);
   REQUIRE(member(dan));
   CHECK(member(dan)->role == member_role::member);
@@ -98,7 +99,7 @@ TEST_CASE_FIXTURE(club, "members cannot add users to a private group") {
 TEST_CASE_FIXTURE(club,
                   "members can leave, and a removed user can be added again") {
   const auto left = remove(bob, {bob});
-  CHECK(test::changes_in(left).removed == people{bob});
+  CHECK(test::changes_in(left).removed == user_ids{bob});
   CHECK_FALSE(member(bob));
   CHECK(conv().member_count == 2);
   CHECK(row<outbox_row>(keys.outbox(4))->as<membership_row>()->gone);
@@ -113,9 +114,9 @@ TEST_CASE_FIXTURE(club,
 }
 
 TEST_CASE_FIXTURE(club, "changes in one batch see each other") {
-  CHECK(apply(add_people{group, ann, {dan}, next()}).fresh);
+  CHECK(apply(add_group_members{group, ann, {dan}, next()}).fresh);
   CHECK(apply(append_message{group, dan, "c1", "{}", {}, next()}).fresh);
-  CHECK(apply(remove_people{group, ann, {dan}, next()}).fresh);
+  CHECK(apply(remove_group_members{group, ann, {dan}, next()}).fresh);
   CHECK(apply(append_message{group, dan, "c2", "{}", {}, next()}).error
         == errc::conv_not_found);
   end_batch();
@@ -127,7 +128,8 @@ TEST_CASE_FIXTURE(club, "a group with members always has an owner") {
   CHECK(remove(ann, {ann}).error == errc::conflict);
   CHECK(remove(ann, {ann, bob}).error == errc::conflict);
   CHECK(give(ann, {ann}, member_role::member).error == errc::conflict);
-  CHECK(test::members_in(give(ann, {bob}, member_role::owner)) == people{bob});
+  CHECK(test::members_in(give(ann, {bob}, member_role::owner))
+        == user_ids{bob});
   CHECK(conv().owner_count == 2);
   CHECK(give(ann, {ann}, member_role::member).fresh);
   CHECK(conv().owner_count == 1);
@@ -151,7 +153,7 @@ TEST_CASE_FIXTURE(
     cluster_version = newest_version;
   }
   CHECK(add(dan, {dan}).error == errc::conv_not_found);
-  CHECK(run(add_people{group, ann, {dan}, next(), 0, true}).fresh);
+  CHECK(run(add_group_members{group, ann, {dan}, next(), 0, true}).fresh);
   CHECK(member(dan)->role == member_role::owner);
   CHECK(conv().owner_count == 1);
 }
@@ -210,7 +212,7 @@ TEST_CASE_FIXTURE(club, "a removal bans all of its users, or fails") {
   CHECK(remove(ann, {cat, dan}).fresh);
   CHECK_FALSE(row<mute_row>(keys.mute(group, dan))); // Dan was never a member
   cluster_version = newest_version;
-  remove_people by_backend{group, user_id{"shop"}, {bob, dan}, next()};
+  remove_group_members by_backend{group, user_id{"shop"}, {bob, dan}, next()};
   by_backend.privileged = true;
   CHECK(run(by_backend).fresh);
   CHECK(add(dan, {dan}).error == errc::forbidden);
@@ -260,12 +262,12 @@ TEST_CASE_FIXTURE(club, "the members of a direct conversation cannot change") {
   const auto direct = direct_conv_id(ann, bob);
   test::machine_fixture other{shard_of(direct)};
   other.run(create_conversation{direct, conv_kind::direct, ann, "", {ann}, 7});
-  CHECK(other.run(add_people{direct, ann, {cat}, next()}).error
+  CHECK(other.run(add_group_members{direct, ann, {cat}, next()}).error
         == errc::forbidden);
-  CHECK(other.run(remove_people{direct, ann, {ann}, next()}).error
+  CHECK(other.run(remove_group_members{direct, ann, {ann}, next()}).error
         == errc::forbidden);
   // Non-members do not learn that the conversation exists.
-  CHECK(other.run(add_people{direct, cat, {cat}, next()}).error
+  CHECK(other.run(add_group_members{direct, cat, {cat}, next()}).error
         == errc::conv_not_found);
   CHECK(other.run(update_conversation{direct, ann, "t", {}, next()}).error
         == errc::forbidden);
@@ -279,12 +281,12 @@ TEST_CASE_FIXTURE(club, "invalid or too long lists of users are refused") {
   CHECK(add(ann, {dan, dan}).error == errc::bad_request);
   CHECK(add(ann, {dan, bob}).error == errc::bad_request);
   CHECK(add(ann, {user_id{"No Name"}}).error == errc::bad_request);
-  people many;
-  for (std::size_t i = 0; i <= limits::people_change_max; ++i)
+  user_ids many;
+  for (std::size_t i = 0; i <= limits::user_change_max; ++i)
     many.emplace_back("u" + std::to_string(1000 + i));
   CHECK(add(ann, many).error == errc::bad_request);
   many.pop_back();
-  CHECK(test::members_in(add(ann, many)).size() == limits::people_change_max);
+  CHECK(test::members_in(add(ann, many)).size() == limits::user_change_max);
 }
 
 TEST_CASE("an older membership does not replace a newer one in a user's list") {
@@ -308,4 +310,4 @@ TEST_CASE("an older membership does not replace a newer one in a user's list") {
   CHECK(kept());
 }
 
-} // namespace apply_people_test
+} // namespace apply_members_test

@@ -21,7 +21,7 @@ const user_id ann{"ann"};
 const user_id bob{"bob"};
 const user_id cat{"cat"};
 const user_id shop{"shop"}; // a service account that is in no conversation
-using people = std::vector<user_id>;
+using user_ids = std::vector<user_id>;
 
 struct conversation : test::machine_fixture {
   explicit conversation(conv_id id)
@@ -50,9 +50,9 @@ struct conversation : test::machine_fixture {
                privileged);
   }
 
-  apply_result change(people users, bool add, const user_id& from = shop) {
-    return add ? act(add_people{.from = from, .users = users})
-               : act(remove_people{.from = from, .users = users});
+  apply_result change(user_ids users, bool add, const user_id& from = shop) {
+    return add ? act(add_group_members{.from = from, .users = users})
+               : act(remove_group_members{.from = from, .users = users});
   }
 
   conversation_row row_now() {
@@ -115,8 +115,8 @@ TEST_CASE_FIXTURE(owned, "a service may do what an owner may do") {
   CHECK(act(pin_message{.target = first}).fresh);
   CHECK(act(update_conversation{.title = "new"}).fresh);
   CHECK(act(set_roles{.users = {bob}, .role = member_role::admin}).fresh);
-  CHECK(test::members_in(change({cat}, true)) == people{cat});
-  CHECK(test::changes_in(change({cat}, false)).removed == people{cat});
+  CHECK(test::members_in(change({cat}, true)) == user_ids{cat});
+  CHECK(test::changes_in(change({cat}, false)).removed == user_ids{cat});
   // An owner cannot change what others have written, but can delete it.
   CHECK(act(edit_message{.target = first, .body = "{\"a\":1}"}).error
         == errc::forbidden);
@@ -135,8 +135,8 @@ TEST_CASE_FIXTURE(
   CHECK(rejected(delete_message{.target = first}));
   CHECK(rejected(update_conversation{.title = "new"}));
   CHECK(rejected(set_roles{.users = {bob}, .role = member_role::admin}));
-  CHECK(rejected(add_people{.users = {cat}}));
-  CHECK(rejected(remove_people{.users = {bob}}));
+  CHECK(rejected(add_group_members{.users = {cat}}));
+  CHECK(rejected(remove_group_members{.users = {bob}}));
   CHECK(row_now().head == message_seq{1});
 }
 
@@ -195,7 +195,7 @@ TEST_CASE("a service's message shows a direct conversation to both users") {
   CHECK(pair.write(shop, "c1", false).error == errc::conv_not_found);
   CHECK(pair.row_now().unannounced);
   const auto first = pair.write(shop, "c1");
-  CHECK(test::members_in(first) == people{bob});
+  CHECK(test::members_in(first) == user_ids{bob});
   CHECK(first.outbox_rows == 2);
   CHECK_FALSE(pair.row_now().unannounced);
   CHECK(pair.member(bob));

@@ -22,8 +22,8 @@ push_device device(std::string name, std::string target = "https://x/") {
   return {std::move(name), push_kind::webhook, std::move(target), "secret", ""};
 }
 
-struct person : test::machine_fixture {
-  person() : machine_fixture(shard_of(ann)) {
+struct user_fixture : test::machine_fixture {
+  user_fixture() : machine_fixture(shard_of(ann)) {
     // Make Ann a restricted user, who joins no default groups. Creating her
     // then queues no update for other shards in the outbox.
     run(create_user{.user = ann,
@@ -73,7 +73,7 @@ struct group : test::machine_fixture {
 } // namespace
 
 TEST_CASE_FIXTURE(
-  person,
+  user_fixture,
   "the first and the last device are reported to the user's conversations") {
   CHECK(set(device("a")) == apply_result{.fresh = true, .outbox_rows = 1});
   auto work = row<outbox_row>(keys.outbox(1));
@@ -90,7 +90,7 @@ TEST_CASE_FIXTURE(
   CHECK(devices() == 0);
 }
 
-TEST_CASE_FIXTURE(person,
+TEST_CASE_FIXTURE(user_fixture,
                   "a device that is registered again stays one device") {
   set(device("a", "https://old/"));
   CHECK(set(device("a", "https://new/")).fresh);
@@ -103,7 +103,7 @@ TEST_CASE_FIXTURE(person,
   CHECK(devices() == 0);
 }
 
-TEST_CASE_FIXTURE(person,
+TEST_CASE_FIXTURE(user_fixture,
                   "the number of devices is limited, and the user must exist") {
   const auto limit = limits::push_devices_max;
   for (std::size_t i = 0; i < limit; ++i)
@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(person,
 }
 
 TEST_CASE_FIXTURE(
-  person, "a user's new conversation is notified of the user's devices") {
+  user_fixture, "a user's new conversation is notified of the user's devices") {
   CHECK(run(put_membership{ann, {.conv = tea}}).outbox_rows == 0);
   set(device("a"));
   membership_row membership{.conv = tea, .version = message_seq{2}};
@@ -129,7 +129,7 @@ TEST_CASE_FIXTURE(
   CHECK(run(put_membership{ann, membership}).outbox_rows == 0);
 }
 
-TEST_CASE_FIXTURE(person,
+TEST_CASE_FIXTURE(user_fixture,
                   "the newest failed pushes are stored with the devices") {
   const auto give_up = [this](std::uint64_t after, std::uint64_t seq) {
     const failed_push failed{tea,  message_seq{after}, message_seq{seq}, 1, "a",
@@ -146,7 +146,7 @@ TEST_CASE_FIXTURE(person,
   CHECK(give_up(90, 91).front().after == message_seq{2});
 }
 
-TEST_CASE_FIXTURE(person, "many missed messages are one push") {
+TEST_CASE_FIXTURE(user_fixture, "many missed messages are one push") {
   const auto note = [this](std::uint64_t seq) {
     return run(queue_push{ann, tea, message_seq{seq}, unix_ms(100 + seq)});
   };
@@ -162,7 +162,7 @@ TEST_CASE_FIXTURE(person, "many missed messages are one push") {
 }
 
 TEST_CASE_FIXTURE(
-  person,
+  user_fixture,
   "logging out everywhere removes the devices, logging out once does not") {
   set(device("phone"));
   run(end_token{ann, 7, 100, 10});
@@ -217,10 +217,10 @@ TEST_CASE_FIXTURE(group, "the newest report about a member's devices wins") {
 TEST_CASE_FIXTURE(group, "a member who leaves is no longer counted") {
   reach(bob, 1, true);
   reach(ann, 1, true);
-  run(remove_people{tea, bob, {bob}, message_id{9}});
+  run(remove_group_members{tea, bob, {bob}, message_id{9}});
   CHECK(reachable() == 1);
   CHECK_FALSE(reach(bob, 2, true).fresh);
-  run(add_people{tea, ann, {bob}, message_id{10}});
+  run(add_group_members{tea, ann, {bob}, message_id{10}});
   CHECK(reachable() == 1);
   CHECK(reach(bob, 3, true).fresh);
   CHECK(reachable() == 2);

@@ -4,7 +4,7 @@
 
 #include <doctest/doctest.h>
 
-namespace apply_second_factor_test {
+namespace apply_two_factor_test {
 
 using namespace caucus;
 using namespace caucus::storage;
@@ -35,7 +35,7 @@ struct enrolled : test::machine_fixture {
       CHECK(send({.with_reset_link = with_reset_link}) == wrong);
   }
 
-  const set_second_factor enable{ann, 0, "", "box", {"one", "two"}, 100, 6};
+  const set_two_factor enable{ann, 0, "", "box", {"one", "two"}, 100, 6};
   std::uint64_t attempts = 1000;
 };
 
@@ -50,9 +50,9 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(enrolled, "a change with an outdated proof is refused") {
-  CHECK(run(set_second_factor{ann, 0, "box", "new", {"x"}, 9}).error
+  CHECK(run(set_two_factor{ann, 0, "box", "new", {"x"}, 9}).error
         == errc::conflict);
-  CHECK(run(set_second_factor{ann, 1, "", "new", {"x"}, 9}).error
+  CHECK(run(set_two_factor{ann, 1, "", "new", {"x"}, 9}).error
         == errc::conflict);
   CHECK(run(try_code{ann, "old", 101, "", false, 1}).error == errc::conflict);
 }
@@ -70,7 +70,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(enrolled, "new recovery codes replace the old ones, and keep "
                             "tokens and used time steps") {
-  CHECK(run(set_second_factor{ann, 1, "box", "box", {"three"}}).fresh);
+  CHECK(run(set_two_factor{ann, 1, "box", "box", {"three"}}).fresh);
   CHECK(kept().tokens.epoch == 1);
   CHECK(send({.step = 100}) == wrong);
   CHECK(send({.recovery_hash = "one"}) == wrong);
@@ -114,7 +114,7 @@ TEST_CASE_FIXTURE(enrolled, "removing the password of a 2FA account gives no "
   CHECK(run(claim).error == errc::user_exists);
   claim.password_hash = "new";
   CHECK(run(claim).fresh);
-  CHECK(kept().second_factor);
+  CHECK(kept().two_factor);
 }
 
 TEST_CASE_FIXTURE(enrolled, "revoking an API key removes 2FA only if it was "
@@ -125,28 +125,28 @@ TEST_CASE_FIXTURE(enrolled, "revoking an API key removes 2FA only if it was "
   };
   steal();
   run(revoke_grants{ann, "thief", 50});
-  CHECK(kept().second_factor);
+  CHECK(kept().two_factor);
 
-  run(remove_second_factor{ann, 60});
+  run(remove_two_factor{ann, 60});
   steal();
   REQUIRE(
-    run(set_second_factor{ann, kept().tokens.epoch, "", "own", {"x"}, 100, 70})
+    run(set_two_factor{ann, kept().tokens.epoch, "", "own", {"x"}, 100, 70})
       .fresh);
   run(revoke_grants{ann, "thief", 80});
-  CHECK_FALSE(kept().second_factor);
+  CHECK_FALSE(kept().two_factor);
 }
 
 TEST_CASE_FIXTURE(enrolled,
                   "an operator's 2FA reset revokes all tokens, once") {
-  CHECK(run(remove_second_factor{ann, 7}).fresh);
-  CHECK_FALSE(run(remove_second_factor{ann, 8}).fresh);
-  CHECK_FALSE(kept().second_factor);
+  CHECK(run(remove_two_factor{ann, 7}).fresh);
+  CHECK_FALSE(run(remove_two_factor{ann, 8}).fresh);
+  CHECK_FALSE(kept().two_factor);
   CHECK(kept().tokens.epoch == 2);
 }
 
 TEST_CASE_FIXTURE(enrolled, "deleting an account removes its 2FA secret") {
   run(remove_user{ann, removal_mode::keep, 7});
-  CHECK_FALSE(kept().second_factor);
+  CHECK_FALSE(kept().two_factor);
 }
 
-} // namespace apply_second_factor_test
+} // namespace apply_two_factor_test

@@ -49,8 +49,8 @@ struct threaded_group : test::machine_fixture {
   std::vector<user_id> add_members(std::size_t count) {
     std::vector<user_id> users;
     for (std::size_t i = 0; i < count; ++i)
-      run(
-        add_people{group, ann, {users.emplace_back("u" + std::to_string(i))}});
+      run(add_group_members{
+        group, ann, {users.emplace_back("u" + std::to_string(i))}});
     return users;
   }
 
@@ -180,15 +180,15 @@ TEST_CASE_FIXTURE(threaded_group,
     run(mark_replies{group, ann, last.entry.seq, listed(ann).at(0).thread});
   CHECK(listed(ann).empty());
   const auto before = thread_rows();
-  run(remove_people{group, bob, {bob}});
+  run(remove_group_members{group, bob, {bob}});
   CHECK(thread_rows() == before - 2 * count);
 }
 
 TEST_CASE_FIXTURE(threaded_group,
                   "threads: a returning member follows nothing") {
   reply(bob, root);
-  run(remove_people{group, bob, {bob}});
-  run(add_people{group, ann, {bob}});
+  run(remove_group_members{group, bob, {bob}});
+  run(add_group_members{group, ann, {bob}});
   reply(cat, root);
   CHECK(unread(bob) == 0);
 }

@@ -56,12 +56,12 @@ struct memory_store final : files::object_store {
     objects[name] = text;
     return {};
   }
-  files::result list(const std::string& folder, const std::string& prefix,
+  files::result list(const std::string& directory, const std::string& prefix,
                      std::vector<std::string>& names) override {
-    step(folder);
-    for (auto at = objects.lower_bound(folder + prefix);
-         at != objects.end() && at->first.starts_with(folder + prefix); ++at)
-      names.push_back(at->first.substr(folder.size()));
+    step(directory);
+    for (auto at = objects.lower_bound(directory + prefix);
+         at != objects.end() && at->first.starts_with(directory + prefix); ++at)
+      names.push_back(at->first.substr(directory.size()));
     return {};
   }
 
@@ -69,7 +69,7 @@ struct memory_store final : files::object_store {
   /// reaches zero. Operations on idle shards do not count.
   void step(const std::string& name) {
     if ((name.find("shard-") == name.npos
-         || name.find(folder_of(shard_of(group))) != name.npos)
+         || name.find(directory_of(shard_of(group))) != name.npos)
         && --steps_left == 0)
       interrupt();
   }
@@ -155,13 +155,13 @@ struct rig {
         FAIL("cannot read");
       return page;
     };
-    const manifest draft{.writer = node_id{node},
-                         .format = {version, limits::shard_count}};
+    const manifest new_manifest{.writer = node_id{node},
+                                .format = {version, limits::shard_count}};
     prune(
       target,
       write_backup(target,
                    {read, uploads, [this] { return backup_ms; }, [] {}, freeze},
-                   draft, rules)
+                   new_manifest, rules)
         .written,
       rules, [] {});
     return target.sent_bytes() - before;
@@ -174,7 +174,7 @@ struct rig {
   void check_kept() {
     for (const auto& backup : newest().kept)
       check_objects(target, shard_of(group),
-                    target.load<manifest>(manifests_folder + backup.name)
+                    target.load<manifest>(manifests_directory + backup.name)
                       .shards.at(shard_of(group).value()));
   }
 
@@ -260,7 +260,7 @@ TEST_CASE_FIXTURE(
   back_up_new_base(0);
   back_up();
   CHECK(target.list_manifests().size() == 2);
-  CHECK(target.list(folder_of(shard_of(group))).size() == 3); // one chunk
+  CHECK(target.list(directory_of(shard_of(group))).size() == 3); // one chunk
 }
 
 TEST_CASE_FIXTURE(rig,
@@ -279,7 +279,7 @@ TEST_CASE_FIXTURE(rig, "a backup builds on the uncompressed objects of 1.0.0") {
   version = version_1_0;
   say(std::string(10'000, 'x'));
   back_up();
-  const auto directory = folder_of(shard_of(group));
+  const auto directory = directory_of(shard_of(group));
   for (const auto& name : target.list(directory)) {
     const auto bytes = target.read(directory + name);
     target.remove(directory + name);
@@ -403,7 +403,7 @@ TEST_CASE_FIXTURE(rig, "a pinned backup is not pruned until the pin expires") {
   backup_ms += in_ms(limits::backup_pin_time);
   back_up();
   CHECK_THROWS_AS(check_objects(target, shard, index), damage);
-  CHECK(target.list(manifests_folder) == target.list_manifests());
+  CHECK(target.list(manifests_directory) == target.list_manifests());
 }
 
 TEST_CASE("a large file list is read item by item, and must be complete") {

@@ -91,8 +91,9 @@ TEST_CASE_FIXTURE(rig, "one node stores, reads and removes without an option") {
   begin_with_file();
   CHECK(put(at(0), "old"));
   CHECK(at(0).read(name_for("old"), 1, 1).bytes == "l");
-  const auto draft = path("0/files/unfinished/" + name_for("old") + ".crash");
-  std::ofstream{draft} << "ol";
+  const auto temp_file
+    = path("0/files/unfinished/" + name_for("old") + ".crash");
+  std::ofstream{temp_file} << "ol";
   CHECK(at(0).remove(name_for("old")).ok());
   CHECK(at(0).remove(name_for("old")).ok());
   CHECK(at(0).read(name_for("old"), 0, 1).code == outcome::missing);

@@ -82,7 +82,7 @@ std::vector<conv_entry> all_entries() {
   return entries;
 }
 
-std::vector<sample> samples_about_people() {
+std::vector<sample> samples_about_users() {
   return {
     {encode(hook_row{.token = "token", .name = "CI"}), readable<hook_row>},
     {encode(invite_row{.code = "c0de", .reservations = {{user_id{"bob"}, 3}}}),
@@ -155,7 +155,7 @@ std::vector<sample> samples() {
     {encode_fact("1"),
      [](std::string_view value) { return decode_fact(value).has_value(); }},
   };
-  for (const auto& one : samples_about_people())
+  for (const auto& one : samples_about_users())
     all.push_back(one);
   for (const auto& one : all_entries())
     all.push_back({encode(one), readable<conv_entry>});

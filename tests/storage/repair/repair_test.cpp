@@ -33,7 +33,7 @@ constexpr std::uint64_t count = 400;
 
 /// A single node with `count` messages. Like a real node, it has written each
 /// one to the Raft log first and then to the tables.
-struct damaged_node : test::folder {
+struct damaged_node : test::directory_fixture {
   damaged_node() {
     const auto db = open_good();
     const auto first = test::entry_with(1, 1, entry_kind::change, "voters");

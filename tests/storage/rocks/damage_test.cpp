@@ -16,7 +16,7 @@ namespace damage_test {
 
 using namespace caucus;
 using namespace caucus::storage;
-using test::folder;
+using test::directory_fixture;
 using test::handles_of;
 
 namespace {
@@ -51,7 +51,8 @@ std::filesystem::path newest(const test::temp_dir& dir, const char* extension) {
 } // namespace
 
 TEST_CASE_FIXTURE(
-  folder, "a store with a damaged CURRENT file is corrupt and not replaced") {
+  directory_fixture,
+  "a store with a damaged CURRENT file is corrupt and not replaced") {
   open_good();
   damage(dir.path() / "db" / "CURRENT");
   rejects("is damaged");
@@ -59,7 +60,8 @@ TEST_CASE_FIXTURE(
   rejects("is damaged");
 }
 
-TEST_CASE_FIXTURE(folder, "data without a schema version is corrupt") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "data without a schema version is corrupt") {
   {
     auto db = open_good();
     const auto& handles = handles_of(*db);
@@ -70,7 +72,7 @@ TEST_CASE_FIXTURE(folder, "data without a schema version is corrupt") {
   rejects("is damaged");
 }
 
-TEST_CASE_FIXTURE(folder, "a damaged applied index is corrupt") {
+TEST_CASE_FIXTURE(directory_fixture, "a damaged applied index is corrupt") {
   {
     auto db = open_good();
     const auto& handles = handles_of(*db);
@@ -80,7 +82,8 @@ TEST_CASE_FIXTURE(folder, "a damaged applied index is corrupt") {
   rejects("is damaged");
 }
 
-TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "a log that lost synced changes is corrupt") {
   {
     auto db = open_good();
     for (std::uint64_t i = 1; i <= 100; ++i)
@@ -97,7 +100,8 @@ TEST_CASE_FIXTURE(folder, "a log that lost synced changes is corrupt") {
   CHECK_FALSE(db->node().get("100"));
 }
 
-TEST_CASE_FIXTURE(folder, "an older copy of the database can be opened") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "an older copy of the database can be opened") {
   const auto copy = dir.path() / "copy";
   open_good();
   std::filesystem::copy(dir.path() / "db", copy);
@@ -111,14 +115,14 @@ TEST_CASE_FIXTURE(folder, "an older copy of the database can be opened") {
   CHECK_FALSE(open_good()->node().get("later"));
 }
 
-TEST_CASE_FIXTURE(folder,
+TEST_CASE_FIXTURE(directory_fixture,
                   "an unreadable sync marker does not prevent opening") {
   open_good();
   damage(dir.path() / "db" / "caucus.synced");
   open_good();
 }
 
-TEST_CASE_FIXTURE(folder, "a flipped bit in a table is detected") {
+TEST_CASE_FIXTURE(directory_fixture, "a flipped bit in a table is detected") {
   const shard_id shard{7};
   {
     auto db = open_good();

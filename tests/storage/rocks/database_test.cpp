@@ -23,7 +23,7 @@ namespace database_test {
 
 using namespace caucus;
 using namespace caucus::storage;
-using test::folder;
+using test::directory_fixture;
 using test::handles_of;
 
 namespace {
@@ -37,7 +37,8 @@ append_message said(const std::string& cid, unix_ms when) {
 
 } // namespace
 
-TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "a database can be closed and opened again") {
   {
     auto db = open_good();
     test::applier apply{*db};
@@ -61,20 +62,20 @@ TEST_CASE_FIXTURE(folder, "a database can be closed and opened again") {
   CHECK_FALSE(apply(group, said("c1", snowflake::epoch_ms)).fresh);
 }
 
-TEST_CASE_FIXTURE(folder, "a missing folder is created") {
+TEST_CASE_FIXTURE(directory_fixture, "a missing folder is created") {
   auto deep = dir.path() / "a" / "b";
   CHECK(database::open({.dir = deep}));
   CHECK(std::filesystem::is_directory(deep));
 }
 
-TEST_CASE_FIXTURE(folder, "two nodes cannot use the same folder") {
+TEST_CASE_FIXTURE(directory_fixture, "two nodes cannot use the same folder") {
   auto db = open_good();
   rejects("in use by another node");
   db.reset();
   CHECK(open_good());
 }
 
-TEST_CASE_FIXTURE(folder,
+TEST_CASE_FIXTURE(directory_fixture,
                   "a file instead of the folder is reported as unwritable") {
   auto file = dir.path() / "file";
   std::ofstream{file} << "x";
@@ -85,7 +86,7 @@ TEST_CASE_FIXTURE(folder,
   }
 }
 
-TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
+TEST_CASE_FIXTURE(directory_fixture, "a folder of an older schema is refused") {
   {
     auto db = open_good();
     const auto& handles = handles_of(*db);
@@ -95,7 +96,7 @@ TEST_CASE_FIXTURE(folder, "a folder of an older schema is refused") {
   rejects("written by an older Caucus");
 }
 
-TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
+TEST_CASE_FIXTURE(directory_fixture, "a folder of a newer schema is refused") {
   {
     auto db = open_good();
     const auto& handles = handles_of(*db);
@@ -105,7 +106,7 @@ TEST_CASE_FIXTURE(folder, "a folder of a newer schema is refused") {
   rejects("written by a newer Caucus");
 }
 
-TEST_CASE_FIXTURE(folder,
+TEST_CASE_FIXTURE(directory_fixture,
                   "the data directory of an incompatible cluster is rejected") {
   SUBCASE("a newer version") {
     REQUIRE(save_format(open_good()->node(), {99, limits::shard_count}));
@@ -118,7 +119,8 @@ TEST_CASE_FIXTURE(folder,
 }
 
 TEST_CASE_FIXTURE(
-  folder, "a data directory that skipped a release is rejected unchanged") {
+  directory_fixture,
+  "a data directory that skipped a release is rejected unchanged") {
   const auto read_files = [this] {
     std::map<std::filesystem::path, std::string> files;
     for (const auto& entry :
@@ -137,7 +139,8 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(
-  folder, "replaying old entries keeps the directory's cluster version") {
+  directory_fixture,
+  "replaying old entries keeps the directory's cluster version") {
   {
     const auto db = open_good();
     REQUIRE(
@@ -156,7 +159,8 @@ TEST_CASE_FIXTURE(
   CHECK(load_cluster_version(open_good()->node()) == oldest_served_version);
 }
 
-TEST_CASE_FIXTURE(folder, "an entry of a newer version is not applied") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "an entry of a newer version is not applied") {
   const auto db = open_good();
   const auto payload
     = std::make_shared<const std::string>(encode_batch({}, newest_version + 1));
@@ -168,7 +172,8 @@ TEST_CASE_FIXTURE(folder, "an entry of a newer version is not applied") {
   CHECK_FALSE(status.error().damaged);
 }
 
-TEST_CASE_FIXTURE(folder, "tables of a newer version count as a newer schema") {
+TEST_CASE_FIXTURE(directory_fixture,
+                  "tables of a newer version count as a newer schema") {
   {
     auto db = open_good();
     rocksdb::ColumnFamilyHandle* made = nullptr;

@@ -45,7 +45,7 @@ struct as_of final : rocksdb::Snapshot {
 };
 
 /// A replica on a real disk. Its first message contains `secret`.
-struct purged_node : test::folder {
+struct purged_node : test::directory_fixture {
   purged_node() {
     REQUIRE(db->log().create(shard, replica_id{1}, nullptr));
     commit(create_conversation{group, conv_kind::group, ann, "", {ann}, 1});
@@ -538,7 +538,7 @@ TEST_CASE_FIXTURE(purged_node, "merging a long list loses no stale row") {
 }
 
 TEST_CASE_FIXTURE(purged_node, "a new replica has nothing to purge") {
-  const test::folder other;
+  const test::directory_fixture other;
   offline_store{*other.open_good()}.copy_shard(*db, shard);
   const auto copy = other.open_good();
   REQUIRE(copy->snapshots().sweep());

@@ -28,8 +28,8 @@ busy_day::busy_day(load_context& run, const std::string& prefix)
   run.accounts = create_companies(run, companies_);
   run.client_pool.add(run.accounts, run.plan.user_of_session);
   for (auto& firm : companies_)
-    for (const auto person : firm.online)
-      pages_.emplace_back(run, run.client_pool[pages_.size()], firm, person);
+    for (const auto user : firm.online)
+      pages_.emplace_back(run, run.client_pool[pages_.size()], firm, user);
   run.client_pool.greet
     = [this](const client& session) { pages_[session.number].on_open(); };
   run.client_pool.on_event
@@ -73,8 +73,8 @@ void busy_day::start() {
 void busy_day::stop() {
   is_running_ = false;
   run_.client_pool.reconnect = {};
-  for (const auto person : std::exchange(away_, {}))
-    pages_[person].connect();
+  for (const auto user : std::exchange(away_, {}))
+    pages_[user].connect();
 }
 
 bool busy_day::is_quiet() const {
@@ -107,43 +107,43 @@ void busy_day::schedule(habits::habit habit, time_point previous) {
     // If the chosen user is busy, pick the next one, to maintain the rate.
     const std::size_t first = random_();
     for (std::size_t i = 0; i < pages_.size(); ++i)
-      if (const auto person = (first + i) % pages_.size();
-          pages_[person].is_idle() && !typing_.contains(person))
-        return perform(habit.does, person, due);
+      if (const auto user = (first + i) % pages_.size();
+          pages_[user].is_idle() && !typing_.contains(user))
+        return perform(habit.does, user, due);
   });
 }
 
-void busy_day::perform(habits::action action, std::size_t person,
+void busy_day::perform(habits::action action, std::size_t user,
                        time_point due) {
-  auto& page = pages_[person];
+  auto& page = pages_[user];
   if (action != habits::action::roam)
     page.look(action != habits::action::look_away);
   switch (action) {
     case habits::action::look_away: return;
-    case habits::action::write: return write(person, due);
+    case habits::action::write: return write(user, due);
     case habits::action::read: return open_unread(page);
     case habits::action::scroll: return page.scroll();
     case habits::action::search: return page.search(random_word(random_));
     case habits::action::roam:
       page.disconnect();
-      return return_at(add_seconds(due, habits::roaming_seconds), person);
+      return return_at(add_seconds(due, habits::roaming_seconds), user);
     case habits::action::leave:
       page.close();
-      return return_at(add_seconds(due, habits::absence_seconds), person);
+      return return_at(add_seconds(due, habits::absence_seconds), user);
   }
 }
 
-void busy_day::write(std::size_t person, time_point due) {
-  auto& page = pages_[person];
+void busy_day::write(std::size_t user, time_point due) {
+  auto& page = pages_[user];
   open_by_share(page);
-  typing_.insert(person);
+  typing_.insert(user);
   for (double at = 0; at < habits::typing_seconds; at += typing_repeat_seconds)
     run_.loop.at(add_seconds(due, at), [&page] { page.type(); });
   const auto typed = add_seconds(due, habits::typing_seconds);
-  run_.loop.at(typed, [this, person, typed] {
-    typing_.erase(person);
+  run_.loop.at(typed, [this, user, typed] {
+    typing_.erase(user);
     if (is_running_)
-      pages_[person].send(random_sentence(random_), typed);
+      pages_[user].send(random_sentence(random_), typed);
   });
   if (run_.options.edits
       && std::bernoulli_distribution{habits::edited_share}(random_))
@@ -172,11 +172,11 @@ void busy_day::open_by_share(web_page& page) {
                                                     shares.end())(random_));
 }
 
-void busy_day::return_at(time_point when, std::size_t person) {
-  away_.insert(person);
-  run_.loop.at(when, [this, person] {
-    if (away_.erase(person) > 0)
-      pages_[person].connect();
+void busy_day::return_at(time_point when, std::size_t user) {
+  away_.insert(user);
+  run_.loop.at(when, [this, user] {
+    if (away_.erase(user) > 0)
+      pages_[user].connect();
   });
 }
 
@@ -196,11 +196,11 @@ void busy_day::follow_input() {
 }
 
 void busy_day::perform_line(const std::string& line) {
-  std::size_t person = 0;
+  std::size_t user = 0;
   std::string verb;
   std::string word;
-  std::istringstream{line} >> person >> verb >> word;
-  auto& page = pages_.at(person);
+  std::istringstream{line} >> user >> verb >> word;
+  auto& page = pages_.at(user);
   if (verb == "connect")
     return page.connect();
   // Wait for the requests that the previous script line started.

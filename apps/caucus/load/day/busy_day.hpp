@@ -42,12 +42,12 @@ private:
   using time_point = loop::clock::time_point;
 
   void schedule(habits::habit habit, time_point previous);
-  void perform(habits::action action, std::size_t person, time_point due);
+  void perform(habits::action action, std::size_t user, time_point due);
   void perform_line(const std::string& line);
-  void write(std::size_t person, time_point due);
+  void write(std::size_t user, time_point due);
   void open_unread(web_page& page);
   void open_by_share(web_page& page);
-  void return_at(time_point when, std::size_t person);
+  void return_at(time_point when, std::size_t user);
   [[nodiscard]] time_point add_seconds(time_point start, double seconds) const;
 
   load_context& run_;

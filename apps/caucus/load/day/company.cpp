@@ -30,10 +30,10 @@ constexpr std::string_view web_push_keys
 
 void plan_rooms(company& firm) {
   std::set<std::pair<std::size_t, std::size_t>> pairs;
-  for (std::size_t person = 0; person < firm.size; ++person)
+  for (std::size_t user = 0; user < firm.size; ++user)
     for (std::size_t step = 1; step <= habits::partners / 2; ++step)
-      if (const auto other = (person + step) % firm.size; other != person)
-        pairs.emplace(std::min(person, other), std::max(person, other));
+      if (const auto other = (user + step) % firm.size; other != user)
+        pairs.emplace(std::min(user, other), std::max(user, other));
   for (const auto& [low, high] : pairs)
     firm.rooms.push_back({"d:" + firm.user_of(low) + ':' + firm.user_of(high),
                           {low, high},
@@ -54,8 +54,8 @@ void plan_rooms(company& firm) {
 /// drops the conversations without an online member.
 void plan_traffic(company& firm, std::size_t history) {
   for (auto& room : firm.rooms) {
-    for (const auto person : room.members)
-      room.online += std::ranges::binary_search(firm.online, person) ? 1 : 0;
+    for (const auto user : room.members)
+      room.online += std::ranges::binary_search(firm.online, user) ? 1 : 0;
     room.history += static_cast<std::size_t>(
       static_cast<double>(history * room.online) * room.share / 100);
   }
@@ -85,11 +85,11 @@ public:
     await_responses();
     if (exists)
       return;
-    for (std::size_t person = 0; person < firm.size; ++person)
+    for (std::size_t user = 0; user < firm.size; ++user)
       insist(
         "user.put",
         fmt::format(R"(,"user":"{}","name":"Person {}","restricted":false)",
-                    firm.user_of(person), person));
+                    firm.user_of(user), user));
     await_responses();
     for (const auto& room : firm.rooms)
       insist("conv.put", fields_of(firm, room),
@@ -122,18 +122,18 @@ private:
     if (room.is_direct())
       return fmt::format(R"(,"conv":"{}")", room.conv);
     std::vector<std::string> users;
-    for (const auto person : room.members)
-      users.push_back(firm.user_of(person));
+    for (const auto user : room.members)
+      users.push_back(firm.user_of(user));
     return fmt::format(R"(,"conv":"{}","title":"Team","members":["{}"])",
                        room.conv, fmt::join(users, R"(",")"));
   }
 
   void add_push_devices(const company& firm) {
-    for (std::size_t person = 0; person < firm.size; ++person)
+    for (std::size_t user = 0; user < firm.size; ++user)
       insist("push.register",
              fmt::format(R"(,"as":"{0}","device":"phone","kind":"webpush",)"
                          R"("url":"{1}/{0}",{2})",
-                         firm.user_of(person), run_.options.push_url,
+                         firm.user_of(user), run_.options.push_url,
                          web_push_keys));
     await_responses();
   }
@@ -198,13 +198,13 @@ private:
 
 } // namespace
 
-std::string company::user_of(std::size_t person) const {
+std::string company::user_of(std::size_t user) const {
   // Zero padding makes IDs sort numerically, as direct conversation IDs
   // require.
-  return fmt::format("{}-{:03}", name, person);
+  return fmt::format("{}-{:03}", name, user);
 }
 
-std::size_t company::person_of(std::string_view user) const {
+std::size_t company::index_of_user(std::string_view user) const {
   if (user.size() <= name.size() || !user.starts_with(name))
     return size;
   return std::min<std::size_t>(leading_number(user.substr(name.size() + 1)),
@@ -215,16 +215,17 @@ std::vector<company> plan_companies(const std::string& prefix,
                                     const load_options& options) {
   const auto has_offline = !options.push_url.empty();
   const auto factor = has_offline ? habits::users_per_online_user : 1;
-  const auto people = options.users * factor;
+  const auto user_count = options.users * factor;
   std::vector<company> companies;
-  for (std::size_t first = 0; first < people; first += habits::company_size) {
+  for (std::size_t first = 0; first < user_count;
+       first += habits::company_size) {
     auto& firm = companies.emplace_back();
-    firm.size = std::min(habits::company_size, people - first);
+    firm.size = std::min(habits::company_size, user_count - first);
     firm.name = fmt::format("{}-{}{}", prefix, has_offline ? 'p' : 'c',
                             first + firm.size);
-    for (std::size_t person = 0; person < firm.size; ++person)
-      if (person / habits::online_together % factor == 0)
-        firm.online.push_back(person);
+    for (std::size_t user = 0; user < firm.size; ++user)
+      if (user / habits::online_together % factor == 0)
+        firm.online.push_back(user);
     plan_rooms(firm);
     plan_traffic(firm, options.history);
   }
@@ -233,16 +234,16 @@ std::vector<company> plan_companies(const std::string& prefix,
 
 std::vector<account> create_companies(load_context& run,
                                       const std::vector<company>& companies) {
-  company_creator founder{run};
+  company_creator creator{run};
   progress meter{"users and their conversations"};
   std::vector<account> accounts;
   for (const auto& firm : companies) {
-    founder.create(firm);
-    for (const auto person : firm.online)
-      accounts.push_back({.user = firm.user_of(person), .token = ""});
+    creator.create(firm);
+    for (const auto user : firm.online)
+      accounts.push_back({.user = firm.user_of(user), .token = ""});
     meter.show(accounts.size(), run.options.users);
   }
-  founder.add_tokens(accounts);
+  creator.add_tokens(accounts);
   return accounts;
 }
 
@@ -251,9 +252,9 @@ std::vector<account> make_accounts_with_key(load_context& run,
   std::vector<account> accounts;
   for (std::size_t i = 0; i < run.options.users; ++i)
     accounts.push_back({.user = fmt::format("{}-{}", prefix, i), .token = ""});
-  company_creator founder{run};
-  founder.create_users(accounts);
-  founder.add_tokens(accounts);
+  company_creator creator{run};
+  creator.create_users(accounts);
+  creator.add_tokens(accounts);
   return accounts;
 }
 

@@ -32,9 +32,9 @@ struct company {
   std::vector<std::size_t> online{}; // the users who connect, in order
   std::vector<room> rooms{};         // only those with an online member
 
-  [[nodiscard]] std::string user_of(std::size_t person) const;
+  [[nodiscard]] std::string user_of(std::size_t user) const;
   /// The inverse of `user_of`. Returns `size` for a user outside the company.
-  [[nodiscard]] std::size_t person_of(std::string_view user) const;
+  [[nodiscard]] std::size_t index_of_user(std::string_view user) const;
 };
 
 /// Divides users into companies. Only the last may be smaller than

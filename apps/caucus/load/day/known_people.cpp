@@ -16,8 +16,8 @@ namespace {
 
 /// Builds a request's `users` field from up to 100 users in `chosen`, and
 /// removes them from `wanted`.
-std::string take_users_field(const company& firm, people_set chosen,
-                             people_set& wanted) {
+std::string take_users_field(const company& firm, user_set chosen,
+                             user_set& wanted) {
   constexpr std::size_t batch_max = 100;
   std::vector<std::string> users;
   for (std::size_t i = 0; i < firm.size && users.size() < batch_max; ++i)
@@ -30,14 +30,14 @@ std::string take_users_field(const company& firm, people_set chosen,
 
 } // namespace
 
-void known_names::want(const people_set& people) {
-  wanted_ |= people & ~fresh_;
-  fresh_ |= people;
+void known_names::want(const user_set& users) {
+  wanted_ |= users & ~fresh_;
+  fresh_ |= users;
 }
 
-bool known_names::take_author(std::size_t person) {
-  const bool was_fresh = fresh_[person];
-  fresh_.set(person);
+bool known_names::take_author(std::size_t user) {
+  const bool was_fresh = fresh_[user];
+  fresh_.set(user);
   return !was_fresh;
 }
 
@@ -47,33 +47,33 @@ std::string known_names::begin_request(const company& firm) {
   return take_users_field(firm, wanted_, wanted_);
 }
 
-void known_presence::want(const people_set& people, bool with_last_seen) {
+void known_presence::want(const user_set& users, bool with_last_seen) {
   const auto& offline = by_status_.front();
-  const auto whole = people & (with_last_seen ? ~known_ | offline : ~known_);
-  wanted_ |= (people & ~fresh_status_) | (whole & ~fresh_last_seen_);
-  fresh_status_ |= people;
+  const auto whole = users & (with_last_seen ? ~known_ | offline : ~known_);
+  wanted_ |= (users & ~fresh_status_) | (whole & ~fresh_last_seen_);
+  fresh_status_ |= users;
   fresh_last_seen_ |= whole;
 }
 
-void known_presence::mark_unverified(const people_set& people) {
-  fresh_status_ &= ~people;
-  fresh_last_seen_ &= ~people;
+void known_presence::mark_unverified(const user_set& users) {
+  fresh_status_ &= ~users;
+  fresh_last_seen_ &= ~users;
 }
 
-void known_presence::set_status(const people_set& people,
+void known_presence::set_status(const user_set& users,
                                 std::string_view status) {
-  known_ |= people;
+  known_ |= users;
   for (std::size_t i = 0; i < statuses.size(); ++i)
-    by_status_[i] = statuses[i] == status ? by_status_[i] | people
-                                          : by_status_[i] & ~people;
+    by_status_[i]
+      = statuses[i] == status ? by_status_[i] | users : by_status_[i] & ~users;
 }
 
 void known_presence::take(const company& firm, std::string_view row) {
-  const auto person = firm.person_of(string_after(row, R"("user")"));
-  set_status(people_set{}.set(person), string_after(row, R"("status")"));
-  fresh_status_.set(person);
-  fresh_last_seen_.set(person);
-  wanted_.reset(person);
+  const auto user = firm.index_of_user(string_after(row, R"("user")"));
+  set_status(user_set{}.set(user), string_after(row, R"("status")"));
+  fresh_status_.set(user);
+  fresh_last_seen_.set(user);
+  wanted_.reset(user);
 }
 
 std::string known_presence::begin_request(const company& firm) {
@@ -83,15 +83,15 @@ std::string known_presence::begin_request(const company& firm) {
   if (to_confirm.none())
     return take_users_field(firm, wanted_, wanted_);
   constexpr std::size_t minority_max = 16;
-  people_set chosen;
-  people_set majority;
+  user_set chosen;
+  user_set majority;
   std::string_view unless;
   for (std::size_t i = 0; i < statuses.size(); ++i) {
-    const auto people = to_confirm & by_status_[i];
-    if (people.count() <= minority_max)
-      chosen |= people;
-    if (people.count() > majority.count()) {
-      majority = people;
+    const auto with_status = to_confirm & by_status_[i];
+    if (with_status.count() <= minority_max)
+      chosen |= with_status;
+    if (with_status.count() > majority.count()) {
+      majority = with_status;
       unless = statuses[i];
     }
   }

@@ -14,15 +14,15 @@ namespace caucus::cli {
 
 /// A set of one simulated company's users. The extra bit stands for any outside
 /// user.
-using people_set = std::bitset<habits::company_size + 1>;
+using user_set = std::bitset<habits::company_size + 1>;
 
 class known_names {
 public:
-  void want(const people_set& people);
-  void mark_unverified(const people_set& people) { fresh_ &= ~people; }
+  void want(const user_set& users);
+  void mark_unverified(const user_set& users) { fresh_ &= ~users; }
   /// Caches the author's name from a `message` event. Returns false if the
   /// cached name was already up to date.
-  [[nodiscard]] bool take_author(std::size_t person);
+  [[nodiscard]] bool take_author(std::size_t user);
 
   /// The fields for the next `profile.get`. Empty if nothing is needed, or a
   /// request is in flight.
@@ -30,15 +30,15 @@ public:
   void end_request() { is_loading_ = false; }
 
 private:
-  people_set fresh_; // loaded, in flight or queued
-  people_set wanted_;
+  user_set fresh_; // loaded, in flight or queued
+  user_set wanted_;
   bool is_loading_ = false;
 };
 
 class known_presence {
 public:
-  void want(const people_set& people, bool with_last_seen);
-  void mark_unverified(const people_set& people);
+  void want(const user_set& users, bool with_last_seen);
+  void mark_unverified(const user_set& users);
   /// Records a presence update, a JSON object with `user` and `status`.
   void take(const company& firm, std::string_view row);
 
@@ -50,13 +50,13 @@ private:
   static constexpr std::array<std::string_view, 4> statuses{"offline", "online",
                                                             "away", "busy"};
 
-  void set_status(const people_set& people, std::string_view status);
+  void set_status(const user_set& users, std::string_view status);
 
-  std::array<people_set, statuses.size()> by_status_;
-  people_set known_;
-  people_set fresh_status_;
-  people_set fresh_last_seen_;
-  people_set wanted_;
+  std::array<user_set, statuses.size()> by_status_;
+  user_set known_;
+  user_set fresh_status_;
+  user_set fresh_last_seen_;
+  user_set wanted_;
   bool is_loading_ = false;
 };
 

@@ -66,11 +66,11 @@ void take_page_range(web_page::chat& shown, std::string_view page) {
 } // namespace
 
 web_page::web_page(load_context& run, client& session, company& firm,
-                   std::size_t person)
-  : run_(run), session_(session), firm_(firm), me_(person),
+                   std::size_t user)
+  : run_(run), session_(session), firm_(firm), me_(user),
     random_(std::random_device{}()) {
   for (auto& room : firm.rooms)
-    if (std::ranges::binary_search(room.members, person))
+    if (std::ranges::binary_search(room.members, user))
       chats_.push_back({.room = &room});
   for (const auto& each : chats_)
     if (each.room->is_direct())
@@ -78,7 +78,7 @@ web_page::web_page(load_context& run, client& session, company& firm,
   // Stagger the cache expiry, because real clients do not start together.
   names_expire_
     = loop::clock::now()
-      + span_of(name_life_seconds * static_cast<double>(firm.size - person)
+      + span_of(name_life_seconds * static_cast<double>(firm.size - user)
                 / static_cast<double>(firm.size));
 }
 
@@ -293,7 +293,7 @@ void web_page::take_gap(std::string_view event) {
             std::max(sync_soon_seconds,
                      static_cast<double>(number_after(event, R"("within_ms")"))
                        / 1000));
-  names_.mark_unverified(~people_set{});
+  names_.mark_unverified(~user_set{});
   if (is_online_)
     on_ready();
 }
@@ -399,7 +399,7 @@ void web_page::take_row(std::string_view row) {
   note_newest(shown, last);
   if (const auto seq = number_after(last, R"("seq")"); seq > shown.last) {
     shown.last = seq;
-    shown.last_author = firm_.person_of(string_after(last, R"("from")"));
+    shown.last_author = firm_.index_of_user(string_after(last, R"("from")"));
   }
   confirm(shown);
 }
@@ -407,7 +407,7 @@ void web_page::take_row(std::string_view row) {
 void web_page::take_message(chat& shown, std::string_view message,
                             bool is_timed) {
   const auto seq = number_after(message, R"("seq")");
-  const auto author = firm_.person_of(string_after(message, R"("from")"));
+  const auto author = firm_.index_of_user(string_after(message, R"("from")"));
   if (is_timed && author != me_ && seq > shown.seen
       && !shown.held.contains(seq)) {
     const loop::clock::duration due{static_cast<loop::clock::rep>(
@@ -519,7 +519,7 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
 // -- simulated web client behaviour -------------------------------------------
 
 void web_page::on_ready() {
-  presence_.mark_unverified(~people_set{});
+  presence_.mark_unverified(~user_set{});
   ask("block.list", R"(,"limit":100)");
   if (!std::exchange(has_contacts_, true))
     ask("contact.list", R"(,"limit":100)");
@@ -569,7 +569,7 @@ void web_page::draw() {
   if (!is_online_)
     return;
   if (const auto now = loop::clock::now(); now >= names_expire_) {
-    names_.mark_unverified(~people_set{});
+    names_.mark_unverified(~user_set{});
     names_expire_ = now + span_of(name_life_seconds);
   }
   if (current_ && current_->is_known)
@@ -580,7 +580,7 @@ void web_page::draw() {
       sidebar.set(each.last_author);
   names_.want(sidebar.set(me_));
   presence_.want(partners_, false);
-  load_people();
+  load_users();
 }
 
 void web_page::prepare(chat& shown) {
@@ -598,8 +598,7 @@ void web_page::prepare(chat& shown) {
     load_members(shown);
   names_.want(shown.authors);
   if (is_watching_ || shown.room->is_direct())
-    presence_.want(people_set{shown.members}.reset(me_),
-                   shown.room->is_direct());
+    presence_.want(user_set{shown.members}.reset(me_), shown.room->is_direct());
 }
 
 void web_page::load_older(chat& shown, std::uint64_t limit) {
@@ -612,7 +611,8 @@ void web_page::load_older(chat& shown, std::uint64_t limit) {
         shown.is_loading = false;
         shown.base = number_after(page, R"("from_seq")") - 1;
         for_each_object(page, R"("messages")", [&](std::string_view line) {
-          shown.authors.set(firm_.person_of(string_after(line, R"("from")")));
+          shown.authors.set(
+            firm_.index_of_user(string_after(line, R"("from")")));
         });
       });
 }
@@ -621,14 +621,15 @@ void web_page::load_members(chat& shown) {
   ask("conv.members", conv_field_of(shown) + R"(,"limit":100)",
       [this, &shown](std::string_view page) {
         for_each_object(page, R"("members")", [&](std::string_view row) {
-          shown.members.set(firm_.person_of(string_after(row, R"("user")")));
+          shown.members.set(
+            firm_.index_of_user(string_after(row, R"("user")")));
           presence_.take(firm_, row);
         });
         names_.want(shown.members);
       });
 }
 
-void web_page::load_people() {
+void web_page::load_users() {
   const bool awaits_members
     = current_ && current_->has_members && current_->members.none();
   if (const auto fields = awaits_members ? "" : names_.begin_request(firm_);

@@ -41,9 +41,9 @@ public:
     std::set<std::uint64_t> held{}; // seqs received out of order
     std::uint64_t last = 0;         // the newest message
     std::size_t last_author = 0;
-    people_set authors{};
-    people_set hinted{};  // authors whose name came with a `message` event
-    people_set members{}; // from the first page of the member list
+    user_set authors{};
+    user_set hinted{};  // authors whose name came with a `message` event
+    user_set members{}; // from the first page of the member list
     own_mark delivered{};
     own_mark read{};
     std::uint64_t unread = 0;
@@ -57,8 +57,7 @@ public:
   };
 
   /// `session` and `firm` must outlive this object.
-  web_page(load_context& run, client& session, company& firm,
-           std::size_t person);
+  web_page(load_context& run, client& session, company& firm, std::size_t user);
   web_page(const web_page&) = delete;
   web_page& operator=(const web_page&) = delete;
 
@@ -133,7 +132,7 @@ private:
   void prepare(chat& shown);
   void load_older(chat& shown, std::uint64_t limit);
   void load_members(chat& shown);
-  void load_people();
+  void load_users();
   void take_presence(std::string_view object);
 
   load_context& run_;
@@ -153,7 +152,7 @@ private:
   std::uint64_t newest_id_ = 0;
   std::uint64_t newest_seq_ = 0;
   loop::clock::time_point sync_due_ = loop::clock::time_point::max();
-  people_set partners_; // users who share a direct chat with this one
+  user_set partners_; // users who share a direct chat with this one
   known_names names_;
   loop::clock::time_point names_since_; // when the oldest name was fetched
   loop::clock::time_point names_expire_;

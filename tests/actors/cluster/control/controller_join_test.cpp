@@ -28,14 +28,14 @@ TEST_CASE_FIXTURE(controller_node,
   REQUIRE(admit(11) == node_id{1});
   auto known = wish(11);
   known.wanted = node_id{1};
-  auto stranger = wish(12); // requests a node id that is already taken
-  stranger.wanted = node_id{1};
-  REQUIRE(response_to(*this, stranger) == errc::node_taken);
+  auto outsider = wish(12); // requests a node id that is already taken
+  outsider.wanted = node_id{1};
+  REQUIRE(response_to(*this, outsider) == errc::node_taken);
   const auto before = written_by(*this);
   for (int i = 0; i < 5; ++i) {
     CHECK(response_to(*this, known) == errc::none);
     CHECK(response_to(*this, wish(11)) == errc::none);
-    CHECK(response_to(*this, stranger) == errc::node_taken);
+    CHECK(response_to(*this, outsider) == errc::node_taken);
     advance(limits::control_interval);
   }
   CHECK(written_by(*this) == before);

@@ -85,10 +85,10 @@ TEST_CASE_FIXTURE(key_node, "the name of a removed key can be used again") {
 
 TEST_CASE_FIXTURE(key_node, "an API key cannot take the name of a human user") {
   const auto shard = shard_of(user);
-  const auto person = ask<apply_result>(
+  const auto human = ask<apply_result>(
     replicas->at(shard), to(shard, create_user{user, "Billing", "hash", 1}));
-  REQUIRE(person);
-  REQUIRE(person->fresh);
+  REQUIRE(human);
+  REQUIRE(human->fresh);
   CHECK(operate(admin_op::add_key, key_of(text)) == errc::user_exists);
   CHECK(written().keys.empty());
   CHECK(find(text) == errc::bad_token);

@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(controller_node,
   CHECK(first->cluster == cluster);
   CHECK(first->token_secret == std::string(32, 'k'));
   CHECK(first->map.nodes.size() == 2);
-  CHECK(first->horizon_ms == 1234);
+  CHECK(first->high_water_mark_ms == 1234);
   const auto again = ask<join_response>(controller, wish(11));
   REQUIRE(again);
   CHECK(again->node == node_id{1});
@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(controller_node,
   forwarded.forwarded = true;
   const auto other = ask<join_response>(controller, forwarded);
   REQUIRE(other);
-  CHECK(other->horizon_ms == 0); // the forwarding node adds its own
+  CHECK(other->high_water_mark_ms == 0); // the forwarding node adds its own
   CHECK(other->node == node_id{2});
   auto taken = wish(13);
   taken.wanted = node_id{1};
@@ -274,7 +274,7 @@ TEST_CASE_FIXTURE(
   const auto passed = ask<join_response>(controller, wish(11));
   REQUIRE(passed);
   CHECK(passed->node == node_id{9});
-  CHECK(passed->horizon_ms == 1234);
+  CHECK(passed->high_water_mark_ms == 1234);
   CHECK(got->all<join_request>().at(0).forwarded);
   CHECK(ask<admin_response>(controller, admin_call{}));
   auto again = wish(11);

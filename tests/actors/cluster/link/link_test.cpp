@@ -235,13 +235,13 @@ TEST_CASE_FIXTURE(two_nodes,
   connect();
   auto map = map_of({"a", "b"}, 2);
   map.nodes[1].state = node_state::removed;
-  tell(keeper_a, map);
+  tell(manager_a, map);
   run();
   CHECK(a.services->actors.links.find(node_id{1}) == link_actor{});
   advance(limits::link_retry_max * 2);
   CHECK_FALSE(b.services->actors.links.find(node_id{0}));
   const auto rows
-    = ask<std::vector<link_report>>(keeper_b, read_links_status{});
+    = ask<std::vector<link_report>>(manager_b, read_links_status{});
   REQUIRE(rows);
   REQUIRE(rows->size() == 1);
   CHECK((*rows)[0].problem == "node 1 was removed");
@@ -252,15 +252,15 @@ TEST_CASE_FIXTURE(two_nodes,
 TEST_CASE_FIXTURE(two_nodes, "a node can be removed only by its own cluster") {
   auto map = map_of({"a", "b"}, 2);
   map.nodes[1].state = node_state::removed;
-  tell(keeper_a, map);
+  tell(manager_a, map);
   b.cluster = cluster_id{0xbad};
   start(b);
   map = map_of({"a", "b"}, 2);
   map.cluster = b.cluster;
-  tell(keeper_b, map);
+  tell(manager_b, map);
   advance(limits::link_retry_max * 2);
   const auto rows
-    = ask<std::vector<link_report>>(keeper_b, read_links_status{});
+    = ask<std::vector<link_report>>(manager_b, read_links_status{});
   REQUIRE(rows);
   CHECK(rows->at(0).problem == "the peer belongs to another cluster");
   CHECK(*b.removals == 0);
@@ -268,7 +268,7 @@ TEST_CASE_FIXTURE(two_nodes, "a node can be removed only by its own cluster") {
 
 TEST_CASE_FIXTURE(two_nodes, "an older map is ignored") {
   connect();
-  tell(keeper_a, map_of({"a"}, 0));
+  tell(manager_a, map_of({"a"}, 0));
   run();
   CHECK(to_b());
 }

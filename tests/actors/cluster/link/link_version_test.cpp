@@ -83,8 +83,8 @@ TEST_CASE_FIXTURE(
   CHECK_FALSE(to_a());
   CHECK_FALSE(to_b());
   CHECK(
-    problem_at(*this, keeper_a).ends_with("they have no version in common"));
-  CHECK(problem_at(*this, keeper_b) == problem_at(*this, keeper_a));
+    problem_at(*this, manager_a).ends_with("they have no version in common"));
+  CHECK(problem_at(*this, manager_b) == problem_at(*this, manager_a));
 }
 
 TEST_CASE_FIXTURE(
@@ -100,7 +100,7 @@ TEST_CASE_FIXTURE(
   advance(2 * limits::link_retry_max);
   CHECK(b.got->all<raft_mail>().empty());
   CHECK_FALSE(to_b());
-  CHECK(problem_at(*this, keeper_b).ends_with("run a newer Caucus"));
+  CHECK(problem_at(*this, manager_b).ends_with("run a newer Caucus"));
 }
 
 TEST_CASE_FIXTURE(rude_peer,

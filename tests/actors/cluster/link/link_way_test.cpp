@@ -20,12 +20,12 @@ class three_nodes : public deterministic {
 public:
   three_nodes() {
     for (std::uint16_t i = 0; i < count; ++i)
-      keepers[i] = keep(spawn_link_manager(system(), nodes[i].deps([this, i] {
+      managers[i] = keep(spawn_link_manager(system(), nodes[i].deps([this, i] {
         return system().spawn<name_dialer>(known[i]);
       })));
     for (std::uint16_t i = 0; i < count; ++i) {
       gate[i] = keep(
-        spawn_gate(system(), [parts = gate_parts{keepers[i], nodes[i].join}] {
+        spawn_gate(system(), [parts = gate_parts{managers[i], nodes[i].join}] {
           return parts;
         }));
       for (auto& list : known)
@@ -34,7 +34,7 @@ public:
   }
 
   void connect() {
-    for (const auto& link_manager : keepers)
+    for (const auto& link_manager : managers)
       tell(link_manager, map_of({"0", "1", "2"}));
     run();
   }
@@ -45,7 +45,7 @@ public:
     known[dialer]->erase(std::to_string(dialed));
   }
 
-  void mend(std::size_t dialer, std::size_t dialed) {
+  void repair(std::size_t dialer, std::size_t dialed) {
     (*known[dialer])[std::to_string(dialed)] = gate[dialed];
   }
 
@@ -55,7 +55,7 @@ public:
 
   std::optional<node_id> between(std::size_t from, std::uint16_t to) {
     const auto all
-      = ask<std::vector<link_report>>(keepers[from], read_links_status{});
+      = ask<std::vector<link_report>>(managers[from], read_links_status{});
     REQUIRE(all);
     for (const auto& one : *all)
       if (one.peer == node_id{to})
@@ -65,7 +65,7 @@ public:
 
   std::uint64_t epoch_of(std::size_t from, std::uint16_t to) {
     const auto all
-      = ask<std::vector<link_report>>(keepers[from], read_links_status{});
+      = ask<std::vector<link_report>>(managers[from], read_links_status{});
     REQUIRE(all);
     for (const auto& one : *all)
       if (one.peer == node_id{to})
@@ -93,7 +93,7 @@ public:
   std::array<std::shared_ptr<gates>, count> known{std::make_shared<gates>(),
                                                   std::make_shared<gates>(),
                                                   std::make_shared<gates>()};
-  std::array<link_manager_actor, count> keepers;
+  std::array<link_manager_actor, count> managers;
   std::array<gate_actor, count> gate;
 };
 
@@ -138,7 +138,7 @@ TEST_CASE_FIXTURE(three_nodes, "the direct path is used again when it works") {
   connect();
   advance(2s);
   REQUIRE(between(0, 1) == node_id{2});
-  mend(1, 0);
+  repair(1, 0);
   advance(2 * limits::link_retry_max + 1s);
   CHECK(link(0, 1));
   CHECK(link(1, 0));
@@ -151,7 +151,7 @@ TEST_CASE_FIXTURE(three_nodes,
   cut(1, 0);
   connect();
   advance(2s);
-  mend(1, 0);
+  repair(1, 0);
   std::size_t changes = 0;
   for (int i = 0; i < 600; ++i) {
     advance(1s);
@@ -186,7 +186,7 @@ TEST_CASE_FIXTURE(three_nodes, "requests fail when the node in between dies") {
   CHECK_FALSE(heard->has_value());
   cut(2, 0);
   cut(2, 1);
-  caf::anon_send_exit(keepers[2], caf::exit_reason::user_shutdown);
+  caf::anon_send_exit(managers[2], caf::exit_reason::user_shutdown);
   advance(1s);
   CHECK(*heard == errc::timeout);
   CHECK_FALSE(this->link(0, 1));

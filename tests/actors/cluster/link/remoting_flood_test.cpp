@@ -49,7 +49,7 @@ TEST_CASE("thousands of idle or half-open connections use limited resources") {
   REQUIRE(peer.is_let_in(node.address()));
   const auto descriptors = open_descriptors();
   const auto bytes = allocated_bytes();
-  std::vector<stranger> all;
+  std::vector<untrusted_peer> all;
   for (std::size_t i = 0; i < many; ++i) {
     all.emplace_back(node.port);
     if (i % 3 == 1)

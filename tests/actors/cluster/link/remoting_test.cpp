@@ -52,7 +52,7 @@ TEST_CASE("a node with a certificate can connect") {
 TEST_CASE("plain bytes on a TLS port get no answer and do no harm") {
   behind_tls two;
   for (const auto& bytes : plain_talk()) {
-    const stranger who{two.node.port};
+    const untrusted_peer who{two.node.port};
     who.send(bytes);
     ::shutdown(who.fd(), SHUT_WR);
     CHECK(is_told_nothing(who.heard()));
@@ -104,7 +104,7 @@ TEST_CASE(
   self->monitor(gate);
   for (int round = 0; round < 20; ++round) {
     for (const auto& bytes : plain_talk()) {
-      const stranger who{two.node.port};
+      const untrusted_peer who{two.node.port};
       who.send(bytes);
       ::shutdown(who.fd(), SHUT_WR);
       (void)who.heard(); // the node has closed the connection

@@ -150,13 +150,13 @@ struct watching : connection_fixture {
   }
 
   void set(const connection_actor& conn, const names& whom) {
-    tell(relay, watch_list{people(whom)}, conn);
+    tell(relay, watch_list{make_users(whom)}, conn);
     run();
   }
 
   void announce(const char* about, const names& users = {}) {
     fan_out broadcast;
-    broadcast.users = people(users);
+    broadcast.users = make_users(users);
     broadcast.about.row.user = user_id{about};
     broadcast.content.outgoing.frame
       = std::make_shared<const std::string>(about);
@@ -164,7 +164,8 @@ struct watching : connection_fixture {
     run();
   }
 
-  static std::shared_ptr<const std::vector<user_id>> people(const names& whom) {
+  static std::shared_ptr<const std::vector<user_id>>
+  make_users(const names& whom) {
     std::vector<user_id> users;
     for (const auto& one : whom)
       users.emplace_back(one);

@@ -127,7 +127,7 @@ struct pusher_fixture : replica_node {
   }
 
   /// Creates users in Bob's shard, each with `devices` devices.
-  std::vector<user_id> make_people(std::size_t count, int devices) {
+  std::vector<user_id> make_users(std::size_t count, int devices) {
     const auto shard = shard_of(bob);
     std::vector<user_id> found;
     for (int i = 0; found.size() < count; ++i) {
@@ -147,7 +147,7 @@ struct pusher_fixture : replica_node {
 
   /// Creates a group of Ann and `count` new users.
   conv_id make_hub(std::size_t count, int devices) {
-    return make_hub_of(make_people(count, devices));
+    return make_hub_of(make_users(count, devices));
   }
 
   conv_id make_hub_of(std::vector<user_id> many) {

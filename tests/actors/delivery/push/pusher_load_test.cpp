@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
 TEST_CASE_FIXTURE(pusher_fixture,
                   "a user with many unread messages does not block others") {
   const auto shard = shard_of(bob);
-  const auto next = make_people(1, 1).front(); // comes after Bob by name
+  const auto next = make_users(1, 1).front(); // comes after Bob by name
   note(bob, limits::push_jobs_max + 9);
   note(next, 1);
   // Remove the shard's replica, so that all push notifications stay pending.
@@ -130,7 +130,7 @@ TEST_CASE_FIXTURE(pusher_fixture,
 TEST_CASE_FIXTURE(pusher_fixture, "failing pushes do not block others") {
   const auto shard = shard_of(bob);
   constexpr auto each = limits::push_user_requests_max;
-  for (const auto& user : make_people(limits::push_waiting_max / each + 1, 1))
+  for (const auto& user : make_users(limits::push_waiting_max / each + 1, 1))
     note(user, each);
   // Remove the shard's replica, so that all push notifications stay pending.
   auto lost = replicas->extract(shard);
@@ -167,7 +167,7 @@ TEST_CASE_FIXTURE(
   }
   SUBCASE("a full queue") {
     // One scan starts all stored notifications before a backlog can form.
-    const auto users = make_people(limits::push_jobs_max / 20 + 1, 20);
+    const auto users = make_users(limits::push_jobs_max / 20 + 1, 20);
     const auto hub = make_hub_of(users);
     say(hub);
     for (const auto& user : users)

@@ -124,10 +124,10 @@ TEST_CASE_FIXTURE(pusher_fixture,
   auto settings = services->settings.get();
   std::size_t expected = 0;
   SUBCASE("required of all") {
-    settings.second_factor = second_factor_rule::all;
+    settings.two_factor = two_factor_rule::all;
   }
   SUBCASE("required only of admins") {
-    settings.second_factor = second_factor_rule::admins;
+    settings.two_factor = two_factor_rule::admins;
     expected = 1;
   }
   services->settings.set(settings);

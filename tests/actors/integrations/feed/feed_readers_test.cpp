@@ -94,10 +94,10 @@ TEST_CASE_FIXTURE(with_tables, "every kind of change has its event") {
     edit_message{tea, ann, first, "{\"b\":2}", next()},
     react_message{tea, ann, first, "+1", true, next()},
     pin_message{tea, ann, first, true, next()},
-    add_people{tea, ann, {bob}, next()},
+    add_group_members{tea, ann, {bob}, next()},
     set_roles{tea, ann, {bob}, member_role::admin, next()},
     update_conversation{.conv = tea, .from = ann, .title = "T", .id = next()},
-    remove_people{tea, ann, {bob}, next()},
+    remove_group_members{tea, ann, {bob}, next()},
     delete_message{tea, ann, first, next()},
     import_messages{
       tea,

@@ -152,7 +152,7 @@ struct full_tables : node_tables {
     for (const auto& user : {alice, bruno})
       run(shard_of(user),
           create_user{user, user == alice ? "secret" : "B", "hash", now});
-    fill_person();
+    fill_user();
     fill_groups();
     fill_messages();
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
@@ -164,7 +164,7 @@ struct full_tables : node_tables {
     run(shard_of(bruno), add_contact{bruno, alice});
   }
 
-  void fill_person() {
+  void fill_user() {
     const auto home = shard_of(alice);
     run(home, set_profile{alice, "secret name", "secret about", now});
     run(home, reserve_names{{alice}});
@@ -192,7 +192,7 @@ struct full_tables : node_tables {
         put_membership{alice,
                        {.conv = group, .adder = alice, .has_channel = true}});
     run(shard_of(left), set_roles{left, alice, {bruno}, member_role::owner});
-    run(shard_of(left), remove_people{left, alice, {alice}});
+    run(shard_of(left), remove_group_members{left, alice, {alice}});
     run(shard, update_conversation{
                  .conv = group, .from = alice, .keep_messages_s = 3600});
     for (const auto* title : {"first heading", "second heading"})
@@ -347,7 +347,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: a user is erased") {
   // Commands that were still in flight must not recreate any rows.
   run(shard_of(alice), count_bytes{alice, 1, 10, 1000});
   filler.membership(alice, group, conv_kind::group);
-  check_remains(alice.value(), &ownership::person);
+  check_remains(alice.value(), &ownership::user);
   check_gone("secret");
   check_gone(attached.value());
   CHECK_FALSE(store.membership(alice, group));
@@ -394,7 +394,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: a former member can free a file") {
   const cancel_file cancel{attached, alice, now, user_rights{}};
   CHECK(filler.put(shard, cancel).error == errc::conflict);
   run(shard, set_roles{group, alice, {bruno}, member_role::owner});
-  run(shard, remove_people{group, alice, {alice}});
+  run(shard, remove_group_members{group, alice, {alice}});
   run(shard, report_message{group, bruno, sent.front(), "evidence", now});
   CHECK(filler.put(shard, cancel).error == errc::conflict);
   run(shard, close_reports{group, sent.front(), now});

@@ -115,7 +115,7 @@ TEST_CASE_FIXTURE(scene,
   };
   at_group(set_roles{group, ann, {bob}, member_role::owner});
   at_group(mute_member{group, bob, ann, INT64_MAX});
-  at_group(remove_people{group, ann, {ann}});
+  at_group(remove_group_members{group, ann, {ann}});
   REQUIRE(count_mutes() == 1);
   at_home(remove_user{ann});
   sweep_all();
@@ -194,7 +194,7 @@ TEST_CASE_FIXTURE(scene, "sweep: a block with any of the user's data is read") {
   put(react_message{group, eve, message_seq{4 * block}, "yes"});
   put(click_button{group, eve, poll, "1"});
   // In blocks 5 to 7, a backend writes for the former member.
-  put(remove_people{group, eve, {eve}});
+  put(remove_group_members{group, eve, {eve}});
   filler.talk(group, bob, 6 * block - 1);
   put(append_message{
     .conv = group, .from = eve, .cid = "as", .body = "{}", .privileged = true});
@@ -220,7 +220,7 @@ TEST_CASE_FIXTURE(scene, "sweep: a block with any of the user's data is read") {
 TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
   const auto shard = shard_of(group);
   const user_id last{"zoe"};
-  for (std::size_t i = 0; i < limits::sweep_people_max; ++i)
+  for (std::size_t i = 0; i < limits::sweep_users_max; ++i)
     at_group(start_sweep{test::user_in(shard_of(ann), i), removal_mode::erase});
   at_group(start_sweep{last});
   finish({store, shard, shard_sweep{store, shard}.last_swept_user()});
@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(scene, "sweep: deleted users share a pass, round-robin") {
 
 TEST_CASE_FIXTURE(
   scene, "sweep: neither an SSO identity nor its user id can be reused") {
-  const sign_on login{
+  const sso_login login{
     .user = bob, .identity = "1f", .creates = true, .claims = true};
   const auto links = shard_of_identity("1f");
   REQUIRE(filler.put(shard_of(bob), login).fresh);

@@ -163,8 +163,9 @@ TEST_CASE_FIXTURE(
   fixture, "a removed member is always notified, unless they have rejoined") {
   const auto change = [this](bool adds, std::uint64_t id) {
     const auto command
-      = adds ? caucus::command{add_people{tea, ann, {bob}, message_id{id}}}
-             : remove_people{tea, ann, {bob}, message_id{id}};
+      = adds
+          ? caucus::command{add_group_members{tea, ann, {bob}, message_id{id}}}
+          : remove_group_members{tea, ann, {bob}, message_id{id}};
     CHECK(ask<apply_result>(replicas->at(home), to(home, command))->fresh);
   };
   converse({ann, bob});

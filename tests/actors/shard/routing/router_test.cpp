@@ -86,7 +86,7 @@ struct with_router : fake_node {
   router_actor router;
 };
 
-std::vector<user_id> people(int count) {
+std::vector<user_id> make_users(int count) {
   std::vector<user_id> users;
   for (int i = 0; i < count; ++i)
     users.push_back(user_id{"user" + std::to_string(i)});
@@ -105,18 +105,18 @@ TEST_CASE_FIXTURE(with_router, "calls go to the shard of their conversation") {
 }
 
 TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
-  for (const auto& user : people(200))
+  for (const auto& user : make_users(200))
     CHECK(ask<frame::reply>(
       router, user_call{user, session_id{1}, frame::conv_list{}}));
 }
 
 TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
-  for (const auto& user : people(300)) {
+  for (const auto& user : make_users(300)) {
     other->status.presence.assign(user, 1);
     other->status.presence.update({user, presence_status::online}, 1);
   }
   const auto rows = ask<std::vector<frame::presence_row>>(
-    spawn<presence_gatherer>(other), presence_query{people(300)});
+    spawn<presence_gatherer>(other), presence_query{make_users(300)});
   REQUIRE(rows);
   CHECK(rows->size() == 300);
   CHECK(shard_log->calls == 0);
@@ -132,7 +132,7 @@ TEST_CASE_FIXTURE(with_router, "a presence query asks each other node once") {
   for (std::uint16_t i = 0; i < 10; ++i)
     tell(router, leader_change{shard_id{i}, log_term{2}, node_id{5}, true});
   const auto rows = ask<std::vector<frame::presence_row>>(
-    spawn<presence_gatherer>(other), presence_query{people(300)});
+    spawn<presence_gatherer>(other), presence_query{make_users(300)});
   REQUIRE(rows);
   CHECK(rows->size() == 1);
   CHECK(link->all<presence_query>().size() == 1);
@@ -149,7 +149,7 @@ TEST_CASE_FIXTURE(with_router,
                   "a presence query fails if one shard has stopped serving") {
   other->status.presence.set_serving(shard_of(user_id{"user3"}), false);
   const auto rows = ask<std::vector<frame::presence_row>>(
-    spawn<presence_gatherer>(other), presence_query{people(10)});
+    spawn<presence_gatherer>(other), presence_query{make_users(10)});
   REQUIRE(!rows);
   CHECK(to_errc(rows.error()) == errc::unavailable);
 }
@@ -157,7 +157,8 @@ TEST_CASE_FIXTURE(with_router,
 TEST_CASE_FIXTURE(with_router,
                   "unknown users are found, in the order of the request") {
   disk->add_user("user1");
-  const auto missing = ask<std::vector<user_id>>(router, find_users{people(3)});
+  const auto missing
+    = ask<std::vector<user_id>>(router, find_users{make_users(3)});
   REQUIRE(missing);
   CHECK(names(*missing) == std::vector<std::string>{"user0", "user2"});
 }
@@ -275,7 +276,8 @@ TEST_CASE_FIXTURE(
   CHECK(other->status.shards_ready == limits::shard_count - 1);
   const auto rejected = ask<frame::reply>(router, call);
   CHECK(error_of(rejected) == errc::unavailable);
-  const auto users = ask<std::vector<user_id>>(router, find_users{people(300)});
+  const auto users
+    = ask<std::vector<user_id>>(router, find_users{make_users(300)});
   REQUIRE(!users);
   CHECK(to_errc(users.error()) == errc::unavailable);
   tell(router, leadership{shard_of(conv), true, true, log_term{3}});

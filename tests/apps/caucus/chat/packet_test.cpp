@@ -41,8 +41,8 @@ TEST_CASE(
     R"({"re":1,"ok":{"conv":"c","members":[{"user":"bob","role":"owner",
        "status":"away","last_seen":4}],"next":"n"}})");
   REQUIRE(page);
-  REQUIRE(page->front().people.size() == 1);
-  CHECK(page->front().people.front().role == "owner");
+  REQUIRE(page->front().users.size() == 1);
+  CHECK(page->front().users.front().role == "owner");
   CHECK(page->front().next == "n");
   const auto rows = read_frame(
     R"({"re":1,"ok":{"conversations":[{"conv":"c","kind":"group",

@@ -30,12 +30,12 @@ std::string content_of(const fs::path& path) {
 
 struct imported : test::fake_import_node {
   explicit imported(const std::string& name) {
-    const auto folder = cases / name;
-    std::ifstream lines{folder / "export.jsonl"};
+    const auto directory = cases / name;
+    std::ifstream lines{directory / "export.jsonl"};
     std::map<std::string, std::string> files;
-    for (const auto& file : fs::recursive_directory_iterator{folder})
+    for (const auto& file : fs::recursive_directory_iterator{directory})
       if (file.is_regular_file())
-        files[fs::relative(file, folder).string()] = content_of(file);
+        files[fs::relative(file, directory).string()] = content_of(file);
     summary = run(lines ? *open_mattermost(lines, {})
                         : *open_slack(test::files_of(files), {}));
   }
@@ -47,16 +47,16 @@ struct imported : test::fake_import_node {
 
 TEST_CASE("every message of every export is imported") {
   int count = 0;
-  for (const auto& folder : fs::directory_iterator{cases}) {
-    const auto name = folder.path().filename().string();
-    if (!folder.is_directory() || name.starts_with("redis-")
+  for (const auto& directory : fs::directory_iterator{cases}) {
+    const auto name = directory.path().filename().string();
+    if (!directory.is_directory() || name.starts_with("redis-")
         || name == "slack-broken-day")
       continue;
     CAPTURE(name);
     // Count the messages independently of the import code: each has exactly one
     // timestamp.
     std::uint64_t messages = 0;
-    for (const auto& file : fs::recursive_directory_iterator{folder}) {
+    for (const auto& file : fs::recursive_directory_iterator{directory}) {
       std::istringstream words{file.is_directory() ? "" : content_of(file)};
       for (std::string word; words >> word;)
         messages += word == R"("ts":)" || word == R"("create_at":)" ? 1 : 0;

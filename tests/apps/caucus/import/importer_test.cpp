@@ -27,8 +27,8 @@ old_post post(const std::string& cid, std::string text = "hi") {
 
 struct with_node : test::fake_import_node {
   with_node() {
-    add_person("ann");
-    add_person("bob", person_state::deactivated);
+    add_user("ann");
+    add_user("bob", source_user_state::deactivated);
     from.rooms = {{.kind = room_kind::public_channel,
                    .name = "tea",
                    .title = "Tea",
@@ -36,9 +36,9 @@ struct with_node : test::fake_import_node {
                   {.kind = room_kind::direct, .members = {"ann", "bob"}}};
   }
 
-  void add_person(const std::string& key,
-                  person_state state = person_state::active) {
-    from.people.add(
+  void add_user(const std::string& key,
+                source_user_state state = source_user_state::active) {
+    from.users.add(
       {.key = key, .user = key, .state = state, .origin = "old:" + key});
   }
 
@@ -98,7 +98,7 @@ TEST_CASE_FIXTURE(
   with_node, "a conflict with existing accounts stops the import immediately") {
   users["ann"] = {};
   users["bob"] = {.origin = "old:another-bob"};
-  add_person("cyd");
+  add_user("cyd");
   CHECK(run_to_error().find("\n  ann\n  bob\n") != std::string::npos);
   // The import has written nothing.
   CHECK(calls["user.put"] + calls["conv.put"] == 0);
@@ -124,10 +124,10 @@ TEST_CASE_FIXTURE(with_node,
 }
 
 TEST_CASE_FIXTURE(with_node, "an explicitly mapped account is used unchanged") {
-  from.people.add({.key = "root",
-                   .user = "root",
-                   .origin = "old:root",
-                   .password_hash = "$argon2id$x"});
+  from.users.add({.key = "root",
+                  .user = "root",
+                  .origin = "old:root",
+                  .password_hash = "$argon2id$x"});
   from.rooms[0].members.insert("root");
   users["root"] = {};
   CHECK(run(from, {"root"}).is_complete());
@@ -136,11 +136,11 @@ TEST_CASE_FIXTURE(with_node, "an explicitly mapped account is used unchanged") {
 }
 
 TEST_CASE_FIXTURE(with_node, "only an unclaimed member gets a password") {
-  from.people.add({.key = "cyd",
-                   .user = "cyd",
-                   .name = "two\nlines",
-                   .origin = "old:cyd",
-                   .password_hash = "$argon2id$new"});
+  from.users.add({.key = "cyd",
+                  .user = "cyd",
+                  .name = "two\nlines",
+                  .origin = "old:cyd",
+                  .password_hash = "$argon2id$new"});
   auto& cyd = users["cyd"] = {.origin = "old:cyd", .claimed = true};
   CHECK(run(from).extras_left_out.at(
           "passwords of users who keep their Caucus credentials")
@@ -166,8 +166,8 @@ TEST_CASE_FIXTURE(with_node, "a channel of 5001 members gets its messages") {
   from.rooms[0].members.clear();
   for (int i = 0; i < 5001; ++i) {
     const auto key = "u" + std::to_string(i);
-    add_person(key, i < deactivated ? person_state::deactivated
-                                    : person_state::active);
+    add_user(key, i < deactivated ? source_user_state::deactivated
+                                  : source_user_state::active);
     from.rooms[0].members.insert(key);
   }
   from.rooms[0].owners = {"u999", "u5000"};
@@ -184,7 +184,7 @@ TEST_CASE_FIXTURE(with_node, "a channel of 5001 members gets its messages") {
 }
 
 TEST_CASE_FIXTURE(with_node, "a channel whose members are all deactivated") {
-  from.people.add(
+  from.users.add(
     {.key = "boss", .user = "boss", .origin = "old:boss", .is_admin = true});
   from.rooms[0].members = {"bob"};
   posts = {post("c1")};
@@ -370,7 +370,7 @@ TEST_CASE_FIXTURE(with_node,
     posts.emplace_back(left_out{"a reason of tomorrow"});
   }
   SUBCASE("a user") {
-    ++from.people_left_out["a reason of tomorrow"];
+    ++from.users_left_out["a reason of tomorrow"];
   }
   SUBCASE("a damaged file") {
     std::get<old_post>(posts.emplace_back(post("c2"))).files = {{"p", "cat"}};

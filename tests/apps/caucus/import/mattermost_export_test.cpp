@@ -14,7 +14,7 @@ namespace {
 
 using texts = std::vector<std::string>;
 
-const char* const people = R"({"type":"version","version":1}
+const char* const user_lines = R"({"type":"version","version":1}
 {"type":"channel","channel":{"team":"home","name":"tea","display_name":"Tea","type":"O"}}
 {"type":"user","user":{"username":"ann","email":"ann@x.org","first_name":"Ann","last_name":"Lee","teams":[{"name":"home","channels":[{"name":"tea","roles":"channel_user channel_admin"}]}]}}
 {"type":"user","user":{"username":"bob","delete_at":5}}
@@ -22,7 +22,7 @@ const char* const people = R"({"type":"version","version":1}
 
 struct imported : test::fake_import_node {
   explicit imported(const std::string& more, id_source ids = id_source::name) {
-    std::istringstream file{people + more};
+    std::istringstream file{user_lines + more};
     summary = run(*open_mattermost(file, {.source = ids}));
   }
 

@@ -6,7 +6,7 @@
 
 #include <stdexcept>
 
-namespace people_directory_test {
+namespace user_mapping_test {
 
 using namespace caucus;
 using namespace caucus::cli;
@@ -20,30 +20,31 @@ TEST_CASE("the user id comes from the chosen field, if that is a valid id") {
 }
 
 TEST_CASE("a contested id goes only to the user with the best claim") {
-  people_directory people;
-  people.add({.key = "1", .user = "ann", .state = person_state::outsider});
-  people.add({.key = "2", .user = "ann", .state = person_state::deactivated});
-  people.add({.key = "3", .user = "sam"});
-  people.add({.key = "4", .user = "sam"});
-  people.add({.key = "5", .user = bot_id("builds")});
-  CHECK(people.assign_ids({}).size() == 4);
-  CHECK(people.find("1")->user == derive_id("ann", "1"));
-  CHECK(people.find("2")->user == "ann");
-  CHECK(people.find("3")->user == derive_id("sam", "3"));
-  CHECK(people.find("4")->user == derive_id("sam", "4"));
-  CHECK(people.find("5")->user != bot_id("builds"));
+  user_mapping users;
+  users.add({.key = "1", .user = "ann", .state = source_user_state::outsider});
+  users.add(
+    {.key = "2", .user = "ann", .state = source_user_state::deactivated});
+  users.add({.key = "3", .user = "sam"});
+  users.add({.key = "4", .user = "sam"});
+  users.add({.key = "5", .user = bot_id("builds")});
+  CHECK(users.assign_ids({}).size() == 4);
+  CHECK(users.find("1")->user == derive_id("ann", "1"));
+  CHECK(users.find("2")->user == "ann");
+  CHECK(users.find("3")->user == derive_id("sam", "3"));
+  CHECK(users.find("4")->user == derive_id("sam", "4"));
+  CHECK(users.find("5")->user != bot_id("builds"));
 }
 
 TEST_CASE("a user can be renamed, but not to another user's id") {
-  people_directory people;
-  people.add({.key = "1", .user = "root"});
-  people.add({.key = "2", .user = "ann"});
-  CHECK_THROWS_AS(people_directory{people}.assign_ids({{"root", "ann"}}),
+  user_mapping users;
+  users.add({.key = "1", .user = "root"});
+  users.add({.key = "2", .user = "ann"});
+  CHECK_THROWS_AS(user_mapping{users}.assign_ids({{"root", "ann"}}),
                   std::runtime_error);
-  CHECK_THROWS_AS(people_directory{people}.assign_ids({{"rot", "old"}}),
+  CHECK_THROWS_AS(user_mapping{users}.assign_ids({{"rot", "old"}}),
                   std::runtime_error);
-  people.assign_ids({{"root", "old-root"}});
-  CHECK(people.find("1")->user == "old-root");
+  users.assign_ids({{"root", "old-root"}});
+  CHECK(users.find("1")->user == "old-root");
 }
 
 TEST_CASE("a bot gets a valid id that users cannot register") {
@@ -55,4 +56,4 @@ TEST_CASE("a bot gets a valid id that users cannot register") {
   }
 }
 
-} // namespace people_directory_test
+} // namespace user_mapping_test

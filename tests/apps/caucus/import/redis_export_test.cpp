@@ -245,18 +245,18 @@ TEST_CASE("each name becomes a valid and unique user id") {
   redis.sorted_sets["chat:room:1"] = {};
   const auto first = open_chat(redis);
   std::set<std::string> ids;
-  for (const auto& person : first->people.all()) {
-    CHECK(valid_user_id(person.user));
-    ids.insert(person.user);
+  for (const auto& user : first->users.all()) {
+    CHECK(valid_user_id(user.user));
+    ids.insert(user.user);
   }
   CHECK(ids.size() == 5);
   CHECK(ids.contains("Bob_Jones"));
   // Another user's name equals the id that was generated for `Bob Jones`.
-  const auto bob = first->people.find("Bob Jones")->user;
+  const auto bob = first->users.find("Bob Jones")->user;
   redis.sets["chat:room:1:members"] = {"Bob Jones", bob};
   const auto second = open_chat(redis);
-  CHECK(second->people.find("Bob Jones")->user == bob);
-  CHECK(second->people.find(bob)->user != bob);
+  CHECK(second->users.find("Bob Jones")->user == bob);
+  CHECK(second->users.find(bob)->user != bob);
 }
 
 TEST_CASE("a large room is read in pages, although many scores are equal") {

@@ -11,7 +11,7 @@ import { Node, binary, password, tempDir } from "../../lib/node.mjs";
 import { longMs, until } from "../../lib/wait.mjs";
 import { Keycloak } from "./keycloak.mjs";
 
-const folder = tempDir();
+const directory = tempDir();
 const keycloak = new Keycloak();
 let node;
 let providerUrl; // replaces https://id.example
@@ -30,7 +30,7 @@ async function shell(commands) {
     .replaceAll("https://login.example", movedUrl());
   const PATH = [keycloak.bin, dirname(binary), process.env.PATH].join(":");
   const env = { ...process.env, PATH, KC_CLI_PASSWORD: "admin" };
-  await promisify(execFile)("bash", ["-ec", script], { cwd: folder, env, timeout: 5 * longMs });
+  await promisify(execFile)("bash", ["-ec", script], { cwd: directory, env, timeout: 5 * longMs });
 }
 
 /// Returns the commands of each code block under a guide's heading.
@@ -54,7 +54,7 @@ async function identify(token) {
 }
 
 /// Returns "USER ROLE", or the reason for the rejection.
-async function signOn(username) {
+async function logInWithSso(username) {
   const { token, detail } = await keycloak.signOn(node, username);
   return token ? identify(token) : detail;
 }
@@ -95,7 +95,7 @@ describe("the guides, with a real Keycloak", () => {
   }
 
   before(async () => {
-    await keycloak.start(folder);
+    await keycloak.start(directory);
     providerUrl = keycloak.url;
     await keycloak.admin("POST", "realms", realm);
     node = await Node.start({ args: ["--logins-per-minute", "1000"] });
@@ -111,29 +111,29 @@ describe("the guides, with a real Keycloak", () => {
   after(async () => {
     await keycloak.stop();
     await node?.remove();
-    rmSync(folder, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   });
 
   it("logs the absent claim if the role mapper is missing", async () => {
     await shell(blocksOf("Enable SSO")[0].replace("group=chat,group_claim=realm_access.roles,", ""));
-    assert.equal(await signOn("ann"), "ann member");
+    assert.equal(await logInWithSso("ann"), "ann member");
     await node.prints(/oidc_claim_missing.* ann .*did not send the claim `realm_access.roles`/);
   });
 
   it("admits users and admins by role", async () => {
     await follow("Add the roles to the ID token");
     await follow("Enable SSO");
-    assert.equal(await signOn("ann"), "ann admin");
-    assert.equal(await signOn("ben"), "ben member");
-    assert.match(await signOn("eve"), /does not contain the group/);
+    assert.equal(await logInWithSso("ann"), "ann admin");
+    assert.equal(await logInWithSso("ben"), "ben member");
+    assert.match(await logInWithSso("eve"), /does not contain the group/);
   });
 
   it("admits users and admins by group", async () => {
     await follow("Use groups instead of roles");
-    assert.equal(await signOn("ben"), "ben admin");
-    assert.match(await signOn("eve"), /did not send the claim `groups`/);
+    assert.equal(await logInWithSso("ben"), "ben admin");
+    assert.match(await logInWithSso("eve"), /did not send the claim `groups`/);
     await follow("Enable SSO");
-    assert.equal(await signOn("ben"), "ben member");
+    assert.equal(await logInWithSso("ben"), "ben member");
   });
 
   it("opens the SSO account with the app's token, and rejects other clients and users", async () => {
@@ -150,7 +150,7 @@ describe("the guides, with a real Keycloak", () => {
     const fresh = await keycloak.accessToken("ben");
     assert.notEqual(fresh.split(".")[0], old.split(".")[0], "the header has a new `kid`");
     assert.deepEqual(await Promise.all([identify(fresh), restStatus(fresh)]), ["ben member", 200]);
-    assert.equal(await signOn("ann"), "ann admin");
+    assert.equal(await logInWithSso("ann"), "ann admin");
     assert.equal(await restStatus(old), 200);
     await follow("Remove the old key");
     await until("the old key to stop working", async () => (await restStatus(old)) === 401, {
@@ -163,7 +163,7 @@ describe("the guides, with a real Keycloak", () => {
   it("links a password account from Keycloak's user list", async () => {
     const [exportUsers, link] = blocksOf("Move from passwords to SSO", "single_sign_on");
     await shell(exportUsers);
-    const file = join(folder, "users.csv");
+    const file = join(directory, "users.csv");
     writeFileSync(file, readFileSync(file, "utf8").match(/.*cleo.*\n/)[0]); // the operator's review
     await shell(link);
     await assertKeepsHistory("cleo");
@@ -171,7 +171,7 @@ describe("the guides, with a real Keycloak", () => {
   });
 
   it("fixes a duplicate account", async () => {
-    assert.equal(await signOn("boss"), "boss2 member");
+    assert.equal(await logInWithSso("boss"), "boss2 member");
     await follow("Fix a duplicate or a wrong link", "single_sign_on");
     await assertKeepsHistory("boss");
     assert.equal(await identify(await keycloak.accessToken("boss")), "boss member");
@@ -185,7 +185,7 @@ describe("the guides, with a real Keycloak", () => {
     await follow("Enable SSO");
     await shell(blocksOf("Accept your app's tokens").at(-1));
     assert.equal(await identify(await keycloak.accessToken("ben")), "ben member");
-    assert.equal(await signOn("ann"), "ann admin");
+    assert.equal(await logInWithSso("ann"), "ann admin");
     await assertKeepsHistory("boss");
   });
 

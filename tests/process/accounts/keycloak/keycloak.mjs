@@ -17,11 +17,11 @@ export class Keycloak {
   #child;
   #closed;
 
-  /// Starts the server on a copy of the installed database in `folder`.
-  async start(folder) {
+  /// Starts the server on a copy of the installed database in `directory`.
+  async start(directory) {
     const port = await freePort();
     this.url = `http://127.0.0.1:${port}`;
-    cpSync(join(home, "data/h2"), folder, { recursive: true });
+    cpSync(join(home, "data/h2"), directory, { recursive: true });
     this.#child = spawn(join(this.bin, "kc.sh"), [
       "start",
       "--optimized",
@@ -30,7 +30,7 @@ export class Keycloak {
       "--http-enabled=true",
       "--http-host=127.0.0.1",
       `--http-port=${port}`,
-      `--db-url=jdbc:h2:file:${folder}/keycloakdb;NON_KEYWORDS=VALUE`,
+      `--db-url=jdbc:h2:file:${directory}/keycloakdb;NON_KEYWORDS=VALUE`,
     ]);
     this.#closed = once(this.#child, "close");
     let output = "";

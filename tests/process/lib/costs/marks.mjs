@@ -8,11 +8,11 @@ import { Client } from "../client.mjs";
 import { mint } from "../token.mjs";
 import { parallel, rest, until } from "../wait.mjs";
 
-async function createGroup(node, people) {
+async function createGroup(node, users) {
   const name = `m${randomUUID().slice(0, 8)}`;
   const token = await addKey(node, name);
   const service = await until("the key", () => Client.open(node, { user: name, token }).catch(() => null));
-  const members = Array.from({ length: people }, (_, i) => `${name}-${i}`);
+  const members = Array.from({ length: users }, (_, i) => `${name}-${i}`);
   const conv = `a:${name}`;
   await parallel(members, 16, user => service.ask("user.put", { user }));
   await service.ask("conv.put", { conv, members });
@@ -54,8 +54,8 @@ export async function settledEntries(node, pause = 600) {
 
 /// Sends 100 bytes to a group of `people` online users. After delivery, `readers` of them read the
 /// message within `spreadMs`. The returned `bytes` counts both directions.
-export async function countMessageMarks(node, { people, readers, spreadMs }) {
-  const { conv, members } = await createGroup(node, people);
+export async function countMessageMarks(node, { userCount, readers, spreadMs }) {
+  const { conv, members } = await createGroup(node, userCount);
   const packets = [];
   const count = fits => packets.filter(fits).length;
   const hasResponse = () => count(({ re }) => re) >= count(({ rid }) => rid);
@@ -70,7 +70,7 @@ export async function countMessageMarks(node, { people, readers, spreadMs }) {
     const entriesBefore = await settledEntries(node);
     packets.length = 0;
     const { seq } = await clients[0].send(conv, { text: "x".repeat(89) });
-    await until("the message", () => count(({ ev }) => ev === "message") === people);
+    await until("the message", () => count(({ ev }) => ev === "message") === userCount);
     await settledEntries(node);
     await until("the delivered marks", hasResponse);
     await Promise.all(

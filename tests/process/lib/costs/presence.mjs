@@ -43,14 +43,14 @@ async function logIn({ client, group, online }, counts) {
   take((await client.members(group.conv, { limit: 100 })).members);
 }
 
-/// Connects `people` users, each of whom opens one group. `groupSize` must be at most 100 and
-/// divide `people`. Returns the presence traffic per login as {events, bytes}, measured until all
+/// Connects `userCount` users, each of whom opens one group. `groupSize` must be at most 100 and
+/// divide `userCount`. Returns the presence traffic per login as {events, bytes}, measured until all
 /// users see their whole group online.
-export async function countLoginPresence(node, { people, groupsEach, groupSize }) {
+export async function countLoginPresence(node, { userCount, groupsEach, groupSize }) {
   const name = `p${randomUUID().slice(0, 8)}`;
   const token = await addKey(node, name);
   const service = await until("the key", () => Client.open(node, { user: name, token }).catch(() => null));
-  const users = Array.from({ length: people }, (_, i) => `${name}-${i}`);
+  const users = Array.from({ length: userCount }, (_, i) => `${name}-${i}`);
   const layers = await createGroups(service, users, { groupsEach, groupSize }).finally(() => service.terminate());
   const sessions = users.map((user, i) => ({
     client: new CaucusClient({ url: node.ws, token: mint(node, user).token, WebSocket }),
@@ -61,7 +61,7 @@ export async function countLoginPresence(node, { people, groupsEach, groupSize }
   try {
     await parallel(sessions, 4, session => logIn(session, counts));
     await until("everybody to see their group online", () => sessions.every(({ online }) => online.size === groupSize));
-    return { events: counts.events / people, bytes: counts.bytes / people };
+    return { events: counts.events / userCount, bytes: counts.bytes / userCount };
   } finally {
     for (const { client } of sessions) client.close();
   }

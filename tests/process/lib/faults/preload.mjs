@@ -11,11 +11,11 @@ const path = relative => fileURLToPath(new URL(relative, import.meta.url));
 export function preload(name) {
   const source = path(`${name}.c`);
   const hash = createHash("sha256").update(readFileSync(source)).digest("hex");
-  const folder = path("../../node_modules/.cache");
-  const library = `${folder}/${hash}.so`;
+  const directory = path("../../node_modules/.cache");
+  const library = `${directory}/${hash}.so`;
   if (!existsSync(library)) {
     const made = `${library}.${process.pid}`;
-    mkdirSync(folder, { recursive: true });
+    mkdirSync(directory, { recursive: true });
     execFileSync("cc", ["-shared", "-fPIC", "-O1", "-o", made, source, "-ldl"]);
     renameSync(made, library);
   }

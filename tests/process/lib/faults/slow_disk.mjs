@@ -28,7 +28,7 @@ export class SlowDisks {
   slow(name, ms) {
     writeFileSync(this.#knob(name), `${ms}`);
   }
-  mend(name) {
+  repair(name) {
     rmSync(this.#knob(name), { force: true });
   }
   /// Blocks all writes and fsyncs on the disk `name` until `thaw` or `remove` is called.
@@ -36,7 +36,7 @@ export class SlowDisks {
     writeFileSync(this.#knob(`${name}.frozen`), "");
   }
   thaw(name) {
-    this.mend(`${name}.frozen`);
+    this.repair(`${name}.frozen`);
   }
   remove() {
     rmSync(this.#dir, { recursive: true, force: true });

@@ -13,7 +13,7 @@ const sha256 = bytes => createHash("sha256").update(bytes).digest("hex");
 
 export class Sharers {
   #cluster;
-  #people;
+  #users;
   #working;
   #over = false;
   /// [{ person, id, hash, word, seq?, isDeleted? }]. A file without `seq` was uploaded but never sent.
@@ -23,7 +23,7 @@ export class Sharers {
     const sharers = new Sharers();
     const [node] = cluster.alive;
     sharers.#cluster = cluster;
-    sharers.#people = await Promise.all(
+    sharers.#users = await Promise.all(
       cluster.nodes.map(async (_, first) => {
         await node.register(`sharer${first}`);
         const roamer = new Roamer(mint(node, `sharer${first}`, tokenSeconds), () => cluster.nodes, { first });
@@ -31,16 +31,16 @@ export class Sharers {
         return { roamer, conv, token: roamer.account.token };
       }),
     );
-    sharers.#working = Promise.all(sharers.#people.map(person => sharers.#work(person, random.fork())));
+    sharers.#working = Promise.all(sharers.#users.map(user => sharers.#work(user, random.fork())));
     sharers.#working.catch(() => {}); // `end` reports the error
     return sharers;
   }
 
   /// Keeps uploading files. One file in four is never sent, and one in four is deleted.
-  async #work(person, random) {
-    const { roamer, conv } = person;
+  async #work(user, random) {
+    const { roamer, conv } = user;
     for (let n = 0; !this.#over; ++n, await rest(pauseMs)) {
-      const file = await this.#upload(person, random);
+      const file = await this.#upload(user, random);
       this.#files.push(file);
       if (n % 4 === 0) continue;
       const { id, word: text } = file;
@@ -54,7 +54,7 @@ export class Sharers {
 
   /// Uploads to a random node. Retries use only ready nodes, as a load balancer would, because an upload to a
   /// partitioned node takes 30 s to fail.
-  async #upload(person, random) {
+  async #upload(user, random) {
     const bytes = randomBytes(1 + random.below(200_000));
     let problem;
     const id = await until(
@@ -64,9 +64,9 @@ export class Sharers {
         if (problem && !(await node.readiness().catch(() => "")).startsWith("ready")) return undefined;
         return upload(
           node,
-          person.token,
+          user.token,
           bytes,
-          { conv: person.conv },
+          { conv: user.conv },
           { chunkSize: 65_536, retryDelays: [100, 1000] },
         ).catch(error => {
           problem = error;
@@ -74,11 +74,11 @@ export class Sharers {
       },
       { pause: 200 },
     );
-    return { person, id, hash: sha256(bytes), word: randomBytes(10).toString("hex") };
+    return { user, id, hash: sha256(bytes), word: randomBytes(10).toString("hex") };
   }
 
-  async #isFound({ person, word, seq }) {
-    const { messages } = await person.roamer.ask("msg.search", { text: word });
+  async #isFound({ user, word, seq }) {
+    const { messages } = await user.roamer.ask("msg.search", { text: word });
     assert(
       messages.every(message => message.seq === seq),
       `${word} is stored twice`,
@@ -97,7 +97,7 @@ export class Sharers {
     await this.#working;
     const nodes = this.#cluster.alive;
     await parallel(this.#files, 2, (file, i) => this.#check(file, nodes[i % nodes.length]));
-    for (const { roamer } of this.#people) roamer.close();
+    for (const { roamer } of this.#users) roamer.close();
     const deleted = this.#files.filter(file => file.isDeleted).length;
     assert(deleted > 0, "next to nothing was uploaded");
     return `${this.#files.length - deleted} acknowledged files were read back, and ${deleted} deleted ones are gone`;
@@ -105,7 +105,7 @@ export class Sharers {
 
   async #check(file, node) {
     const {
-      person: { token },
+      user: { token },
       id,
     } = file;
     if (file.isDeleted) {

@@ -20,7 +20,7 @@ async function* speak(count) {
 }
 
 export class Streamers {
-  #people; // [{ client, seen: seq -> message }]
+  #users; // [{ client, seen: seq -> message }]
   #conv;
   #working;
   #over = false;
@@ -30,8 +30,8 @@ export class Streamers {
 
   static async begin(cluster, random) {
     const streamers = new Streamers();
-    streamers.#people = await Promise.all(users.map((user, i) => streamers.#connect(cluster, user, i)));
-    const clients = streamers.#people.map(({ client }) => client);
+    streamers.#users = await Promise.all(users.map((user, i) => streamers.#connect(cluster, user, i)));
+    const clients = streamers.#users.map(({ client }) => client);
     streamers.#conv = (await clients[0].create({ kind: "group", members: users.slice(1) })).conv;
     await Promise.all(clients.map(client => client.known(streamers.#conv)));
     streamers.#working = Promise.all(clients.map(client => streamers.#write(client, random.fork())));
@@ -85,7 +85,7 @@ export class Streamers {
   async end() {
     this.#over = true;
     await this.#working;
-    for (const { client, seen } of this.#people) {
+    for (const { client, seen } of this.#users) {
       for (const [seq, text] of this.#written) {
         await until(`${client.me} to see the end of ${seq}`, () => seen.get(seq)?.stream === "done");
         assert.equal(seen.get(seq).body.text, text);

@@ -22,8 +22,8 @@ sites.pages["/"] = article({ title: "News", description: "Of today" });
 const wrap = [...(await startProvider()), ...sites.wrap];
 let exchanges;
 
-async function withNode(build, folder, use = () => {}) {
-  const node = await Node.start({ program: build.caucusd, data: join(work, folder), args: storyArgs, wrap });
+async function withNode(build, directory, use = () => {}) {
+  const node = await Node.start({ program: build.caucusd, data: join(work, directory), args: storyArgs, wrap });
   try {
     await use(node);
   } finally {
@@ -31,9 +31,9 @@ async function withNode(build, folder, use = () => {}) {
   }
 }
 
-function copyData(folder) {
-  cpSync(join(work, "data"), join(work, folder), { recursive: true });
-  return join(work, folder);
+function copyData(directory) {
+  cpSync(join(work, "data"), join(work, directory), { recursive: true });
+  return join(work, directory);
 }
 
 async function expectResponses(node) {
