@@ -102,7 +102,7 @@ struct token_authority::grants {
   unix_ms issued_ms = 0;
   unix_ms login_ms = 0;
   unix_ms key_id = 0;
-  std::uint64_t login_id = 0; // the session id; requires `serial`
+  std::uint64_t session_id = 0; // the session id; requires `serial`
   std::uint64_t serial = 0;
   std::string created_by{};
   bool is_unlisted = false;
@@ -146,7 +146,7 @@ std::string token_authority::issue(const claims& who, unix_ms now) const {
                .expires_ms = who.expires_ms,
                .epoch = who.token.epoch,
                .login_ms = who.login_ms,
-               .login_id = who.token.hash,
+               .session_id = who.token.hash,
                .serial = who.token.serial,
                .created_by = who.created_by.value(),
                .is_unlisted = who.token.is_unlisted},
@@ -181,11 +181,11 @@ errc token_authority::verify(std::string_view token, unix_ms now, claims& out,
     return note(errc::bad_token, token_fault::role,
                 "an operator token or an activation link cannot authenticate a "
                 "user connection");
-  out
-    = claims{user_id{found.user},
-             found.expires_ms,
-             {found.serial != 0 ? found.login_id : hash_of(token), found.epoch,
-              found.issued_ms, 0, found.serial, found.is_unlisted}};
+  out = claims{user_id{found.user},
+               found.expires_ms,
+               {found.serial != 0 ? found.session_id : hash_of(token),
+                found.epoch, found.issued_ms, 0, found.serial,
+                found.is_unlisted}};
   out.login_ms = found.login_ms;
   out.key_id = found.key_id;
   out.created_by = user_id{found.created_by};
@@ -265,7 +265,8 @@ errc token_authority::verify_admin(std::string_view token, unix_ms now) const {
               "a user token was sent where an operator token is required");
 }
 
-bool token_authority::is_login(std::string_view token, unix_ms now) const {
+bool token_authority::is_session_token(std::string_view token,
+                                       unix_ms now) const {
   grants found;
   return open(token, now, found) == errc::none && found.role.empty();
 }
@@ -387,7 +388,7 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
   if (grants.is_unlisted)
     jwt_add_grant_int(raw, "unlisted", 1);
   if (grants.serial != 0) {
-    jwt_add_grant(raw, "sid", std::to_string(grants.login_id).c_str());
+    jwt_add_grant(raw, "sid", std::to_string(grants.session_id).c_str());
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
   }
   // `iat` has whole seconds, too coarse to show whether the activation link was

@@ -156,7 +156,8 @@ public:
 
   /// Whether `token` is an unexpired user token signed by this cluster. A
   /// failure is neither counted nor logged.
-  [[nodiscard]] bool is_login(std::string_view token, unix_ms now) const;
+  [[nodiscard]] bool is_session_token(std::string_view token,
+                                      unix_ms now) const;
 
   /// Signs `bytes` for one `purpose` and returns a URL-safe code. The payload
   /// is not encrypted.

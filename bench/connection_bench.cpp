@@ -29,7 +29,7 @@ public:
     shared->relay = keep(spawn_relay(unit(), services_));
     shared->tokens
       = std::make_shared<auth::token_authority>(std::string(32, 'k'));
-    shared->new_session = [] { return session_id{1}; };
+    shared->new_connection_id = [] { return connection_id{1}; };
     shared->users = std::make_shared<user_quotas>(user_quota_of(unlimited));
     connection_ = keep(spawn_connection(unit(), shared, sink_));
     send_frame(R"({"op":"hello","rid":1,"token":")"

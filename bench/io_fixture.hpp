@@ -80,8 +80,8 @@ public:
           frame::msg_sent{call.conv, message_seq{1}, message_id{1}}};
       },
       [](const user_call&) { return frame::reply{frame::done{}}; },
-      [](const session_up&) {},
-      [](const session_down&) {},
+      [](const connection_up&) {},
+      [](const connection_down&) {},
       [](const slow_down&) {},
       [](const block_changed&) { return frame::reply{frame::done{}}; },
       [](const profile_changed&) { return frame::reply{frame::done{}}; },
@@ -94,13 +94,13 @@ public:
       [](const list_events&) { return frame::reply{frame::event_page{}}; },
       [](const webhook_call&) { return webhook_response{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },
-      [](const read_user_logins&) { return user_logins{}; },
+      [](const read_user_sessions&) { return user_sessions{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },
       [](const leadership&) {},
       [](const leader_change&) {},
       [](const leader_report&) {},
       [](const link_changed&) {},
-      [](const sessions_told&) {},
+      [](const connections_reported&) {},
       [](const delivery&) {},
     };
   }
@@ -162,7 +162,8 @@ private:
       auto conn = spawn_connection(unit_, shared,
                                    std::make_shared<counting_sink>(frames_));
       caf::anon_send(relay_, caf::open_atom_v, conn);
-      caf::anon_send(relay_, session_up{user, session_id{i + 1}, {}}, conn);
+      caf::anon_send(relay_, connection_up{user, connection_id{i + 1}, {}},
+                     conn);
       users->push_back(user);
     }
     users_ = std::move(users);

@@ -26,7 +26,7 @@ public:
       [](const read_users&) { return std::vector<user_row>{}; },
       [](const read_list&) { return list_part{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },
-      [](const read_user_logins&) { return user_logins{}; },
+      [](const read_user_sessions&) { return user_sessions{}; },
       [](const check_token&) { return frame::reply{frame::done{}}; },
       [](const read_members&) { return std::vector<user_id>{}; },
       [](const read_feed&) { return feed_part{}; },
@@ -70,15 +70,15 @@ void presence_to_peers(benchmark::State& state) {
                                  frame::presence_row{.user = self},
                                  shard_actor{}, log_term{1});
   services.frames().expect(user_count);
-  caf::anon_send(presence, session_up{self, session_id{1}, {}});
+  caf::anon_send(presence, connection_up{self, connection_id{1}, {}});
   services.frames().wait();
   bool busy = false;
   for (auto _ : state) {
     busy = !busy;
     const auto status = busy ? presence_status::busy : presence_status::online;
     services.frames().expect(user_count);
-    caf::anon_send(presence,
-                   user_call{self, session_id{1}, frame::presence_set{status}});
+    caf::anon_send(
+      presence, user_call{self, connection_id{1}, frame::presence_set{status}});
     services.frames().wait();
   }
   state.SetItemsProcessed(state.iterations() * state.range(0));

@@ -23,7 +23,7 @@ public:
   /// therefore encoded as JSON strings.
   static constexpr bool uses_all_bits
     = std::is_same_v<
-        Tag, struct message_tag> || std::is_same_v<Tag, struct session_tag>;
+        Tag, struct message_tag> || std::is_same_v<Tag, struct connection_tag>;
 
   constexpr strong_id() = default;
   constexpr explicit strong_id(Rep value) : value_(std::move(value)) {}
@@ -54,7 +54,7 @@ using node_id = strong_id<std::uint16_t, struct node_tag>;
 /// 0 to shard_count - 1.
 using shard_id = strong_id<std::uint16_t, struct shard_tag>;
 /// Identifies an authenticated connection. Unique in the cluster; never reused.
-using session_id = strong_id<std::uint64_t, struct session_tag>;
+using connection_id = strong_id<std::uint64_t, struct connection_tag>;
 /// The Raft server id of one incarnation of a replica. Never 0 and never
 /// reused. The upper 16 bits are the node id.
 using replica_id = strong_id<std::uint64_t, struct replica_tag>;

@@ -136,7 +136,7 @@ function accountActions(store, session, notifications, written) {
         }),
       ),
     onExport: () => store.attempt(async () => (await import("./people/export.js")).showExport(store, session)),
-    onLogins: () => store.attempt(async () => (await import("./logins/logins.js")).showLogins(store, session)),
+    onSessions: () => store.attempt(async () => (await import("./logins/logins.js")).showSessions(store, session)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
         title: t("Log out everywhere?"),

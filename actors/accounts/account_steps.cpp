@@ -51,25 +51,26 @@ task<storage::credentials_row>
 account_steps::revoke(user_id user, command change, retry_kind kind) {
   const auto result = AWAIT_RESULT(commit(shard_of(user), change, kind));
   if (code_of(result) == errc::timeout)
-    check_sessions_after_commit(user).detach();
+    recheck_connections_after_commit(user).detach();
   if (!result)
     co_return result.error();
-  co_return AWAIT(check_sessions(user));
+  co_return AWAIT(recheck_connections(user));
 }
 
 /// A token revocation that timed out may still commit. This waits for a read
 /// barrier, which follows the revocation in the Raft log, and then revalidates
 /// the tokens of the user's connections. A barrier failure is ignored, because
 /// a leader change revalidates all connections anyway.
-task<> account_steps::check_sessions_after_commit(user_id user) {
+task<> account_steps::recheck_connections_after_commit(user_id user) {
   AWAIT_RESULT(
     ask(self_, services_->actors.router, read_barrier{shard_of(user)}));
-  AWAIT(check_sessions(user));
+  AWAIT(recheck_connections(user));
 }
 
-task<storage::credentials_row> account_steps::check_sessions(user_id user) {
+task<storage::credentials_row>
+account_steps::recheck_connections(user_id user) {
   auto credentials = AWAIT(require_credentials(user));
-  end_sessions(self_, services_->actors, credentials);
+  close_revoked_connections(self_, services_->actors, credentials);
   co_return credentials;
 }
 

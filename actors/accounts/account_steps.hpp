@@ -76,7 +76,7 @@ public:
 
   /// Closes the user's connections whose tokens are no longer valid. The
   /// remaining connections reload the user's role.
-  task<storage::credentials_row> check_sessions(user_id user);
+  task<storage::credentials_row> recheck_connections(user_id user);
 
   /// Issues a token, provided that the 2FA check has passed. The token
   /// continues the session of `renewed` if given, and otherwise starts a new
@@ -96,7 +96,7 @@ public:
                                     std::string_view after);
 
 private:
-  task<> check_sessions_after_commit(user_id user);
+  task<> recheck_connections_after_commit(user_id user);
 
   caf::scheduled_actor* self_;
   services_ptr services_;

@@ -87,8 +87,8 @@ public:
             handler<sso_account>(),       handler<logout_account>(),
             handler<refresh_token>(),     handler<open_invite_link>(),
             handler<open_reset_link>(),   handler<identify_operator>(),
-            handler<change_password>(),   handler<list_logins>(),
-            handler<end_logins>(),        handler<read_two_factor>(),
+            handler<change_password>(),   handler<list_sessions>(),
+            handler<end_sessions>(),      handler<read_two_factor>(),
             handler<change_two_factor>(), handler<remove_users_two_factor>()};
   }
 
@@ -275,19 +275,19 @@ private:
     if (request.everywhere)
       AWAIT(steps_.revoke(who.user, end_all_tokens{who.user, now_ms}));
     else
-      AWAIT(end_own_login(steps_, who, who.credentials));
+      AWAIT(end_own_session(steps_, who, who.credentials));
     co_return account_success(who.user);
   }
 
-  account_task on(list_logins request) {
+  account_task on(list_sessions request) {
     const auto who = AWAIT(authenticate(request.token));
-    co_return AWAIT(read_logins(steps_, who, who.credentials, request.from));
+    co_return AWAIT(read_sessions(steps_, who, who.credentials, request.from));
   }
 
-  account_task on(end_logins request) {
+  account_task on(end_sessions request) {
     const auto who = AWAIT(authenticate(request.token));
-    co_return AWAIT(end_listed_logins(steps_, who, who.credentials,
-                                      request.from, request.id));
+    co_return AWAIT(end_listed_sessions(steps_, who, who.credentials,
+                                        request.from, request.id));
   }
 
   account_task on(refresh_token request) {

@@ -25,28 +25,29 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
                                   net::caller from,
                                   std::optional<token_facts> by) {
   const auto now = steps.services().now();
-  const record_login change{who.user,
-                            {.id = who.token.hash,
-                             .began_ms = who.login_ms,
-                             .renewed_ms = now,
-                             .expires_ms = who.expires_ms,
-                             .address = net::address_text(from.address),
-                             .agent = printable_agent(from.agent),
-                             .key_id = who.key_id},
-                            who.token.epoch,
-                            by};
+  const record_session change{who.user,
+                              {.id = who.token.hash,
+                               .began_ms = who.login_ms,
+                               .renewed_ms = now,
+                               .expires_ms = who.expires_ms,
+                               .address = net::address_text(from.address),
+                               .agent = printable_agent(from.agent),
+                               .key_id = who.key_id},
+                              who.token.epoch,
+                              by};
   const auto applied = AWAIT(steps.commit(shard_of(who.user), change));
-  const auto* result = applied.as<login_result>();
+  const auto* result = applied.as<session_result>();
   if (result == nullptr)
     co_return error_with(errc::internal);
   // If the session list is full, this attempt or an earlier one may have
   // evicted a session, whose connections must be closed.
   if (result->is_list_full)
-    AWAIT_RESULT(steps.check_sessions(who.user));
+    AWAIT_RESULT(steps.recheck_connections(who.user));
   co_return result->serial;
 }
 
-auth::claims new_login(const storage::credentials_row& row, unix_ms login_ms) {
+auth::claims new_session(const storage::credentials_row& row,
+                         unix_ms login_ms) {
   const token_facts token{.hash = stable_hash(auth::random_text(18)) | 1,
                           .epoch = row.tokens.epoch};
   return {.user = row.user, .token = token, .login_ms = login_ms};
@@ -81,7 +82,7 @@ task<> require_listed(account_steps& steps, auth::claims who,
     AWAIT(put_into_list(steps, who, from, who.token));
 }
 
-account_task sign_login(account_steps& steps, auth::claims who, unix_ms now) {
+account_task sign_session(account_steps& steps, auth::claims who, unix_ms now) {
   who.token.is_unlisted = who.token.serial == 0;
   auto response = account_success(who.user);
   response.expires_ms = who.expires_ms;
@@ -95,14 +96,14 @@ account_task sign_login(account_steps& steps, auth::claims who, unix_ms now) {
 
 /// Records the session and signs its token. File-local, so that callers cannot
 /// bypass the 2FA check in `issue_token`.
-account_task make_login_token(account_steps& steps,
-                              storage::credentials_row row, net::caller from,
-                              std::optional<auth::claims> renewed,
-                              std::optional<unix_ms> passed_ms) {
+account_task make_session_token(account_steps& steps,
+                                storage::credentials_row row, net::caller from,
+                                std::optional<auth::claims> renewed,
+                                std::optional<unix_ms> passed_ms) {
   const auto& services = steps.services();
   const auto now = services.now();
   const auto before
-    = renewed ? *renewed : new_login(row, passed_ms.value_or(now));
+    = renewed ? *renewed : new_session(row, passed_ms.value_or(now));
   auto who = before;
   const bool is_password_login = who.login_ms != 0 && row.identity.empty();
   const std::chrono::seconds lifetime = is_password_login
@@ -119,7 +120,7 @@ account_task make_login_token(account_steps& steps,
     who = make_full_disk_claims(before, row.tokens, now);
   else
     co_return serial.error();
-  co_return AWAIT(sign_login(steps, who, now));
+  co_return AWAIT(sign_session(steps, who, now));
 }
 
 } // namespace
@@ -132,55 +133,57 @@ account_task account_steps::issue_token(storage::credentials_row row,
   if (verdict.error != errc::none)
     co_return verdict;
   auto response
-    = AWAIT(make_login_token(*this, row, from, renewed, check.passed_ms()));
+    = AWAIT(make_session_token(*this, row, from, renewed, check.passed_ms()));
   response.two_factor = verdict.two_factor;
   co_return response;
 }
 
-task<> end_own_login(account_steps& steps, auth::claims who,
-                     storage::credentials_row row) {
+task<> end_own_session(account_steps& steps, auth::claims who,
+                       storage::credentials_row row) {
   const auto now = steps.services().now();
   if (row.tokens.lists(who.token))
-    AWAIT(steps.revoke(who.user, end_login{who.user, who.token.hash, now}));
+    AWAIT(steps.revoke(who.user, end_session{who.user, who.token.hash, now}));
   else // An external issuer's clock may be ahead of ours.
     AWAIT(
       steps.revoke(who.user, end_token{who.user, who.token.hash, who.expires_ms,
                                        std::max(now, who.token.issued_ms)}));
 }
 
-account_task read_logins(account_steps& steps, auth::claims who,
-                         storage::credentials_row row, net::caller from) {
+account_task read_sessions(account_steps& steps, auth::claims who,
+                           storage::credentials_row row, net::caller from) {
   AWAIT(require_listed(steps, who, row, from));
-  auto found = AWAIT(steps.ask_router(read_user_logins{who.user}));
+  auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
   const auto now = steps.services().now();
   for (auto& state : found.all)
-    if (steps.tokens().has_key_ended(state.login.key_id, now))
-      state.login.expires_ms = state.login.renewed_ms;
-  std::erase_if(found.all,
-                [now](const login_state& state) { return state.is_over(now); });
+    if (steps.tokens().has_key_ended(state.session.key_id, now))
+      state.session.expires_ms = state.session.renewed_ms;
+  std::erase_if(found.all, [now](const session_state& state) {
+    return state.is_over(now);
+  });
   for (auto& state : found.all)
-    state.login = state.kept_at(now); // `expire_logins` may lag by hours
+    state.session = state.kept_at(now); // `expire_sessions` may lag by hours
   auto response = account_success(who.user);
-  response.logins.assign(found.all.rbegin(), found.all.rend());
-  response.own_login = who.token.hash;
+  response.sessions.assign(found.all.rbegin(), found.all.rend());
+  response.own_session = who.token.hash;
   co_return response;
 }
 
-account_task end_listed_logins(account_steps& steps, auth::claims who,
-                               storage::credentials_row row, net::caller from,
-                               std::string id) {
+account_task end_listed_sessions(account_steps& steps, auth::claims who,
+                                 storage::credentials_row row, net::caller from,
+                                 std::string id) {
   AWAIT(require_listed(steps, who, row, from));
   if (!row.tokens.lists(who.token))
     row = AWAIT(steps.require_credentials(who.user));
-  const bool others = id == net::other_logins;
-  const end_login change{who.user, others ? who.token.hash : leading_number(id),
-                         steps.services().now(), others};
+  const bool others = id == net::other_sessions;
+  const end_session change{who.user,
+                           others ? who.token.hash : leading_number(id),
+                           steps.services().now(), others};
   // Skip the Raft write if there is no session to revoke. This request is only
   // lightly rate-limited, so it must stay cheap.
-  const auto matches = [&](std::uint64_t login) {
-    return others ? login != change.id : std::to_string(login) == id;
+  const auto matches = [&](std::uint64_t session) {
+    return others ? session != change.id : std::to_string(session) == id;
   };
-  if (std::ranges::any_of(row.tokens.login_ids, matches))
+  if (std::ranges::any_of(row.tokens.session_ids, matches))
     AWAIT(steps.revoke(who.user, change));
   co_return account_success(who.user);
 }

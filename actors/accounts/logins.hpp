@@ -10,17 +10,17 @@ namespace caucus {
 
 /// Revokes the token's session, or only the token if no session is recorded for
 /// it.
-task<> end_own_login(account_steps& steps, auth::claims who,
-                     storage::credentials_row row);
+task<> end_own_session(account_steps& steps, auth::claims who,
+                       storage::credentials_row row);
 
 /// Returns the user's sessions, most recently renewed first.
-account_task read_logins(account_steps& steps, auth::claims who,
-                         storage::credentials_row row, net::caller from);
+account_task read_sessions(account_steps& steps, auth::claims who,
+                           storage::credentials_row row, net::caller from);
 
 /// Revokes the session `id`, or all other sessions if `id` is
-/// `net::other_logins`. An unknown id is not an error.
-account_task end_listed_logins(account_steps& steps, auth::claims who,
-                               storage::credentials_row row, net::caller from,
-                               std::string id);
+/// `net::other_sessions`. An unknown id is not an error.
+account_task end_listed_sessions(account_steps& steps, auth::claims who,
+                                 storage::credentials_row row, net::caller from,
+                                 std::string id);
 
 } // namespace caucus

@@ -43,8 +43,8 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
   }
   // Revoking a stolen session must also invalidate the reset links created in
   // it.
-  const auto maker_login = AWAIT(steps.require_credentials(link.by));
-  if (!maker_login.tokens.allows(credentials.reset->by_token))
+  const auto maker_credentials = AWAIT(steps.require_credentials(link.by));
+  if (!maker_credentials.tokens.allows(credentials.reset->by_token))
     co_return reset_is_gone();
   const auto maker = AWAIT(steps.read_user(link.by));
   if (maker.disabled || maker.role == user_role::member)

@@ -162,7 +162,7 @@ caf::message client_authenticator::make_token_check(const user_id& user) const {
 /// Subscribes to the user's events, then calls `next`. This precedes the
 /// `hello` response, so there is no gap between the client's `sync` and live
 /// events.
-void client_authenticator::subscribe(expect_session request,
+void client_authenticator::subscribe(expect_connection request,
                                      void (client_authenticator::*next)()) {
   client_.self
     ->request(client_.services->relay, caf::infinite, std::move(request),
@@ -300,15 +300,16 @@ void client_authenticator::finish_hello() {
   check_invariant(released_.empty(),
                   "commands queued after `hello` must not be lost");
   client_.user = hello->user;
-  client_.session = client_.services->new_session();
+  client_.connection = client_.services->new_connection_id();
   // The relay actor, which delivers events, runs on this thread, so it
   // registers the connection before it handles any event that follows the
   // `hello` response.
-  client_.self->send(
-    client_.services->relay,
-    session_up{client_.user, client_.session, client_.node().actors.node, false,
-               hello->quiet || client_.is_api_client(), hello->is_active},
-    connection_actor{client_.self});
+  client_.self->send(client_.services->relay,
+                     connection_up{client_.user, client_.connection,
+                                   client_.node().actors.node, false,
+                                   hello->quiet || client_.is_api_client(),
+                                   hello->is_active},
+                     connection_actor{client_.self});
   if (has_privileged_key(
         client_)) // load the group subscriptions in the background
     recheck_token();
@@ -322,7 +323,7 @@ client_authenticator::make_hello_response(const pending_hello& hello) {
   const auto settings = client_.node().settings.get();
   frame::hello_ok welcome{
     client_.user,
-    client_.session,
+    client_.connection,
     client_.node().actors.node,
     static_cast<std::uint32_t>(ping_s),
     set_expiry(hello.expires_ms),
@@ -531,7 +532,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
 
 /// Also checks the token of a pending `token.renew`: the shard may have
 /// accepted it just before the revocation.
-void client_authenticator::on_revoke(const revoke_sessions& revocation) {
+void client_authenticator::on_revoke(const revoke_connections& revocation) {
   const bool stays = revocation.rule.may_allow(client_.token)
                      && (!renewal_ || revocation.rule.may_allow(*renewal_));
   if (!client_.closing && !stays)
@@ -554,7 +555,7 @@ void client_authenticator::resubscribe_to_groups(const frame::reply* reply) {
   if (const auto* own = get_if<frame::user_reply>(reply);
       own != nullptr && !own->large_groups.empty())
     client_.self->send(client_.services->relay,
-                       expect_session{client_.user, own->large_groups},
+                       expect_connection{client_.user, own->large_groups},
                        connection_actor{client_.self});
 }
 

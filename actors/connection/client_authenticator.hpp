@@ -30,7 +30,7 @@ public:
 
   /// Closes the connection if its token was revoked. Otherwise reloads the
   /// user's role and permissions.
-  void on_revoke(const revoke_sessions& revocation);
+  void on_revoke(const revoke_connections& revocation);
 
   /// Revalidates the token and reloads the role from the user's shard. Needed
   /// after a leader change, because this node may have missed a revocation.
@@ -71,7 +71,8 @@ private:
   void renew_with(command_ref ref, auth::claims claims);
   void renew_key(command_ref ref, auth::claims key);
   [[nodiscard]] caf::message make_token_check(const user_id& user) const;
-  void subscribe(expect_session request, void (client_authenticator::*next)());
+  void subscribe(expect_connection request,
+                 void (client_authenticator::*next)());
   void resubscribe_to_groups(const frame::reply* reply);
   void check_first_token();
   void check_hello(caf::message request);

@@ -89,7 +89,7 @@ void client_calls::call_conversation(command_ref ref, const acting_user& by,
 
 conv_call client_calls::make_conv_call(const acting_user& by, conv_id conv,
                                        frame::op&& op) const {
-  conv_call call{std::move(conv), by.user, client_.session, std::move(op)};
+  conv_call call{std::move(conv), by.user, client_.connection, std::move(op)};
   call.hidden = by.hidden;
   call.rights = by.rights;
   call.privileged = by.role == user_role::service || by.needs_role;
@@ -149,7 +149,7 @@ void client_calls::call_user(command_ref ref, const user_id& user, frame::op op,
 void client_calls::call_own_user(command_ref ref, const acting_user& by,
                                  frame::op op, continuation then) {
   const auto page_bytes = response_bytes_of(op);
-  user_call call{by.user, client_.session, std::move(op)};
+  user_call call{by.user, client_.connection, std::move(op)};
   call.provenance = client_.provenance;
   call.hides_unrelated_users = !by.may_find();
   if (page_bytes != 0)

@@ -105,7 +105,7 @@ struct client_context {
   std::shared_ptr<const connection_services> services;
   std::shared_ptr<net::frame_sink> out; // null after the socket has closed
   user_id user{};                       // empty before hello
-  session_id session{};
+  connection_id connection{};
   token_facts token{};
   unix_ms login_ms = 0;            // from `auth::claims`
   std::optional<unix_ms> key_id{}; // from `auth::claims`

@@ -76,9 +76,9 @@ public:
       [this](const delivery& delivery) { on_delivery(delivery); },
       [this](const go_away& request) { on_go_away(request); },
       handler<caf::tick_atom>([this](auto&) { on_tick(); }),
-      handler<revoke_sessions>(
+      handler<revoke_connections>(
         [this](auto& revocation) { authenticator_.on_revoke(revocation); }),
-      handler<announce_sessions>(
+      handler<announce_connections>(
         [this](auto&) { authenticator_.recheck_token(); }),
       handler<socket_closed>([this](auto&) { on_socket_closed(); }),
     };

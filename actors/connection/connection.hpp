@@ -34,7 +34,7 @@ struct connection_services {
   relay_actor relay;
   std::shared_ptr<const auth::token_authority> tokens;
   /// Creates a unique connection id. Call it on the I/O thread.
-  std::function<session_id()> new_session;
+  std::function<connection_id()> new_connection_id;
   /// Creates an unguessable group id. The same user and the same non-empty
   /// idempotency key (`cid`) always give the same id. Thread safe.
   std::function<conv_id(const user_id& user, const std::string& cid)> new_group;
@@ -64,13 +64,13 @@ spawn_connection(io_unit& unit,
 
 /// Spawns a connection actor for each new WebSocket of one I/O thread. Runs on
 /// that thread, and lives as long as its `io_unit`.
-class connection_spawner : public net::session_acceptor {
+class connection_spawner : public net::connection_acceptor {
 public:
   connection_spawner(io_unit& unit,
                      std::shared_ptr<const connection_services> services)
     : unit_(unit), services_(std::move(services)) {}
 
-  std::shared_ptr<net::session_events> accept() override;
+  std::shared_ptr<net::connection_events> accept() override;
 
 private:
   io_unit& unit_;

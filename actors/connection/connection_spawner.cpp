@@ -8,7 +8,7 @@ namespace caucus {
 namespace {
 
 /// Passes the events of one socket to its connection actor.
-class socket_bridge : public net::session_events {
+class socket_bridge : public net::connection_events {
 public:
   socket_bridge(io_unit& unit,
                 std::shared_ptr<const connection_services> services)
@@ -36,7 +36,7 @@ private:
 
 } // namespace
 
-std::shared_ptr<net::session_events> connection_spawner::accept() {
+std::shared_ptr<net::connection_events> connection_spawner::accept() {
   return std::make_shared<socket_bridge>(unit_, services_);
 }
 

@@ -11,7 +11,7 @@
 
 namespace caucus {
 
-/// Keeps the most recent `limits::session_typing_max` typing indicators.
+/// Keeps the most recent `limits::connection_typing_max` typing indicators.
 class open_typing {
 public:
   /// Records a `typing` command. A service account may type on behalf of
@@ -23,7 +23,7 @@ public:
     });
     if (!std::exchange(get<frame::typing_set>(call.op).on, false))
       return open_.shrink_to_fit();
-    if (open_.size() == limits::session_typing_max)
+    if (open_.size() == limits::connection_typing_max)
       open_.erase(open_.begin());
     open_.push_back({std::move(call), now + in_ms(limits::typing_lease)});
   }

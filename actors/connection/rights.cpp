@@ -179,7 +179,7 @@ frame::failure rejection_of_as(user_role role, const frame::command& command) {
     return {errc::none, {}};
   if (role != user_role::service)
     return {errc::forbidden, "only a service may act on behalf of other users"};
-  if (frame::declaration_of(command.op).where == runs_at::session)
+  if (frame::declaration_of(command.op).where == runs_at::connection)
     return {errc::bad_request, "this command does not support `as`"};
   if (const auto* author = find_named_author(command.op);
       author != nullptr && !author->value().empty())
@@ -270,7 +270,7 @@ audit_step audit_of(user_role role, const frame::command& command) {
                                                 : audit_step::log;
   const bool is_own = command.as.value().empty()
                       && (declared.where == runs_at::own_user
-                          || declared.where == runs_at::session);
+                          || declared.where == runs_at::connection);
   // A service account can already read everything, so a read on behalf of a
   // user (`as`) is not audited as impersonation.
   const bool acts_for_user

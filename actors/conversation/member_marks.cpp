@@ -46,7 +46,8 @@ void member_marks::add_mark(const conv_call& call, mark_pair wanted,
   if (const auto now = mono_now(context_.self);
       waiting_.empty() && context_.services->status.overload.is_lasting(now))
     pause_ends_ = now + in_ms(limits::mark_pause_max);
-  waiting_.push_back({std::move(mark), call.session, promise, call.can_wait});
+  waiting_.push_back(
+    {std::move(mark), call.connection, promise, call.can_wait});
   propose_when_due();
 }
 
@@ -105,12 +106,12 @@ void member_marks::finish_batch(const batch& marks,
 
 void member_marks::announce_batch(const batch& marks,
                                   const written_rows& changes) {
-  std::unordered_map<user_id, session_id> senders;
+  std::unordered_map<user_id, connection_id> senders;
   std::set<user_id> cleared;
-  for (const auto& [mark, session, promise, can_wait] : marks) {
-    auto& sender = senders.try_emplace(mark.user, session).first->second;
-    if (sender != session)
-      sender = session_id{}; // several devices sent receipts: notify all
+  for (const auto& [mark, connection, promise, can_wait] : marks) {
+    auto& sender = senders.try_emplace(mark.user, connection).first->second;
+    if (sender != connection)
+      sender = connection_id{}; // several devices sent receipts: notify all
     if (mark.clears_unread)
       cleared.insert(mark.user);
   }
@@ -123,7 +124,7 @@ void member_marks::announce_batch(const batch& marks,
 /// Publishes a read or delivery receipt. In large groups, only the reader's own
 /// devices get it. The same holds for users whose status is invisible, because
 /// their receipts would reveal that they are online.
-void member_marks::send_mark(const member_row& reader, session_id except) {
+void member_marks::send_mark(const member_row& reader, connection_id except) {
   const auto send = [&](std::vector<user_id> users, mark_pair marks,
                         bool is_public) {
     auto outgoing = context_.ephemeral("mark", reader.user);
@@ -135,7 +136,7 @@ void member_marks::send_mark(const member_row& reader, session_id except) {
       {.users = std::make_shared<const std::vector<user_id>>(std::move(users)),
        .content = {std::move(outgoing)},
        .by = context_.origin,
-       .except_session = except,
+       .except_connection = except,
        .is_public = is_public});
   };
   const auto& cached = *context_.cached;

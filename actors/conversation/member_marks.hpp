@@ -27,7 +27,7 @@ public:
 private:
   struct waiting_mark {
     advance_mark mark;
-    session_id session;
+    connection_id connection;
     reply_promise promise;
     bool can_wait = false;
   };
@@ -39,7 +39,7 @@ private:
   void propose_when_due();
   void finish_batch(const batch& marks, const apply_result& result);
   void announce_batch(const batch& marks, const written_rows& changes);
-  void send_mark(const member_row& reader, session_id except);
+  void send_mark(const member_row& reader, connection_id except);
 
   conversation_context& context_;
   member_state& members_;

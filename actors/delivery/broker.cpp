@@ -49,7 +49,7 @@ public:
         carry_out();
       },
       [this](const fan_out& frame) { on_frame(frame); },
-      [this](const revoke_sessions& revocation) {
+      [this](const revoke_connections& revocation) {
         // Events with the same source id are published in order. Use a per-user
         // id, so that unrelated events do not delay the revocation.
         frames_.publish(stable_hash(revocation.user.value()),

@@ -21,7 +21,7 @@ constexpr task_kind task_kinds[] = {
   {make_job_runner},         {make_stream_closer},
   {make_sweeper, "removal"}, {make_message_retention, "retention"},
   {make_fixed_retention},    {make_collector, "files.delete"},
-  {make_secret_hider},       {make_login_expiry},
+  {make_secret_hider},       {make_session_expiry},
 };
 
 class maintenance_state : public actor_scoped {

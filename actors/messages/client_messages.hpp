@@ -2,7 +2,7 @@
 // operations. Some are sent to other nodes, so new fields must go at the end
 // and have a default (see support/codec.hpp).
 //
-// In the names below, `session` means an authenticated WebSocket connection.
+// In the names below, `connection` means an authenticated WebSocket connection.
 #pragma once
 
 #include "actors/messages/id_lease.hpp"
@@ -33,7 +33,7 @@ namespace caucus {
 struct conv_call {
   conv_id conv;
   user_id user;
-  session_id session;
+  connection_id connection;
   frame::op op;
   cancel_token by{};
   /// The user is invisible, so others see no typing indicators or receipts.
@@ -61,7 +61,7 @@ struct conv_call {
 /// user_token, `user` is the target.
 struct user_call {
   user_id user;
-  session_id session;
+  connection_id connection;
   frame::op op;
   cancel_token by{};
   key_list provenance{}; // the API keys that granted the caller's access
@@ -70,10 +70,10 @@ struct user_call {
 };
 
 /// Notifies the user's shard that a client connection on `node` has opened
-/// (`session_up`) or closed (`session_down`).
-struct session_up {
+/// (`connection_up`) or closed (`connection_down`).
+struct connection_up {
   user_id user;
-  session_id session;
+  connection_id connection;
   node_id node;
   /// Set if this connection is being reported again to a new shard leader, and
   /// is older than limits::presence_repeat_age_max. The user's presence was
@@ -86,9 +86,9 @@ struct session_up {
   /// not report it. This message is sent again when the value changes.
   std::optional<bool> is_active{};
 };
-struct session_down {
+struct connection_down {
   user_id user;
-  session_id session;
+  connection_id connection;
   node_id node;
 };
 
@@ -114,7 +114,7 @@ struct check_token {
 /// Some of the user's tokens were revoked. A connection is closed if `rule`
 /// rejects its token. The other connections reload the user's role and
 /// permissions.
-struct revoke_sessions {
+struct revoke_connections {
   user_id user;
   token_rule rule;
 };
@@ -223,14 +223,14 @@ struct fan_out {
   bool is_typing = false;
   /// For a read or delivery receipt: the connection that sent it, which is
   /// skipped. 0 skips none.
-  session_id except_session{};
+  connection_id except_connection{};
   /// Set for a read or delivery receipt that all members may see, even if this
   /// event goes to only some of them.
   bool is_public = false;
 
   static constexpr std::tuple added_fields{
     added_field{&fan_out::is_typing, 3},
-    added_field{&fan_out::except_session, 3},
+    added_field{&fan_out::except_connection, 3},
     added_field{&fan_out::is_public, 3}};
 
   /// Whether a full queue may drop the event. True for typing indicators and
@@ -278,7 +278,7 @@ struct unsubscribe_channels {
 
 /// Sent by a connection before it validates a user's token. Once the response
 /// arrives, this node receives the user's events and token revocations.
-struct expect_session {
+struct expect_connection {
   user_id user;
   /// The user's large chat groups, from each `check_token` response. Each has
   /// its own pub/sub channel, to which the node subscribes too.
@@ -443,14 +443,14 @@ struct refresh_token {
 
 /// Lists the user's login sessions. `from` describes the caller's own session
 /// if it is not in the stored list.
-struct list_logins {
+struct list_sessions {
   std::string token;
   net::caller from{};
 };
-struct end_logins {
+struct end_sessions {
   std::string token;
   net::caller from{};
-  std::string id{}; // or `net::other_logins`
+  std::string id{}; // or `net::other_sessions`
 };
 
 /// Changes the password, revokes all the user's tokens and returns a new token.

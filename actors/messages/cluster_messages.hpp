@@ -159,7 +159,7 @@ struct node_fitness {
 
 /// Asks relay actors to report the client connections of a shard's users to the
 /// shard's new leader.
-struct announce_sessions {
+struct announce_connections {
   shard_id shard;
   log_term term; // the new leader's term
 };
@@ -170,11 +170,11 @@ struct shard_moved {
   shard_id shard;
 };
 
-/// Ends a series of `session_up` messages: `node` has reported all connections
-/// of the shard's users to the leader of `term`. This relies on ordered
-/// delivery. Each relay actor sends it to the local router, which notifies the
-/// leader once all relays have finished.
-struct sessions_told {
+/// Ends a series of `connection_up` messages: `node` has reported all
+/// connections of the shard's users to the leader of `term`. This relies on
+/// ordered delivery. Each relay actor sends it to the local router, which
+/// notifies the leader once all relays have finished.
+struct connections_reported {
   shard_id shard;
   node_id node;
   log_term term;

@@ -141,7 +141,7 @@ struct read_credentials {
 };
 
 /// Returns the user's login sessions. The list is empty for an unknown user.
-struct read_user_logins {
+struct read_user_sessions {
   static constexpr version_number added_in = 3;
 
   user_id user;

@@ -41,8 +41,8 @@ public:
     return {
       [this](const user_call& call) { return on_call(call); },
       [this](const profile_changed&) { return read_profile(); },
-      [this](const session_up& session) { on_up(session); },
-      [this](const session_down& session) { on_down(session); },
+      [this](const connection_up& event) { on_up(event); },
+      [this](const connection_down& event) { on_down(event); },
       [this](caf::flush_atom) { repeat_status(); },
       [this](caf::tick_atom) { on_tick(); },
     };
@@ -142,24 +142,24 @@ private:
     if (logic_.must_announce())
       refresh();
     else if (logic_.own().status == presence_status::offline)
-      tell_own_sessions({user_, status}); // may be connected though offline
+      notify_own_connections(
+        {user_, status}); // may be connected though offline
   }
 
-  void on_up(const session_up& session) {
+  void on_up(const connection_up& event) {
     ++handled_;
     check_invariant(
-      session.user == user_,
+      event.user == user_,
       "a connection must register with its own user's presence actor");
     std::exchange(reconnect_timer_, {}).dispose();
-    logic_.up(session.session, services_->now(), session.is_active,
-              session.again);
+    logic_.up(event.connection, services_->now(), event.is_active, event.again);
     update_away_timer();
     publish();
   }
 
-  void on_down(const session_down& session) {
+  void on_down(const connection_down& event) {
     ++handled_;
-    logic_.down(session.session, services_->now());
+    logic_.down(event.connection, services_->now());
     update_away_timer();
     report();
   }
@@ -242,7 +242,7 @@ private:
 
   void announce_own() {
     if (logic_.take_own_change())
-      tell_own_sessions(logic_.own());
+      notify_own_connections(logic_.own());
   }
 
   void announce_profile(const audience& receivers) {
@@ -260,7 +260,7 @@ private:
                   {.users = me_, .content = *profile, .by = origin_});
   }
 
-  void tell_own_sessions(const frame::presence_row& row) {
+  void notify_own_connections(const frame::presence_row& row) {
     send_to_users(self_, services_->actors,
                   {.users = me_,
                    .content = {presence_frame(row), row.status},

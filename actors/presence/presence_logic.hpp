@@ -36,18 +36,19 @@ public:
 
   /// Adds a connection, or updates whether it is active. `is_repeat` marks an
   /// old connection that is reported again to a new leader.
-  void up(session_id session, unix_ms now, std::optional<bool> is_active = {},
-          bool is_repeat = false) {
+  void up(connection_id connection, unix_ms now,
+          std::optional<bool> is_active = {}, bool is_repeat = false) {
     // Broadcast the status again: the shard's previous leader may have
     // announced `offline` and failed to store it.
-    if (!is_repeat && !had_session_
+    if (!is_repeat && !had_connection_
         && shown().status != presence_status::offline)
       announced_.reset();
-    const bool is_new = sessions_.insert_or_assign(session, is_active).second;
+    const bool is_new
+      = connections_.insert_or_assign(connection, is_active).second;
     const auto before = stored();
     is_away_ = (is_away_ || !online_) && are_all_inactive();
     is_active_ |= is_active == true;
-    online_ = had_session_ = true;
+    online_ = had_connection_ = true;
     if (visible() && (is_new || stored() != before))
       seen_ms_ = now;
     is_expired_ = false;
@@ -59,15 +60,15 @@ public:
       flush(now);
   }
 
-  void down(session_id session, unix_ms now) {
-    if (sessions_.erase(session) > 0 && visible())
+  void down(connection_id connection, unix_ms now) {
+    if (connections_.erase(connection) > 0 && visible())
       seen_ms_ = now;
   }
 
   /// Whether the user has become idle. If this stays true for
   /// `limits::away_delay`, call `go_away`.
   [[nodiscard]] bool is_going_away() const {
-    return has_sessions() && count_sessions(true) == 0
+    return has_connections() && count_connections(true) == 0
            && (is_active_ || is_away_ != are_all_inactive());
   }
 
@@ -99,19 +100,19 @@ public:
   /// Call this when the grace period `limits::presence_linger` has passed.
   /// Returns true if the user has gone offline as a result.
   bool expire(unix_ms now) {
-    if (has_sessions())
+    if (has_connections())
       return false;
     // Use the current time as the last-seen time. The user was online under the
     // shard's previous leader, so the real disconnect time is unknown.
-    if (!had_session_ && visible())
+    if (!had_connection_ && visible())
       seen_ms_ = now;
     is_active_ = false;
     is_expired_ = true;
     return std::exchange(online_, false);
   }
 
-  [[nodiscard]] bool has_sessions() const noexcept {
-    return !sessions_.empty();
+  [[nodiscard]] bool has_connections() const noexcept {
+    return !connections_.empty();
   }
 
   /// The presence that the user's own connections see.
@@ -143,7 +144,7 @@ public:
 
   /// Whether the user is offline and nothing is left to store or announce.
   [[nodiscard]] bool may_stop() const {
-    check_invariant(!is_expired_ || !has_sessions(),
+    check_invariant(!is_expired_ || !has_connections(),
                     "a presence actor must not stop while it has connections");
     return is_expired_ && !is_announcing_ && !is_postponed_ && saved_
            && choices_ + saves_ == 0;
@@ -204,7 +205,7 @@ public:
   bool update_report() {
     check_invariant(choices_ >= 0 && saves_ >= 0,
                     "each status write must finish exactly once");
-    check_invariant(!has_sessions() || stored() != presence_status::offline,
+    check_invariant(!has_connections() || stored() != presence_status::offline,
                     "a connected user must not be offline");
     auto row = shown();
     row.is_active = saved_active_ && saved_ && saves_ == 0;
@@ -270,7 +271,7 @@ public:
   /// connection. The previous leader may have announced `offline` without
   /// storing it, so a connection must confirm an inherited status.
   bool hold_repeat() {
-    is_repeat_held_ = !had_session_ && visible();
+    is_repeat_held_ = !had_connection_ && visible();
     return is_repeat_held_;
   }
 
@@ -281,20 +282,20 @@ public:
       return true;
     if (may_repeat(now))
       announced_.reset();
-    if (has_sessions())
+    if (has_connections())
       announced_own_.reset();
     return false;
   }
 
 private:
-  [[nodiscard]] std::size_t count_sessions(bool is_active) const {
+  [[nodiscard]] std::size_t count_connections(bool is_active) const {
     return static_cast<std::size_t>(
-      std::ranges::count(std::views::values(sessions_), is_active));
+      std::ranges::count(std::views::values(connections_), is_active));
   }
 
   /// A client that does not report activity is not considered inactive.
   [[nodiscard]] bool are_all_inactive() const {
-    return count_sessions(false) == sessions_.size();
+    return count_connections(false) == connections_.size();
   }
 
   [[nodiscard]] bool visible() const noexcept {
@@ -302,12 +303,13 @@ private:
   }
 
   user_id user_;
-  std::map<session_id, std::optional<bool>> sessions_; // value: is it active?
+  std::map<connection_id, std::optional<bool>>
+    connections_; // value: is it active?
   presence_status chosen_ = presence_status::online;
   bool online_ = false;
   bool is_active_ = false;
-  bool is_away_ = false;     // automatically, because all clients are idle
-  bool had_session_ = false; // since this actor started
+  bool is_away_ = false;        // automatically, because all clients are idle
+  bool had_connection_ = false; // since this actor started
   /// The last-seen time. Frozen while the user is invisible, because a change
   /// would reveal activity.
   unix_ms seen_ms_ = 0;

@@ -20,12 +20,12 @@ class presence_table {
 public:
   using child_id = std::uint64_t;
 
-  struct session {
-    session_id id{};
+  struct connection {
+    connection_id id{};
     node_id node{};
     /// The node became unreachable, so this connection may have closed.
     bool is_unverified = false;
-    bool again = false; // as in `session_up`
+    bool again = false; // as in `connection_up`
     std::optional<bool> is_active{};
   };
 
@@ -33,7 +33,7 @@ public:
     Handle handle{};
     child_id id = 0; // 0: the user has no presence actor
     std::uint64_t forwarded = 0;
-    std::vector<session> sessions{};
+    std::vector<connection> connections{};
     /// The last reported presence, from which a new presence actor starts.
     frame::presence_row row{};
     /// The initial status for a new presence actor (see `user_row::status`).
@@ -56,11 +56,11 @@ public:
 
   /// Adds or updates a connection. `again` means that an existing connection is
   /// being reported to a new leader. An update keeps the stored `again`.
-  entry& up(const user_id& user, session_id id, node_id node, bool again,
+  entry& up(const user_id& user, connection_id id, node_id node, bool again,
             std::optional<bool> is_active = {}) {
     auto& x = entries_[user];
-    auto& all = x.sessions;
-    const auto i = std::ranges::find(all, id, &session::id);
+    auto& all = x.connections;
+    const auto i = std::ranges::find(all, id, &connection::id);
     if (i == all.end())
       all.push_back({id, node, false, again, is_active});
     else
@@ -70,10 +70,10 @@ public:
 
   /// Removes a connection. Returns null if the user is unknown. Call `settle`
   /// afterwards.
-  entry* down(const user_id& user, session_id id) {
+  entry* down(const user_id& user, connection_id id) {
     auto* x = find(user);
     if (x != nullptr)
-      std::erase_if(x->sessions, [&](const auto& s) { return s.id == id; });
+      std::erase_if(x->connections, [&](const auto& s) { return s.id == id; });
     return x;
   }
 
@@ -91,7 +91,7 @@ public:
   /// removes the user from the table if there is no actor either.
   void settle(const user_id& user, mono_ms now) {
     const auto i = entries_.find(user);
-    if (i == entries_.end() || !i->second.sessions.empty())
+    if (i == entries_.end() || !i->second.connections.empty())
       return;
     if (!i->second.alive()) {
       // A user who still appears online stays in the table until crash recovery
@@ -113,7 +113,7 @@ public:
       const auto [since, user] = std::move(quiet_.front());
       quiet_.pop_front();
       const auto* x = find(user);
-      if (x != nullptr && x->alive() && x->sessions.empty()
+      if (x != nullptr && x->alive() && x->connections.empty()
           && x->quiet_since == since)
         f(x->handle);
     }
@@ -139,7 +139,7 @@ public:
     if (i == by_id_.end())
       return false;
     const auto* x = find(i->second);
-    if (x->forwarded != handled || !x->sessions.empty())
+    if (x->forwarded != handled || !x->connections.empty())
       return false;
     erase(i->second);
     by_id_.erase(i);
@@ -157,7 +157,7 @@ public:
     auto& x = entries_[user];
     x.handle = Handle{};
     x.id = 0;
-    if (x.sessions.empty())
+    if (x.connections.empty())
       erase(user);
     else
       orphans_.push_back(user);
@@ -195,7 +195,7 @@ public:
       const auto user = std::move(remembered_.back());
       remembered_.pop_back();
       const auto* x = find(user);
-      if (x == nullptr || x->alive() || !x->sessions.empty())
+      if (x == nullptr || x->alive() || !x->connections.empty())
         continue;
       --limit;
       f(user);
@@ -208,17 +208,17 @@ public:
   /// Marks the connections of an unreachable node as possibly closed.
   void mark_unverified(node_id node) {
     for (auto& [user, x] : entries_)
-      for (auto& s : x.sessions)
+      for (auto& s : x.connections)
         s.is_unverified = s.is_unverified || s.node == node;
   }
 
-  /// Calls `f(user, session)` for each connection that `node` has not reported
-  /// again since `mark_unverified`. `f` must remove the connection.
+  /// Calls `f(user, connection)` for each connection that `node` has not
+  /// reported again since `mark_unverified`. `f` must remove the connection.
   template <class F>
   void each_unverified(node_id node, F f) const {
-    std::vector<std::pair<user_id, session_id>> gone;
+    std::vector<std::pair<user_id, connection_id>> gone;
     for (const auto& [user, x] : entries_)
-      for (const auto& s : x.sessions)
+      for (const auto& s : x.connections)
         if (s.node == node && s.is_unverified)
           gone.emplace_back(user, s.id);
     for (const auto& [user, id] : gone)

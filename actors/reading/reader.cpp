@@ -243,8 +243,8 @@ public:
         -> caf::result<storage::credentials_row> {
         return load_credentials(*state_, query);
       },
-      [this](const read_user_logins& query) {
-        return state_->logins_of(query.user);
+      [this](const read_user_sessions& query) {
+        return state_->sessions_of(query.user);
       },
       [this](const check_token& request) -> caf::result<frame::reply> {
         if (is_outdated(request))

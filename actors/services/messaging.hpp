@@ -71,8 +71,8 @@ void post_to_relays(Self* self, const actor_registry& actors,
       post_shared(self, actors.relays[i], message);
 }
 
-/// Sends a `fan_out` or `revoke_sessions` to the relay actors of this node and
-/// of all reachable subscribed nodes. `self` is the sending actor.
+/// Sends a `fan_out` or `revoke_connections` to the relay actors of this node
+/// and of all reachable subscribed nodes. `self` is the sending actor.
 template <class Self>
 void publish(Self* self, const actor_registry& actors,
              const caf::message& message) { // shared by all recipients
@@ -94,10 +94,10 @@ void resync_all_clients(Self* self, const actor_registry& actors) {
 /// Closes the user's connections whose tokens are revoked according to the
 /// stored credentials in `row`.
 template <class Self>
-void end_sessions(Self* self, const actor_registry& actors,
-                  const storage::credentials_row& row) {
+void close_revoked_connections(Self* self, const actor_registry& actors,
+                               const storage::credentials_row& row) {
   publish(self, actors,
-          caf::make_message(revoke_sessions{row.user, row.tokens}));
+          caf::make_message(revoke_connections{row.user, row.tokens}));
 }
 
 /// Sends an event to every connection of `broadcast.users` on all reachable

@@ -45,14 +45,14 @@ public:
       [this](const user_call& call) { return on_user_call(call); },
       [this](const block_changed& change) { return on_block(change); },
       [this](const profile_changed& change) { return on_profile(change); },
-      [this](const session_up& session) { return on_session_up(session); },
-      [this](const session_down& session) { end_session(session); },
+      [this](const connection_up& event) { return on_connection_up(event); },
+      [this](const connection_down& event) { on_connection_down(event); },
       [this](const presence_query& query) {
         return respond_with(
           self_, read_local_presence(self_, services_.get(), query.users));
       },
       [this](const leadership& leadership) { on_leadership(leadership); },
-      [this](const sessions_told& told) { on_told(told); },
+      [this](const connections_reported& told) { on_told(told); },
       [this](const link_changed& change) { on_link(change); },
       [this](const retire& request) {
         return conversations_.release(sender_id(), request.handled);
@@ -265,7 +265,7 @@ private:
 
   // -- connections reported by nodes ------------------------------------------
 
-  void on_told(const sessions_told& told) {
+  void on_told(const connections_reported& told) {
     if (!serving_ || told.term != term_)
       return;
     drop_unverified(told.node);
@@ -300,20 +300,20 @@ private:
   /// can reconnect before the deferred push notifications are released.
   void drop_unverified(node_id node) {
     const auto deadline = mono_now(self_) + in_ms(limits::away_delay);
-    users_.each_unverified(node, [&](const user_id& user, session_id session) {
-      const session_down lost{user, session, node};
+    users_.each_unverified(node, [&](const user_id& user, connection_id event) {
+      const connection_down lost{user, event, node};
       if (is_lost_while_active(lost))
         lost_active_.emplace_back(deadline, lost);
       else
-        end_session(lost);
+        on_connection_down(lost);
     });
   }
 
-  bool is_lost_while_active(const session_down& lost) {
+  bool is_lost_while_active(const connection_down& lost) {
     const auto* entry = users_.find(lost.user);
     return entry != nullptr
-           && std::ranges::any_of(entry->sessions, [&](const auto& one) {
-                return one.id == lost.session && one.is_unverified
+           && std::ranges::any_of(entry->connections, [&](const auto& one) {
+                return one.id == lost.connection && one.is_unverified
                        && one.is_active == true;
               });
   }
@@ -329,7 +329,7 @@ private:
     for (; !lost_active_.empty() && now >= lost_active_.front().first;
          lost_active_.pop_front())
       if (is_lost_while_active(lost_active_.front().second))
-        end_session(lost_active_.front().second);
+        on_connection_down(lost_active_.front().second);
     if (clearing_)
       clearing_ = users_.each_gone(limits::presence_gone_per_tick,
                                    [this, now](const user_id& user) {
@@ -368,11 +368,11 @@ private:
     self_->monitor(handle);
     const auto id = handle.id();
     users_.spawned(user, std::move(handle), id);
-    for (const auto& session : entry.sessions) {
+    for (const auto& event : entry.connections) {
       ++entry.forwarded;
       self_->send(entry.handle,
-                  session_up{user, session.id, session.node, session.again,
-                             false, session.is_active});
+                  connection_up{user, event.id, event.node, event.again, false,
+                                event.is_active});
     }
   }
 
@@ -388,10 +388,10 @@ private:
 
   /// Registers a client connection. Ignored unless this node serves the shard,
   /// because the next leader asks all nodes for their connections.
-  caf::result<void> on_session_up(const session_up& message) {
+  caf::result<void> on_connection_up(const connection_up& message) {
     if (!serving_)
       return {};
-    auto& entry = users_.up(message.user, message.session, message.node,
+    auto& entry = users_.up(message.user, message.connection, message.node,
                             message.again, message.is_active);
     if (!entry.alive()) {
       make_presence(message.user);
@@ -401,16 +401,16 @@ private:
     return forward(self_, entry.handle, message);
   }
 
-  void end_session(const session_down& session) {
-    auto* entry = users_.down(session.user, session.session);
+  void on_connection_down(const connection_down& event) {
+    auto* entry = users_.down(event.user, event.connection);
     if (entry == nullptr)
       return;
     const auto handle = entry->handle; // a copy: `settle` may erase the entry
     if (entry->alive()) {
       ++entry->forwarded;
-      self_->send(handle, session);
+      self_->send(handle, event);
     }
-    users_.settle(session.user, mono_now(self_));
+    users_.settle(event.user, mono_now(self_));
   }
 
   /// Responds once the user's presence status is committed and visible to other
@@ -477,7 +477,7 @@ private:
   /// Unreachable nodes, and the deadline at which their client connections are
   /// dropped.
   std::map<node_id, mono_ms> unverified_;
-  std::deque<std::pair<mono_ms, session_down>> lost_active_; // by deadline
+  std::deque<std::pair<mono_ms, connection_down>> lost_active_; // by deadline
   bool clearing_ = false; // still marking users offline after a takeover
   /// Users whose presence must be republished, because clients may have missed
   /// it.

@@ -207,7 +207,7 @@ task<frame::reply> user_commands::on(caller call,
   const auto result = AWAIT_RESULT(commit_and_confirm(call, change));
   // The user's connections reload the level, and send an event if it changed.
   if (request.group_level && (result || code_of(result) == errc::timeout))
-    AWAIT(notify_sessions(call.user));
+    AWAIT(notify_connections(call.user));
   if (!result)
     co_return result.error();
   co_return *result;
@@ -319,7 +319,7 @@ task<frame::reply> user_commands::delete_account(caller call,
   removal.now_ms = services_->now();
   const auto result = AWAIT(commit(call, removal));
   const auto end_all = [this, user = call.user] {
-    end_sessions(
+    close_revoked_connections(
       self_, services_->actors,
       {.user = user, .tokens = {.epoch = UINT64_MAX, .disabled = true}});
   };
@@ -376,7 +376,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   // nothing: this attempt or an earlier one may have committed. New users have
   // no connections.
   if (rights && !is_new && (result || code_of(result) == errc::timeout))
-    AWAIT(notify_sessions(user));
+    AWAIT(notify_connections(user));
   if (!result)
     co_return result.error();
   co_return AWAIT(read_row(user, units, is_new));
@@ -397,7 +397,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_reset request) {
 task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
   const auto result = AWAIT(commit(
     call, log_out_user{call.user, request.by_operator, services_->now()}));
-  AWAIT(notify_sessions(call.user));
+  AWAIT(notify_connections(call.user));
   co_return frame::with_units(frame::done{}, result.units);
 }
 
@@ -407,7 +407,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_logout request) {
 /// never outlives its grant.
 task<frame::reply> user_commands::on(caller call, frame::user_token) {
   const grant_tokens grant{call.user, call.provenance, services_->now()};
-  const auto login = AWAIT(
+  const auto credentials = AWAIT(
     ask(self_, services_->actors.reader(), read_credentials{call.user}));
   const auto found
     = AWAIT(ask(self_, services_->actors.reader(), read_users{{call.user}}));
@@ -416,16 +416,16 @@ task<frame::reply> user_commands::on(caller call, frame::user_token) {
   // that forbids new tokens also erases the grant.
   if (!found.empty()
       && covers_token(found.front().grants, grant.provenance, grant.now_ms))
-    co_return frame::token_made{call.user, {}, 0, login.tokens.epoch};
+    co_return frame::token_made{call.user, {}, 0, credentials.tokens.epoch};
   const auto result = AWAIT(commit(call, grant));
   co_return frame::token_made{
     call.user, {}, 0, get<grant_result>(result.content).epoch};
 }
 
-task<> user_commands::notify_sessions(user_id user) {
-  const auto login
+task<> user_commands::notify_connections(user_id user) {
+  const auto credentials
     = AWAIT(ask(self_, services_->actors.router, read_credentials{user}));
-  end_sessions(self_, services_->actors, login);
+  close_revoked_connections(self_, services_->actors, credentials);
 }
 
 task<frame::reply> user_commands::read_row(user_id user, std::size_t units,

@@ -74,7 +74,7 @@ private:
   task<frame::reply> change_block(caller call, user_id blocked, bool is_on);
   task<frame::reply> announce_profile(const user_id& user);
   task<frame::reply> delete_account(caller call, remove_user removal);
-  task<> notify_sessions(user_id user);
+  task<> notify_connections(user_id user);
   task<frame::reply> read_row(user_id user, std::size_t units = 0,
                               bool is_new = false);
 

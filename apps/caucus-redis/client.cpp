@@ -218,7 +218,7 @@ private:
              std::chrono::milliseconds left) {
     authenticated_ = true;
     socket_->identified(left);
-    frame::hello_ok ok{user_->user, session_id{std::random_device{}()}, {}};
+    frame::hello_ok ok{user_->user, connection_id{std::random_device{}()}, {}};
     ok.ping_s = static_cast<std::uint32_t>(in_ms(limits::ping_interval) / 1000);
     ok.token_s = static_cast<std::uint32_t>(left.count() / 1000);
     ok.limits = services_.limits;
@@ -423,7 +423,7 @@ private:
 // -- sockets ------------------------------------------------------------------
 
 /// Makes an actor for one socket, and passes the socket's events to it.
-class socket_owner : public net::session_events {
+class socket_owner : public net::connection_events {
 public:
   socket_owner(caf::actor_system& sys, io_unit& unit, hub_services& shared)
     : sys_(sys), unit_(unit), services_(shared) {}
@@ -449,7 +449,7 @@ private:
 
 } // namespace
 
-std::shared_ptr<net::session_events> acceptor::accept() {
+std::shared_ptr<net::connection_events> acceptor::accept() {
   return std::make_shared<socket_owner>(sys, unit, shared);
 }
 

@@ -18,10 +18,10 @@ struct hub_services {
 };
 
 /// Spawns an actor for each new connection.
-struct acceptor : net::session_acceptor {
+struct acceptor : net::connection_acceptor {
   acceptor(caf::actor_system& sys, io_unit& unit, hub_services& shared)
     : sys(sys), unit(unit), shared(shared) {}
-  std::shared_ptr<net::session_events> accept() override;
+  std::shared_ptr<net::connection_events> accept() override;
 
   caf::actor_system& sys;
   io_unit& unit;

@@ -35,15 +35,15 @@ constexpr std::chrono::seconds idle_time{60};
 
 /// `Layer`: tcp_socket or tls_socket.
 template <class Layer>
-class ws_session final
-  : public session,
-    public std::enable_shared_from_this<ws_session<Layer>> {
+class ws_connection final
+  : public client_connection,
+    public std::enable_shared_from_this<ws_connection<Layer>> {
 public:
   static constexpr bool encrypted = std::is_same_v<Layer, tls_socket>;
 
   template <class... Tls>
-  ws_session(asio::io_context& io, session_owner& owner, target where,
-             Tls&... tls)
+  ws_connection(asio::io_context& io, connection_owner& owner, target where,
+                Tls&... tls)
     : stream_(io.get_executor(), tls...), resolver_(io.get_executor()),
       owner_(&owner), where_(std::move(where)) {}
 
@@ -54,7 +54,7 @@ public:
         if (ec || self->ended_)
           return self->end("look-up", ec);
         asio::async_connect(self->socket(), found,
-                            self->then("connect", &ws_session::connected));
+                            self->then("connect", &ws_connection::connected));
       });
   }
 
@@ -90,7 +90,7 @@ private:
   }
 
   /// Returns a handler that calls `step`, or closes the connection on an error.
-  auto then(const char* doing, void (ws_session::*step)()) {
+  auto then(const char* doing, void (ws_connection::*step)()) {
     return [self = this->shared_from_this(), doing, step](error_code ec,
                                                           const auto&...) {
       if (ec || self->ended_)
@@ -106,7 +106,7 @@ private:
       name_tls_peer(tls.native_handle(), where_.host);
       tls.set_verify_callback(asio::ssl::host_name_verification{where_.host});
       tls.async_handshake(asio::ssl::stream_base::client,
-                          then("TLS", &ws_session::upgrade));
+                          then("TLS", &ws_connection::upgrade));
     } else {
       upgrade();
     }
@@ -126,7 +126,7 @@ private:
         request.set(beast::http::field::user_agent, "caucus chat");
       }));
     stream_.async_handshake(authority(where_), where_.base + "/ws",
-                            then("upgrade", &ws_session::upgraded));
+                            then("upgrade", &ws_connection::upgraded));
   }
 
   void upgraded() {
@@ -185,7 +185,7 @@ private:
   websocket::stream<Layer> stream_;
   tcp_resolver resolver_;
   beast::flat_buffer buffer_;
-  session_owner* owner_;
+  connection_owner* owner_;
   target where_;
   std::deque<std::string> waiting_; // the first one is being written
   bool open_ = false;
@@ -194,19 +194,20 @@ private:
 
 } // namespace
 
-std::shared_ptr<session> open_session(asio::io_context& io,
-                                      session_owner& owner, const target& where,
-                                      const std::string& ca_file) {
+std::shared_ptr<client_connection> open_connection(asio::io_context& io,
+                                                   connection_owner& owner,
+                                                   const target& where,
+                                                   const std::string& ca_file) {
   const auto begin = [](auto made) {
     made->start();
     return made;
   };
   if (!where.tls)
-    return begin(std::make_shared<ws_session<tcp_socket>>(io, owner, where));
+    return begin(std::make_shared<ws_connection<tcp_socket>>(io, owner, where));
   // OpenSSL counts references: the stream keeps the context alive.
   const auto tls = make_client_tls(ca_file);
   return begin(
-    std::make_shared<ws_session<tls_socket>>(io, owner, where, *tls));
+    std::make_shared<ws_connection<tls_socket>>(io, owner, where, *tls));
 }
 
 } // namespace caucus::cli

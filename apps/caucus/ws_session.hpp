@@ -15,9 +15,9 @@ class io_context;
 namespace caucus::cli {
 
 /// One WebSocket to the node. Use it only on the event loop's thread.
-class session {
+class client_connection {
 public:
-  virtual ~session() = default;
+  virtual ~client_connection() = default;
 
   /// Queues one command (a JSON object). Call it after `on_open`.
   virtual void send(std::string command) = 0;
@@ -37,9 +37,9 @@ struct closing {
 
 /// Receives a connection's events on the event loop's thread. The owner must
 /// stay alive until the loop ends or it calls `cut`.
-class session_owner {
+class connection_owner {
 public:
-  virtual ~session_owner() = default;
+  virtual ~connection_owner() = default;
 
   virtual void on_open() = 0;
   /// `frame` is valid only during the call.
@@ -51,9 +51,8 @@ public:
 /// Starts to connect. `on_open` or `on_closed` follows, but never during this
 /// call. A socket that is silent for a minute counts as dead. `ca_file`: see
 /// make_client_tls.
-[[nodiscard]] std::shared_ptr<session> open_session(boost::asio::io_context& io,
-                                                    session_owner& owner,
-                                                    const target& where,
-                                                    const std::string& ca_file);
+[[nodiscard]] std::shared_ptr<client_connection>
+open_connection(boost::asio::io_context& io, connection_owner& owner,
+                const target& where, const std::string& ca_file);
 
 } // namespace caucus::cli

@@ -504,9 +504,9 @@ void node::start_sockets() {
     shared->tokens = tokens_;
     shared->users = user_quotas_;
     shared->programs = programs;
-    shared->new_session
+    shared->new_connection_id
       = [engine = std::mt19937_64{random_number()}]() mutable {
-          return session_id{engine() >> 1}; // fits a signed 64-bit integer
+          return connection_id{engine() >> 1}; // fits a signed 64-bit integer
         };
     shared->new_group = [secret = services_->token_keys->first().bytes](
                           const user_id& user, const std::string& cid) {

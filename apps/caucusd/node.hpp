@@ -209,7 +209,7 @@ private:
   services_ptr services_ = std::make_shared<node_services>();
   std::shared_ptr<user_quotas> user_quotas_
     = std::make_shared<user_quotas>(net::quota{});
-  std::vector<std::shared_ptr<net::session_acceptor>> acceptors_;
+  std::vector<std::shared_ptr<net::connection_acceptor>> acceptors_;
   /// Long-lived actors in start order. They are stopped in reverse order.
   std::vector<core_actor> core_;
   supervisor_actor supervisor_;

@@ -11,15 +11,15 @@
 namespace caucus::bench {
 
 /// The callbacks through which a protocol adapter (`dialect`) sends data and
-/// reports events. Connections (`session`) are numbered from 0.
+/// reports events. Connections (`connection`) are numbered from 0.
 class room_events {
 public:
   virtual ~room_events() = default;
-  virtual void send(std::size_t session, std::string words) = 0;
+  virtual void send(std::size_t connection, std::string words) = 0;
   /// A connection has joined the room and will receive its messages.
   virtual void on_joined() = 0;
   /// The connection has received message `number`.
-  virtual void on_message(std::size_t session, std::uint64_t number) = 0;
+  virtual void on_message(std::size_t connection, std::uint64_t number) = 0;
   /// The server has acknowledged message `number`.
   virtual void on_acknowledged(std::uint64_t number) = 0;
   /// The server has reported an error. This ends the run.
@@ -37,13 +37,13 @@ public:
   virtual void prepare(const cli::target&, std::size_t) {}
 
   /// Called when a socket opens. Sends the commands that join the room.
-  virtual void open(std::size_t session, room_events& room) = 0;
+  virtual void open(std::size_t connection, room_events& room) = 0;
 
   /// Called when all connections have joined. Returns true if it starts an
   /// extra setup step, which must end with one more `on_joined` call.
   virtual bool gathered(room_events&) { return false; }
 
-  virtual void read(std::size_t session, std::string_view frame,
+  virtual void read(std::size_t connection, std::string_view frame,
                     room_events& room)
     = 0;
 

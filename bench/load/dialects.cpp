@@ -28,18 +28,18 @@ class caucus_dialect final : public dialect {
 public:
   cli::dialing how() const override { return {}; }
 
-  void prepare(const cli::target& where, std::size_t sessions) override {
+  void prepare(const cli::target& where, std::size_t connections) override {
     // Connections share accounts, because each account costs two password
     // hashes.
-    accounts_
-      = cli::make_accounts(where, "room", std::min<std::size_t>(sessions, 100),
-                           std::chrono::seconds{60});
+    accounts_ = cli::make_accounts(where, "room",
+                                   std::min<std::size_t>(connections, 100),
+                                   std::chrono::seconds{60});
   }
 
-  void open(std::size_t session, room_events& room) override {
-    room.send(session, R"({"op":"hello","rid":1,"device":"load","token":")"
-                         + accounts_[session % accounts_.size()].token
-                         + R"("})");
+  void open(std::size_t connection, room_events& room) override {
+    room.send(connection, R"({"op":"hello","rid":1,"device":"load","token":")"
+                            + accounts_[connection % accounts_.size()].token
+                            + R"("})");
   }
 
   bool gathered(room_events& room) override {
@@ -51,12 +51,12 @@ public:
     return true;
   }
 
-  void read(std::size_t session, std::string_view frame,
+  void read(std::size_t connection, std::string_view frame,
             room_events& room) override {
     using kind = cli::frame_item::kind;
     for (cli::frame_item item; cli::take_item(frame, item);) {
       if (item.type == kind::message)
-        room.on_message(session, number_after(item.text, R"({"n")"));
+        room.on_message(connection, number_after(item.text, R"({"n")"));
       else if (item.type == kind::failure)
         room.on_error(item.text);
       else if (item.rid >= first_rid)
@@ -92,17 +92,17 @@ public:
             .binary = false};
   }
 
-  void open(std::size_t session, room_events& room) override {
-    room.send(session, R"({"id":1,"connect":{}})");
-    room.send(session, R"({"id":2,"subscribe":{"channel":"room"}})");
+  void open(std::size_t connection, room_events& room) override {
+    room.send(connection, R"({"id":1,"connect":{}})");
+    room.send(connection, R"({"id":2,"subscribe":{"channel":"room"}})");
   }
 
-  void read(std::size_t session, std::string_view frame,
+  void read(std::size_t connection, std::string_view frame,
             room_events& room) override {
     while (!frame.empty()) {
       const auto line = frame.substr(0, frame.find('\n'));
       frame.remove_prefix(std::min(frame.size(), line.size() + 1));
-      read_line(session, line, room);
+      read_line(connection, line, room);
     }
   }
 
@@ -116,13 +116,13 @@ public:
 private:
   static constexpr std::uint64_t first_id = 10; // request ID of message 0
 
-  static void read_line(std::size_t session, std::string_view line,
+  static void read_line(std::size_t connection, std::string_view line,
                         room_events& room) {
     if (line == "{}")
-      return room.send(session, "{}"); // answers a ping
+      return room.send(connection, "{}"); // answers a ping
     if (line.starts_with(R"({"push":)")) {
       if (has(line, R"("pub":)"))
-        room.on_message(session, number_after(line, R"("n")"));
+        room.on_message(connection, number_after(line, R"("n")"));
       return;
     }
     if (has(line, R"("error":)"))
@@ -146,29 +146,29 @@ public:
     return {.path = "/", .subprotocol = {}, .separator = "", .binary = true};
   }
 
-  void prepare(const cli::target&, std::size_t sessions) override {
-    rest_.resize(sessions);
+  void prepare(const cli::target&, std::size_t connections) override {
+    rest_.resize(connections);
   }
 
   /// The PONG proves that the server has handled all that came before the PING.
-  void open(std::size_t session, room_events& room) override {
+  void open(std::size_t connection, room_events& room) override {
     std::string words = "CONNECT {\"verbose\":false,\"pedantic\":false}\r\n"
                         "SUB room 1\r\n";
     if (durable_)
-      words += "SUB ack." + std::to_string(session) + ".* 2\r\n";
-    if (durable_ && session == 0)
+      words += "SUB ack." + std::to_string(connection) + ".* 2\r\n";
+    if (durable_ && connection == 0)
       words += publish(
         "$JS.API.STREAM.CREATE.room ack.0.stream",
         R"({"name":"room","subjects":["room"],"storage":"file","num_replicas":1})");
-    room.send(session, words + "PING\r\n");
+    room.send(connection, words + "PING\r\n");
   }
 
-  void read(std::size_t session, std::string_view frame,
+  void read(std::size_t connection, std::string_view frame,
             room_events& room) override {
-    auto& rest = rest_[session];
+    auto& rest = rest_[connection];
     rest += frame;
     std::string_view text = rest;
-    while (const auto taken = read_one(session, text, room))
+    while (const auto taken = read_one(connection, text, room))
       text.remove_prefix(taken);
     rest.erase(0, rest.size() - text.size());
   }
@@ -188,7 +188,7 @@ private:
   }
 
   /// Returns how many bytes it has consumed; 0: the command is incomplete.
-  static std::size_t read_one(std::size_t session, std::string_view text,
+  static std::size_t read_one(std::size_t connection, std::string_view text,
                               room_events& room) {
     constexpr std::string_view line_end = "\r\n";
     const auto end = text.find(line_end);
@@ -198,7 +198,7 @@ private:
     const auto behind = end + line_end.size();
     if (!line.starts_with("MSG ")) {
       if (line == "PING")
-        room.send(session, "PONG\r\n");
+        room.send(connection, "PONG\r\n");
       else if (line == "PONG")
         room.on_joined();
       else if (line.starts_with("-ERR"))
@@ -208,14 +208,14 @@ private:
     const auto size = leading_number(line.substr(line.rfind(' ') + 1));
     if (text.size() < behind + size + line_end.size())
       return 0;
-    read_message(session, line, text.substr(behind, size), room);
+    read_message(connection, line, text.substr(behind, size), room);
     return behind + size + line_end.size();
   }
 
-  static void read_message(std::size_t session, std::string_view line,
+  static void read_message(std::size_t connection, std::string_view line,
                            std::string_view payload, room_events& room) {
     if (line.starts_with("MSG room "))
-      return room.on_message(session, number_after(payload, R"("n")"));
+      return room.on_message(connection, number_after(payload, R"("n")"));
     if (has(payload, R"("error")"))
       return room.on_error(payload);
     const auto subject = line.substr(4, line.find(' ', 4) - 4);
@@ -242,10 +242,10 @@ public:
 
   void open(std::size_t, room_events&) override {} // the server speaks first
 
-  void read(std::size_t session, std::string_view frame,
+  void read(std::size_t connection, std::string_view frame,
             room_events& room) override {
     if (frame.starts_with("42")) // an event
-      room.on_message(session, number_after(frame, R"("n")"));
+      room.on_message(connection, number_after(frame, R"("n")"));
     else if (frame.starts_with("43")) // an ack, with the message number
       room.on_acknowledged(leading_number(frame.substr(2)));
     else if (frame.starts_with("44"))
@@ -253,9 +253,9 @@ public:
     else if (frame.starts_with("40"))
       room.on_joined(); // the server adds every client to the room
     else if (frame.starts_with("0"))
-      room.send(session, "40");
+      room.send(connection, "40");
     else if (frame.starts_with("2"))
-      room.send(session, "3"); // answers a ping
+      room.send(connection, "3"); // answers a ping
   }
 
   std::string message(std::uint64_t number,
@@ -277,36 +277,37 @@ public:
             .binary = false};
   }
 
-  void open(std::size_t session, room_events& room) override {
+  void open(std::size_t connection, room_events& room) override {
     room.send(
-      session,
+      connection,
       R"(<open xmlns="urn:ietf:params:xml:ns:xmpp-framing" to="localhost" version="1.0"/>)");
   }
 
-  void read(std::size_t session, std::string_view frame,
+  void read(std::size_t connection, std::string_view frame,
             room_events& room) override {
     if (frame.starts_with("<message")) {
       // Ignore the room subject, which each new member receives as a message.
       if (has(frame, "n=") && has(frame, "<body"))
-        room.on_message(session,
+        room.on_message(connection,
                         number_after(frame.substr(frame.find("<body")), "n="));
     } else if (has(frame, "<failure") || has(frame, "type='error'")
                || has(frame, "type=\"error\"")) {
       room.on_error(frame);
     } else if (has(frame, "ANONYMOUS")) {
-      room.send(session, R"(<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" )"
-                         R"(mechanism="ANONYMOUS"/>)");
+      room.send(connection, R"(<auth xmlns="urn:ietf:params:xml:ns:xmpp-sasl" )"
+                            R"(mechanism="ANONYMOUS"/>)");
     } else if (frame.starts_with("<success")) {
-      open(session, room);
+      open(connection, room);
     } else if (has(frame, "xmpp-bind") && has(frame, "features")) {
-      room.send(session,
+      room.send(connection,
                 R"(<iq type="set" id="bind" xmlns="jabber:client">)"
                 R"(<bind xmlns="urn:ietf:params:xml:ns:xmpp-bind"/></iq>)");
     } else if (frame.starts_with("<iq") && has(frame, "bind")) {
-      room.send(session, R"(<presence xmlns="jabber:client" to=")" + room_
-                           + "/u" + std::to_string(session)
-                           + R"("><x xmlns="http://jabber.org/protocol/muc">)"
-                             R"(<history maxstanzas="0"/></x></presence>)");
+      room.send(connection,
+                R"(<presence xmlns="jabber:client" to=")" + room_ + "/u"
+                  + std::to_string(connection)
+                  + R"("><x xmlns="http://jabber.org/protocol/muc">)"
+                    R"(<history maxstanzas="0"/></x></presence>)");
     } else if (frame.starts_with("<presence")
                && (has(frame, "code='110'") || has(frame, R"(code="110")"))) {
       room.on_joined(); // code 110: this is our own presence

@@ -31,7 +31,7 @@ nlohmann::json to_json(const flags& asked, const room_report& report) {
   const auto deliveries = static_cast<double>(report.deliveries);
   return {
     {"dialect", asked.dialect},
-    {"connections", asked.room.sessions},
+    {"connections", asked.room.connections},
     {"window", asked.room.rate > 0 ? 0 : asked.room.window},
     {"rate", asked.room.rate},
     {"seconds", report.seconds},
@@ -71,7 +71,8 @@ void add_flags(CLI::App& app, flags& into) {
   app.add_option("--dialect", into.dialect,
                  "caucus, centrifugo, nats, jetstream, socketio or xmpp");
   app
-    .add_option("--connections", into.room.sessions, "Connections in the room")
+    .add_option("--connections", into.room.connections,
+                "Connections in the room")
     ->check(CLI::Range(2, 20'000));
   app.add_option("--window", into.room.window, "Messages in flight")
     ->check(CLI::Range(1, 1000));
@@ -95,7 +96,7 @@ int run(const flags& asked) {
                  "not on this machine\n";
     return 2;
   }
-  speech->prepare(*where, asked.room.sessions);
+  speech->prepare(*where, asked.room.connections);
   const auto report = run_room(*speech, *where, asked.room);
   print(report);
   if (!asked.json_file.empty())

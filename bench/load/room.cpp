@@ -42,16 +42,16 @@ public:
     return std::move(report_);
   }
 
-  void send(std::size_t session, std::string words) override {
-    guests_[session]->session->send(std::move(words));
+  void send(std::size_t connection, std::string words) override {
+    guests_[connection]->connection->send(std::move(words));
   }
   void on_joined() override { ++joined_; }
 
-  void on_message(std::size_t session, std::uint64_t number) override {
+  void on_message(std::size_t connection, std::uint64_t number) override {
     if (number >= sent_.size())
       return fail("received a message that was never sent");
     auto& message = sent_[number];
-    if (message.speaker == session)
+    if (message.speaker == connection)
       return; // only some servers echo a message to its sender
     if (message.missing == 0)
       return fail("received a duplicate message");
@@ -81,7 +81,7 @@ public:
   }
 
 private:
-  struct guest final : cli::session_owner {
+  struct guest final : cli::connection_owner {
     guest(room& in, std::size_t number) : in(in), number(number) {}
     void on_open() override { in.speech_.open(number, in); }
     void on_frame(std::string_view frame) override {
@@ -93,7 +93,7 @@ private:
 
     room& in;
     std::size_t number;
-    std::shared_ptr<cli::lean_session> session;
+    std::shared_ptr<cli::lean_connection> connection;
   };
   struct message {
     clock::time_point due;
@@ -102,14 +102,14 @@ private:
   };
 
   void open_all() {
-    for (std::size_t i = 0; i < options_.sessions; ++i)
+    for (std::size_t i = 0; i < options_.connections; ++i)
       guests_.push_back(std::make_unique<guest>(*this, i));
     std::size_t opened = 0;
     std::size_t wanted = guests_.size();
     const auto all = [&] {
       while (opened < guests_.size() && opened - joined_ < opening_max) {
         auto& next = *guests_[opened++];
-        next.session = loop_.open(next);
+        next.connection = loop_.open(next);
       }
       return joined_ >= wanted || !failure_.empty();
     };

@@ -11,7 +11,7 @@
 namespace caucus::bench {
 
 struct room_options {
-  std::size_t sessions = 100;
+  std::size_t connections = 100;
   std::size_t window = 64; // messages in flight
   double rate = 0;         // messages per second; if set, overrides `window`
   double seconds = 5;

@@ -14,11 +14,11 @@ namespace caucus {
 
 /// A placeholder id for all login sessions that began before the server started
 /// recording sessions.
-inline constexpr std::uint64_t earlier_logins_id = 0;
+inline constexpr std::uint64_t earlier_sessions_id = 0;
 
 /// A login session. It starts with a password or SSO login, and survives token
 /// renewals.
-struct login_info {
+struct session_info {
   static constexpr version_number added_in = 3;
 
   std::uint64_t id = 0; // `token_facts::hash` of all tokens of this session
@@ -34,17 +34,18 @@ struct login_info {
   bool is_adopted = false;
   std::optional<unix_ms> key_id{}; // the signing key of the latest token
 
-  static constexpr std::tuple added_fields{added_field{&login_info::key_id, 4}};
+  static constexpr std::tuple added_fields{
+    added_field{&session_info::key_id, 4}};
 
-  bool operator==(const login_info&) const = default;
+  bool operator==(const session_info&) const = default;
 };
 
 /// A login session, and whether it has registered a device for push
 /// notifications. This struct is never stored.
-struct login_state {
+struct session_state {
   static constexpr version_number added_in = 3;
 
-  login_info login{};
+  session_info session{};
   bool has_pushes = false;
 
   /// Whether to hide this login session from the user's session list. Push
@@ -52,14 +53,14 @@ struct login_state {
   /// listed while it has a push device. Otherwise an attacker could keep
   /// receiving messages unnoticed.
   [[nodiscard]] bool is_over(unix_ms now) const {
-    return login.expires_ms <= now && !has_pushes;
+    return session.expires_ms <= now && !has_pushes;
   }
 
   /// Returns the login session without the personal data (IP address, user
   /// agent) that is no longer needed at `now`.
-  [[nodiscard]] login_info kept_at(unix_ms now) const {
-    auto kept = login;
-    if (login.expires_ms <= now)
+  [[nodiscard]] session_info kept_at(unix_ms now) const {
+    auto kept = session;
+    if (session.expires_ms <= now)
       kept.address.clear();
     if (is_over(now)) // no longer shown in the session list
       kept.agent.clear();
@@ -67,10 +68,10 @@ struct login_state {
   }
 };
 
-struct user_logins {
+struct user_sessions {
   static constexpr version_number added_in = 3;
 
-  std::vector<login_state> all{}; // most recently renewed last
+  std::vector<session_state> all{}; // most recently renewed last
 };
 
 } // namespace caucus

@@ -77,20 +77,20 @@ struct token_rule {
   bool disabled = false;
   /// The ids of the user's login sessions. A token issued for a recorded
   /// session is valid only while that session is in this list.
-  std::vector<std::uint64_t> login_ids{};
+  std::vector<std::uint64_t> session_ids{};
   std::uint64_t last_serial = 0; // the number of sessions ever recorded
   /// True if the user has revoked the tokens that predate session tracking
-  /// (those without a `token_facts::serial`). Only tokens in `login_ids`, and
+  /// (those without a `token_facts::serial`). Only tokens in `session_ids`, and
   /// those with `token_facts::is_unlisted`, are then valid.
   bool only_listed = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&token_rule::login_ids, 3},
+    added_field{&token_rule::session_ids, 3},
     added_field{&token_rule::last_serial, 3},
     added_field{&token_rule::only_listed, 3}};
 
   [[nodiscard]] bool lists(const token_facts& token) const {
-    return std::ranges::count(login_ids, token.hash) > 0;
+    return std::ranges::count(session_ids, token.hash) > 0;
   }
 
   /// False if all of the user's tokens were revoked after `token` was issued.

@@ -439,13 +439,13 @@ struct push_device {
   std::string notification_body{};
   /// The login session that registered the device, or 0 if the server has no
   /// record of the session.
-  std::uint64_t login = 0;
+  std::uint64_t session = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&push_device::is_encrypted, 3},
     added_field{&push_device::clears, 3},
     added_field{&push_device::notification_body, 3},
-    added_field{&push_device::login, 3}};
+    added_field{&push_device::session, 3}};
 
   bool operator==(const push_device&) const = default;
 };

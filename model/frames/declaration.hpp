@@ -14,7 +14,7 @@ namespace caucus {
 
 /// Where a command runs.
 enum class runs_at : std::uint8_t {
-  session,      // the connection actor; no `as`, and not over HTTP
+  connection,   // the connection actor; no `as`, and not over HTTP
   conversation, // the actor of the conversation that the command names
   own_user,     // the sender's shard
   named_user,   // the shard of the command's `user`

@@ -38,7 +38,7 @@ namespace caucus::frame {
 /// Any client command. The decoder searches this list linearly, so frequent
 /// commands come first.
 using op = large_variant<
-  joined_lists<session_ops, message_ops, stream_ops, button_ops,
+  joined_lists<connection_ops, message_ops, stream_ops, button_ops,
                conversation_ops, moderation_ops, presence_ops, preference_ops,
                directory_ops, search_ops, file_ops, invite_ops, hook_ops,
                report_ops, removal_ops, back_end_ops, link_ops, thread_ops>>;

@@ -84,7 +84,7 @@ struct presence_watch {
     added_field{&presence_watch::replaces, 4}};
 
   static constexpr declaration declared{.name = "presence.watch",
-                                        .where = runs_at::session,
+                                        .where = runs_at::connection,
                                         .sender = user_role::member,
                                         .rank = needs::member,
                                         .does = effect::reads,
@@ -135,7 +135,7 @@ struct presence_unwatch {
   conv_id conv{};
 
   static constexpr declaration declared{.name = "presence.unwatch",
-                                        .where = runs_at::session,
+                                        .where = runs_at::connection,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,

@@ -57,7 +57,7 @@ struct hello_ok {
   static constexpr unsigned wire_id = 1;
 
   user_id user;
-  session_id session;
+  connection_id connection;
   node_id node;
   std::uint32_t ping_s = 0;
   /// Seconds until the connection's token expires.
@@ -87,7 +87,7 @@ struct hello_ok {
   void describe(auto& d) const {
     d.object("Hello", "The response to `hello`.");
     d.required("user", user);
-    d.required("session", session);
+    d.required("session", connection);
     d.required("node", node, api::number(0, 1023));
     d.required("ping_s", ping_s, api::number(1),
                "The interval between the server's pings, in seconds.");

@@ -22,7 +22,7 @@ struct hello {
   std::optional<bool> is_active{};
 
   static constexpr declaration declared{.name = "hello",
-                                        .where = runs_at::session,
+                                        .where = runs_at::connection,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -65,7 +65,7 @@ struct session_set {
   bool is_active = false;
 
   static constexpr declaration declared{.name = "session.set",
-                                        .where = runs_at::session,
+                                        .where = runs_at::connection,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -95,7 +95,7 @@ struct token_renew {
   std::string token;
 
   static constexpr declaration declared{.name = "token.renew",
-                                        .where = runs_at::session,
+                                        .where = runs_at::connection,
                                         .sender = user_role::member,
                                         .rank = needs::nothing,
                                         .does = effect::signals,
@@ -364,7 +364,7 @@ struct push_test {
   }
 };
 
-using session_ops
+using connection_ops
   = type_list<hello, session_set, token_renew, sync, notifications_get,
               notifications_set, push_register, push_unregister, push_test>;
 

@@ -42,17 +42,17 @@ inline constexpr std::size_t revocations_kept_max = 1024;
 inline constexpr std::size_t ended_tokens_max = 64;
 /// Maximum login sessions per user. Above this limit, an old session is
 /// revoked, preferably one with the same user agent and no push device.
-inline constexpr changed_limit logins_max{0, 3, 100};
+inline constexpr changed_limit sessions_max{0, 3, 100};
 /// The token lifetime when a full disk prevents recording a new login session.
 /// The client then renews the token, which records the session if space is
 /// available.
 inline constexpr auto unlisted_token_lifetime = 15min;
 /// A login session's `User-Agent` is truncated to this length.
-inline constexpr std::size_t login_agent_bytes_max = 200;
+inline constexpr std::size_t session_agent_bytes_max = 200;
 /// How many users one step of the background scan for expired login sessions
 /// reads, and the pause after each full scan of a shard.
-inline constexpr std::size_t login_step_users = 64;
-inline constexpr auto login_expiry_pause = 6h;
+inline constexpr std::size_t session_step_users = 64;
+inline constexpr auto session_expiry_pause = 6h;
 /// The capacity of each password hashing queue: one for unauthenticated
 /// clients, and one for logged-in users. When a queue is full, the caller with
 /// the most queued requests receives `unavailable` for their newest request.

@@ -62,6 +62,6 @@ inline constexpr auto typing_lease = 7s;
 inline constexpr auto large_typing_interval = 1s;
 /// Maximum typing indicators that are cleared immediately when a connection
 /// closes. Older indicators expire after `typing_lease`.
-inline constexpr std::size_t session_typing_max = 8;
+inline constexpr std::size_t connection_typing_max = 8;
 
 } // namespace caucus::limits

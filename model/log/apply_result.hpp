@@ -95,14 +95,14 @@ struct grant_result {
   bool operator==(const grant_result&) const = default;
 };
 
-struct login_result {
+struct session_result {
   static constexpr unsigned wire_id = 197;
   static constexpr version_number added_in = 3;
 
   std::uint64_t serial = 0;  // the serial number for the session's tokens
   bool is_list_full = false; // if true, another session may have been evicted
 
-  bool operator==(const login_result&) const = default;
+  bool operator==(const session_result&) const = default;
 };
 
 struct block_result {
@@ -167,7 +167,7 @@ using result_content = large_variant<
   type_list<no_result, written_rows, entry_result, duplicate_result,
             import_result, kept_result, new_user_result, grant_result,
             purge_result, admission_result, identity_result, block_result,
-            file_result, stream_result, login_result, otp_result>>;
+            file_result, stream_result, session_result, otp_result>>;
 extern template class large_variant<result_content::types>;
 
 /// The result of applying one command. It is the same on every replica.

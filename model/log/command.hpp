@@ -1008,10 +1008,10 @@ using commands_of_users
 using command = large_variant<joined_lists<
   commands_of_accounts, commands_of_buttons, commands_of_control,
   commands_of_conversations, commands_of_directory, commands_of_files,
-  commands_of_hooks, commands_of_invites, commands_of_jobs, commands_of_logins,
-  commands_of_messages, commands_of_preferences, commands_of_threads,
-  commands_of_removals, commands_of_reports, commands_of_retention,
-  commands_of_streams, commands_of_users>>;
+  commands_of_hooks, commands_of_invites, commands_of_jobs,
+  commands_of_sessions, commands_of_messages, commands_of_preferences,
+  commands_of_threads, commands_of_removals, commands_of_reports,
+  commands_of_retention, commands_of_streams, commands_of_users>>;
 extern template class large_variant<command::types>;
 
 /// Whether a replica accepts the command when its disk is nearly full. Such

@@ -98,8 +98,8 @@ struct full_disk_rules {
 
   // Allowed on a full disk, so that existing users can still log in. Each
   // user's list of login sessions is bounded.
-  bool
-  operator()(const one_of<record_login, end_login, expire_logins> auto&) const {
+  bool operator()(
+    const one_of<record_session, end_session, expire_sessions> auto&) const {
     return true;
   }
   bool operator()(const sso_login& command) const { return !command.creates; }

@@ -12,21 +12,22 @@
 namespace caucus {
 
 /// Adds or renews a login session. If the user's session list is full, another
-/// session is revoked. Result: `login_result`. Fails with `bad_token` if all of
-/// the user's tokens, or the token being renewed, were revoked in the meantime.
-struct record_login {
+/// session is revoked. Result: `session_result`. Fails with `bad_token` if all
+/// of the user's tokens, or the token being renewed, were revoked in the
+/// meantime.
+struct record_session {
   static constexpr unsigned wire_id = 197;
   static constexpr version_number added_in = 3;
 
   user_id user{};
-  login_info login{};
+  session_info session{};
   std::uint64_t epoch = 0;
   // The token being renewed. Absent for a new login session.
   std::optional<token_facts> by{};
 };
 
 /// Revokes a login session's tokens and removes its push devices.
-struct end_login {
+struct end_session {
   static constexpr unsigned wire_id = 198;
   static constexpr version_number added_in = 3;
 
@@ -39,7 +40,7 @@ struct end_login {
 /// Clears the IP addresses and user agents of expired login sessions. The
 /// sessions themselves are kept, because `now_ms` may be wrong, and deleting a
 /// session would permanently invalidate its token.
-struct expire_logins {
+struct expire_sessions {
   static constexpr unsigned wire_id = 199;
   static constexpr version_number added_in = 3;
 
@@ -47,6 +48,7 @@ struct expire_logins {
   unix_ms now_ms = 0;
 };
 
-using commands_of_logins = type_list<record_login, end_login, expire_logins>;
+using commands_of_sessions
+  = type_list<record_session, end_session, expire_sessions>;
 
 } // namespace caucus

@@ -64,7 +64,7 @@ struct sso_request {
 };
 
 /// A special session id that selects all sessions except the current one.
-inline constexpr std::string_view other_logins = "others";
+inline constexpr std::string_view other_sessions = "others";
 
 /// The details that are visible to anyone who has an invite link.
 struct invite_preview {
@@ -100,8 +100,8 @@ struct account_response {
   conv_id conv{};                   // the group that a new user has joined
   /// For invite previews only. `user` is then the invite's creator.
   invite_preview invite{};
-  std::vector<login_state> logins{};
-  std::uint64_t own_login = 0; // id of the caller's session in `logins`
+  std::vector<session_state> sessions{};
+  std::uint64_t own_session = 0; // id of the caller's session in `sessions`
   two_factor_facts two_factor{};
 };
 

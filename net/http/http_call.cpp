@@ -240,7 +240,7 @@ void command_batch::add(json_value command, std::string_view as) {
     json_fields{item.reply_text}("re", raw_json{rid.raw});
   }
   const auto* declared = frame::find_declaration(op);
-  if (declared != nullptr && declared->where == runs_at::session)
+  if (declared != nullptr && declared->where == runs_at::connection)
     return reject("`" + op + "` requires a WebSocket connection");
   if (contradicts(command, as))
     return reject(two_users);
@@ -328,7 +328,7 @@ http_call::http_call(http_command command, on_response done, defer later)
   : command_(std::move(command)), done_(std::move(done)),
     later_(std::move(later)) {}
 
-void http_call::start(std::shared_ptr<session_events> owner) {
+void http_call::start(std::shared_ptr<connection_events> owner) {
   if (!owner) {
     finish(http_error(errc::unavailable,
                       "the server is at capacity, try again later"));

@@ -131,7 +131,7 @@ public:
 
   /// `owner` receives the commands. It is null if the node is at capacity or
   /// shutting down.
-  void start(std::shared_ptr<session_events> owner);
+  void start(std::shared_ptr<connection_events> owner);
 
   /// Ends a long poll, and responds with the latest empty `sync` result.
   void time_is_up();
@@ -170,9 +170,9 @@ private:
   on_response done_;
   defer later_;
   std::optional<buffer_hooks> hooks_;
-  std::shared_ptr<session_events> owner_; // null unless running
-  std::string page_;                      // latest empty `sync` result
-  bool asking_ = false;                   // a command is in flight
+  std::shared_ptr<connection_events> owner_; // null unless running
+  std::string page_;                         // latest empty `sync` result
+  bool asking_ = false;                      // a command is in flight
   /// An event arrived since the command was sent.
   bool has_changes_ = false;
 };

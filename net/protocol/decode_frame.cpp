@@ -91,7 +91,7 @@ element read_command(json_value command) {
     // Reject unknown fields in writes. Otherwise the node would acknowledge a
     // newer client's command while silently dropping part of it.
     if (const auto& declared = frame::declaration_of(op);
-        declared.does != effect::reads && declared.where != runs_at::session)
+        declared.does != effect::reads && declared.where != runs_at::connection)
       in.reject_unknown();
     if (in.ok())
       return frame::command{rid, std::move(op), std::move(as)};

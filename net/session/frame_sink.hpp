@@ -72,7 +72,7 @@ public:
   virtual void push(const outgoing& outgoing) = 0;
 
   /// Sends the queued frames and a close frame, then closes the connection.
-  /// `session_events::on_closed` always follows.
+  /// `connection_events::on_closed` always follows.
   virtual void close(close_code code) = 0;
 
   /// Call after accepting a token that expires in `left`. On expiry, the
@@ -90,7 +90,7 @@ public:
   /// Counts rejected input against the rate limit of the client's IP prefix.
   virtual void charge_ip_prefix(std::size_t /*bytes*/) {}
 
-  /// Flow control: pauses reading once `session_events::on_message` has been
+  /// Flow control: pauses reading once `connection_events::on_message` has been
   /// called `messages` times in total. Does not cancel a pending read.
   /// Initially unlimited.
   virtual void set_read_limit(std::uint64_t /*messages*/) {}

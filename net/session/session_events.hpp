@@ -11,9 +11,9 @@ namespace caucus::net {
 
 /// The owner of one WebSocket connection. All callbacks run on the socket's I/O
 /// thread. The connection keeps its owner alive until `on_closed` returns.
-class session_events {
+class connection_events {
 public:
-  virtual ~session_events() = default;
+  virtual ~connection_events() = default;
 
   /// Called when the connection opens. Release `out` in `on_closed`, after
   /// which its methods do nothing.
@@ -30,13 +30,13 @@ public:
 };
 
 /// Creates the owner of each new connection. Each I/O thread has one acceptor.
-class session_acceptor {
+class connection_acceptor {
 public:
-  virtual ~session_acceptor() = default;
+  virtual ~connection_acceptor() = default;
 
   /// Called on the I/O thread that will own the socket. Returns null if the
   /// node is full or stopping. Then the client gets HTTP 503.
-  virtual std::shared_ptr<session_events> accept() = 0;
+  virtual std::shared_ptr<connection_events> accept() = 0;
 };
 
 } // namespace caucus::net

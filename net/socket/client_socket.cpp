@@ -123,11 +123,11 @@ void client_socket::async_handshake(any_handler handler) {
 }
 
 void client_socket::report_input() {
-  if (session_ == nullptr
+  if (connection_ == nullptr
       || unreported_bytes_ < limits::unmeasured_input_bytes_max)
     return;
   unreported_bytes_ = 0;
-  session_->update_charge();
+  connection_->update_charge();
 }
 
 void client_socket::read(asio::mutable_buffer into, any_handler handler) {
@@ -147,8 +147,8 @@ void client_socket::read(asio::mutable_buffer into, any_handler handler) {
 
 void client_socket::read_later(asio::mutable_buffer into, any_handler handler) {
   // While reading is paused, input accumulates in the kernel's buffers.
-  if (session_ != nullptr)
-    session_->measure_buffers();
+  if (connection_ != nullptr)
+    connection_->measure_buffers();
   pause_ = std::make_unique<asio::steady_timer>(socket_.get_executor(),
                                                 limits::uncharged_input_pause);
   pause_->async_wait(

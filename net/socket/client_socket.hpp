@@ -118,11 +118,11 @@ public:
 
   [[nodiscard]] int descriptor() { return socket_.native_handle(); }
 
-  /// Makes the socket update the buffer usage of its connection, `session`, as
-  /// input arrives, because Beast may read many times before it invokes the
+  /// Makes the socket update the buffer usage of its connection, `connection`,
+  /// as input arrives, because Beast may read many times before it invokes the
   /// session's handler.
-  void report_input_to(monitored_connection& session) noexcept {
-    session_ = &session;
+  void report_input_to(monitored_connection& connection) noexcept {
+    connection_ = &connection;
   }
 
   /// Total bytes that the client has acknowledged over TCP. Makes a system
@@ -251,7 +251,7 @@ private:
   std::unique_ptr<ssl_st, free_ssl> ssl_; // null: no TLS
   input_meter meter_;
   std::unique_ptr<asio::steady_timer> pause_; // null until reads are throttled
-  monitored_connection* session_ = nullptr;
+  monitored_connection* connection_ = nullptr;
   std::size_t unreported_bytes_ = 0;
   bool at_once_ = false;
 };

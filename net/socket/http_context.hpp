@@ -15,7 +15,7 @@ namespace caucus::net {
 struct http_context {
   const http_router& router;
   io_thread& io;
-  session_acceptor& acceptor;
+  connection_acceptor& acceptor;
   address_guard& guard;
   bool is_https = false; // also true if a reverse proxy terminates TLS
 };

@@ -45,15 +45,15 @@ namespace http = boost::beast::http;
 /// `limits::http_timeout`. A file transfer only needs to make progress in that
 /// time. Runs on its I/O thread, to which the service's responses are posted.
 template <class Stream>
-class http_session final
+class http_connection final
   : public timer_entry,
     public monitored_connection,
     public http_stream,
-    public std::enable_shared_from_this<http_session<Stream>> {
+    public std::enable_shared_from_this<http_connection<Stream>> {
 public:
   using error_code = boost::beast::error_code;
 
-  http_session(Stream&& stream, http_context& context, connection_slot slot);
+  http_connection(Stream&& stream, http_context& context, connection_slot slot);
 
   void start();
 
@@ -184,7 +184,7 @@ private:
     parser_->body_limit(UINT64_MAX);       // the real limit depends on the path
     if (std::exchange(admitted_, {}).held) // a proxied request has ended
       allow_eviction(false);
-    has_session_ = has_asked_for_body_ = false;
+    has_connection_ = has_asked_for_body_ = false;
     reading_ = true;
     wake_after(limits::http_timeout);
     if (!watching_) // else `on_watched` calls `parse`
@@ -196,7 +196,7 @@ private:
     buffer_.shrink_to_fit();
     update_charge();
     http::async_read_header(stream_, buffer_, *parser_,
-                            bound(&http_session::on_header));
+                            bound(&http_connection::on_header));
   }
 
   /// Applies admission control and size limits to every request, so new routes
@@ -237,12 +237,12 @@ private:
     if (is_small)
       wake_after(limits::small_body_timeout);
     parser_->body_limit(bytes_max);
-    ask_for_body(&http_session::read_body);
+    ask_for_body(&http_connection::read_body);
   }
 
   /// With `Expect: 100-continue`, a client such as curl waits for permission
   /// before it sends the body (RFC 9110, section 10.1.1).
-  void ask_for_body(void (http_session::*then)(error_code, std::size_t)) {
+  void ask_for_body(void (http_connection::*then)(error_code, std::size_t)) {
     if (std::exchange(has_asked_for_body_, true)
         || parser_->get().version() < 11
         || !boost::beast::iequals(header(http::field::expect), "100-continue"))
@@ -255,7 +255,7 @@ private:
     if (error || over_)
       return on_request(error, 0);
     http::async_read(stream_, buffer_, *parser_,
-                     bound(&http_session::on_request));
+                     bound(&http_connection::on_request));
   }
 
   /// Keeps a read pending while the request is processed, to detect a
@@ -270,7 +270,7 @@ private:
       return poll_for_close(call_ && call_->wants_events());
     watching_ = true;
     stream_.async_read_some(buffer_.prepare(limits::http_header_bytes_max / 16),
-                            bound(&http_session::on_watched));
+                            bound(&http_connection::on_watched));
   }
 
   void on_watched(error_code error, std::size_t size) {
@@ -431,7 +431,7 @@ private:
   caller find_caller() {
     const auto agent = parser_->get()[http::field::user_agent];
     return {find_address(), client_,
-            std::string{agent.substr(0, limits::login_agent_bytes_max)}};
+            std::string{agent.substr(0, limits::session_agent_bytes_max)}};
   }
 
   /// Applies the per-IP login rate limit, then routes the request.
@@ -467,8 +467,8 @@ private:
     };
   }
 
-  std::shared_ptr<session_events> accept() override {
-    has_session_ = true;
+  std::shared_ptr<connection_events> accept() override {
+    has_connection_ = true;
     return context_.io.draining() ? nullptr : context_.acceptor.accept();
   }
 
@@ -510,7 +510,7 @@ private:
       http_text(503, "the server is at capacity, try again later\n"));
   }
 
-  void hand_over(std::shared_ptr<session_events> owner) {
+  void hand_over(std::shared_ptr<connection_events> owner) {
     over_ = true;
     context_.io.wheel().cancel(*this);
     settle_input();
@@ -518,12 +518,12 @@ private:
     const auto asked = header(http::field::sec_websocket_protocol);
     stop_monitoring();
     const auto address = find_address();
-    const auto session = std::make_shared<ws_session<Stream>>(
+    const auto connection = std::make_shared<ws_connection<Stream>>(
       std::move(stream_), context_.io, std::move(slot_), std::move(owner));
-    session->set_address(address);
-    session->charge_to(charge().account());
-    session->start(http::request<http::string_body>{parser_->get().base()},
-                   choose_subprotocol(asked).value_or(""));
+    connection->set_address(address);
+    connection->charge_to(charge().account());
+    connection->start(http::request<http::string_body>{parser_->get().base()},
+                      choose_subprotocol(asked).value_or(""));
   }
 
   // -- uploads and downloads --------------------------------------------------
@@ -570,7 +570,7 @@ private:
     parser_->eager(true);
     // Without reserved capacity, Beast reads only 512 bytes at a time.
     buffer_.reserve(buffer_.max_size());
-    ask_for_body(&http_session::fill_piece);
+    ask_for_body(&http_connection::fill_piece);
   }
 
   void fill_piece(error_code error, std::size_t) {
@@ -583,7 +583,7 @@ private:
     if (!parser_->is_done() && !is_due && bytes.size() < bytes_max) {
       wake_after(limits::http_timeout);
       return http::async_read_some(stream_, buffer_, *parser_,
-                                   bound(&http_session::fill_piece));
+                                   bound(&http_connection::fill_piece));
     }
     wake_after(limits::transfer_wait_max);
     piece_bytes_ = bytes.size();
@@ -621,7 +621,7 @@ private:
     poll_for_close(false);
     update_charge();
     wake_after(limits::http_timeout);
-    stream_.async_write_some(unsent_, bound(&http_session::on_written));
+    stream_.async_write_some(unsent_, bound(&http_connection::on_written));
   }
 
   /// Charges the bytes read so far to the client's rate limit now, because the
@@ -645,7 +645,7 @@ private:
   /// are not charged, because transfers are scheduled round-robin.
   void charge_address() {
     settle_input();
-    if (has_session_ && response_.status != 401)
+    if (has_connection_ && response_.status != 401)
       return;
     const auto bytes = parser_->get().body().size() + response_.bytes().size();
     context_.guard.charge(admitted_, transfer_ ? 0 : bytes, now());
@@ -687,7 +687,7 @@ private:
       if (transfer_)
         wake_after(limits::http_timeout);
       return stream_.async_write_some(unsent_,
-                                      bound(&http_session::on_written));
+                                      bound(&http_connection::on_written));
     }
     std::exchange(response_, {}); // an assignment would keep the body's memory
     update_charge();
@@ -735,7 +735,7 @@ private:
     buffer_.clear();
     stream_.async_read_some(
       buffer_.prepare(std::max<std::size_t>(buffer_.capacity(), 2048)),
-      bound(&http_session::on_lingering));
+      bound(&http_connection::on_lingering));
   }
 
   std::chrono::milliseconds now() const {
@@ -753,7 +753,7 @@ private:
     client_.leave();
     // A cancelled command or file transfer never responds, so release the
     // self-reference here.
-    std::shared_ptr<http_session> self;
+    std::shared_ptr<http_connection> self;
     if (auto call = std::exchange(call_, nullptr); call && call->abandon())
       self = std::exchange(self_, nullptr);
     if (std::exchange(transfer_, nullptr))
@@ -793,12 +793,12 @@ private:
   boost::beast::flat_buffer buffer_;
   std::optional<parser> parser_;
   http_response response_;
-  std::optional<std::string> head_;    // set while `response_` is sent
-  std::shared_ptr<http_session> self_; // set while a request is processed
-  std::shared_ptr<http_call> call_;    // set while a client's command runs
-  cancel_token client_;                // set during an account request
+  std::optional<std::string> head_;       // set while `response_` is sent
+  std::shared_ptr<http_connection> self_; // set while a request is processed
+  std::shared_ptr<http_call> call_;       // set while a client's command runs
+  cancel_token client_;                   // set during an account request
   std::array<asio::const_buffer, 2> unsent_; // of `head_` and `response_`
-  std::shared_ptr<http_session> closing_;    // set while output is unsent
+  std::shared_ptr<http_connection> closing_; // set while output is unsent
   std::shared_ptr<http_transfer> transfer_;
   on_piece on_piece_;
   std::chrono::milliseconds piece_due_{0};
@@ -807,7 +807,8 @@ private:
   std::size_t piece_bytes_ = 0;   // in flight to or from the file store
   bool has_input_ended_ = false;
   bool has_asked_for_body_ = false;
-  bool has_session_ = false; // the current request started a connection actor
+  bool has_connection_
+    = false; // the current request started a connection actor
   bool is_authenticated_ = false;
   bool reading_ = false;
   bool watching_ = false; // a read is pending that only detects a disconnect
@@ -820,14 +821,14 @@ private:
 // The constructor and `start` are not inline, so that only http_session.cpp
 // instantiates the class.
 template <class Stream>
-http_session<Stream>::http_session(Stream&& stream, http_context& context,
-                                   connection_slot slot)
+http_connection<Stream>::http_connection(Stream&& stream, http_context& context,
+                                         connection_slot slot)
   : monitored_connection(context.io.monitor()), stream_(std::move(stream)),
     context_(context), slot_(std::move(slot)),
     buffer_(2 * limits::http_header_bytes_max) {}
 
 template <class Stream>
-void http_session<Stream>::start() {
+void http_connection<Stream>::start() {
   if (context_.io.stopping())
     return cut();
   stream_.report_input_to(*this);

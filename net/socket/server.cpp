@@ -61,7 +61,7 @@ struct serving_thread {
   }
 
   io_thread io;
-  std::shared_ptr<session_acceptor> acceptor;
+  std::shared_ptr<connection_acceptor> acceptor;
   std::optional<http_context> context;
   std::optional<tls_acceptor> tls; // empty: plain TCP, no TLS
   std::optional<work_guard> work;
@@ -221,7 +221,7 @@ struct server::impl {
   bool uses_tls() const { return !options.tls.certificate.empty(); }
 
   void prepare(serving_thread& serving,
-               std::shared_ptr<session_acceptor> acceptor) {
+               std::shared_ptr<connection_acceptor> acceptor) {
     serving.acceptor = std::move(acceptor);
     serving.context.emplace(http_context{router, serving.io, *serving.acceptor,
                                          guard,
@@ -312,7 +312,8 @@ void server::set_rules(const client_limits& limits, allowed_origins origins) {
   impl_->router.set_origins(std::move(origins));
 }
 
-void server::start(std::vector<std::shared_ptr<session_acceptor>> acceptors) {
+void server::start(
+  std::vector<std::shared_ptr<connection_acceptor>> acceptors) {
   auto& in = *impl_;
   for (std::size_t i = 0; i < acceptors.size(); ++i)
     in.prepare(*in.threads[i], std::move(acceptors[i]));

@@ -78,7 +78,7 @@ public:
 
   /// Starts the threads and serves clients. Call it after `bind`. `acceptors`
   /// has one element per I/O thread.
-  void start(std::vector<std::shared_ptr<session_acceptor>> acceptors);
+  void start(std::vector<std::shared_ptr<connection_acceptor>> acceptors);
 
   [[nodiscard]] std::size_t io_threads() const noexcept;
 

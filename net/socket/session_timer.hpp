@@ -1,5 +1,5 @@
-// Keepalive and timeout logic for a WebSocket connection. `ws_session` performs
-// the resulting actions.
+// Keepalive and timeout logic for a WebSocket connection. `ws_connection`
+// performs the resulting actions.
 #pragma once
 
 #include "model/limits.hpp"
@@ -27,7 +27,7 @@ enum class timer_action : std::uint8_t {
 };
 
 /// The timeouts of one connection. All times are monotonic milliseconds.
-class session_timer {
+class connection_timer {
 public:
   struct verdict {
     timer_action action = timer_action::none;
@@ -39,7 +39,7 @@ public:
 
   /// `jitter` (0 to `jitter_max`) shortens the ping interval, so that
   /// connections that opened together are not pinged together.
-  session_timer(mono_ms now, mono_ms jitter) noexcept
+  connection_timer(mono_ms now, mono_ms jitter) noexcept
     : opened_(now), heard_(now),
       interval_(static_cast<std::uint32_t>(
         in_ms(limits::ping_interval)

@@ -38,7 +38,7 @@
 namespace caucus::net {
 
 /// A connection after the WebSocket upgrade. Its owner sends through
-/// `frame_sink`, and receives callbacks through `session_events`.
+/// `frame_sink`, and receives callbacks through `connection_events`.
 ///
 /// Pending handlers, the flush list and the owner keep this object alive, but
 /// the timer wheel does not. Every close goes through `finish`, which notifies
@@ -47,21 +47,21 @@ namespace caucus::net {
 /// At most one read and one write are pending. An idle connection holds no
 /// buffer except `first_`. Use it only on its I/O thread.
 template <class Stream>
-class ws_session final
+class ws_connection final
   : public frame_sink,
     public flushable,
     public timer_entry,
     public monitored_connection,
-    public std::enable_shared_from_this<ws_session<Stream>> {
+    public std::enable_shared_from_this<ws_connection<Stream>> {
 public:
   using upgrade_request
     = boost::beast::http::request<boost::beast::http::string_body>;
   using error_code = boost::beast::error_code;
 
-  ws_session(Stream&& stream, io_thread& io, connection_slot slot,
-             std::shared_ptr<session_events> owner);
+  ws_connection(Stream&& stream, io_thread& io, connection_slot slot,
+                std::shared_ptr<connection_events> owner);
 
-  ~ws_session() override {
+  ~ws_connection() override {
     // Notify the owner if the io_context destroyed the handlers before `finish`
     // ran.
     if (owner_)
@@ -219,7 +219,7 @@ private:
     auto room = large_.empty()
                   ? asio::buffer(first_) + filled_
                   : asio::buffer(large_.data(), large_.size()) + filled_;
-    ws_.async_read_some(room, bound(&ws_session::on_read));
+    ws_.async_read_some(room, bound(&ws_connection::on_read));
   }
 
   void on_read(error_code error, std::size_t size) {
@@ -341,7 +341,7 @@ private:
     timer_.write_started(io_.now());
     ws_.next_layer().end_next_write_at_once();
     // Must be the last statement: `on_write` may have run when it returns.
-    ws_.async_write(bytes, bound(&ws_session::on_write));
+    ws_.async_write(bytes, bound(&ws_connection::on_write));
   }
 
   void on_write(error_code error, std::size_t size) {
@@ -401,7 +401,7 @@ private:
     if (pinging_ || phase_ != phase::open)
       return;
     pinging_ = true;
-    ws_.async_ping({}, bound(&ws_session::on_ping));
+    ws_.async_ping({}, bound(&ws_connection::on_ping));
   }
 
   void on_ping(error_code error) {
@@ -424,7 +424,7 @@ private:
     ws_.async_close(
       {static_cast<boost::beast::websocket::close_code>(close_code_),
        reason_of(close_code_)},
-      bound(&ws_session::on_close));
+      bound(&ws_connection::on_close));
   }
 
   void on_close(error_code) { finish(close_code_); }
@@ -444,7 +444,7 @@ private:
     queue_.clear();
     slot_ = {};
     if (close_sent_)
-      asio::post(io_.context(), bound(&ws_session::destroy_stream));
+      asio::post(io_.context(), bound(&ws_connection::destroy_stream));
     if (owner_)
       std::exchange(owner_, nullptr)->on_closed(code);
   }
@@ -478,10 +478,10 @@ private:
   boost::beast::websocket::stream<Stream, false> ws_;
   io_thread& io_;
   connection_slot slot_;
-  std::shared_ptr<session_events> owner_;
+  std::shared_ptr<connection_events> owner_;
   write_queue queue_;
   std::unique_ptr<write_state> writing_; // set while a write is in flight
-  session_timer timer_;
+  connection_timer timer_;
   std::string large_;      // a message that is too long for `first_`
   std::size_t filled_ = 0; // bytes of the message read so far
   std::uint64_t messages_read_ = 0;
@@ -501,18 +501,18 @@ private:
 // The constructor and `start` are not inline, so that only http_session.cpp
 // instantiates the class.
 template <class Stream>
-ws_session<Stream>::ws_session(Stream&& stream, io_thread& io,
-                               connection_slot slot,
-                               std::shared_ptr<session_events> owner)
+ws_connection<Stream>::ws_connection(Stream&& stream, io_thread& io,
+                                     connection_slot slot,
+                                     std::shared_ptr<connection_events> owner)
   : monitored_connection(io.monitor()), ws_(std::move(stream)), io_(io),
     slot_(std::move(slot)), owner_(std::move(owner)),
-    timer_(io.now(), io.jitter(session_timer::jitter_max)) {
+    timer_(io.now(), io.jitter(connection_timer::jitter_max)) {
   ws_.next_layer().report_input_to(*this);
 }
 
 template <class Stream>
-void ws_session<Stream>::start(const upgrade_request& request,
-                               std::string_view subprotocol) {
+void ws_connection<Stream>::start(const upgrade_request& request,
+                                  std::string_view subprotocol) {
   slot_.allow_eviction(false, io_.make_closer(this->weak_from_this()));
   set_options(subprotocol);
   io_.wheel().schedule(*this, timer_.check(io_.now(), 0).next);

@@ -30,7 +30,7 @@ public:
 
   /// Creates a connection actor for running commands. Null if the node is at
   /// capacity or shutting down.
-  virtual std::shared_ptr<session_events> accept() = 0;
+  virtual std::shared_ptr<connection_events> accept() = 0;
 
   /// Reads about limits::upload_piece_bytes of the request body. Nothing is
   /// read between calls, which applies TCP backpressure to the client.

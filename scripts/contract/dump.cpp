@@ -88,7 +88,7 @@ json effect_json(effect does) {
 json declaration_json(const declaration& declared) {
   json result = "{}";
   add(result, "transport",
-      quote(declared.where == runs_at::session ? "websocket" : "any"));
+      quote(declared.where == runs_at::connection ? "websocket" : "any"));
   add(result, "name", quote(declared.name));
   add(result, "sender", quote(to_string(declared.sender)));
   add(result, "paged", to_json(declared.is_paged));

@@ -25,7 +25,7 @@ struct account_rows {
   /// because an attacker may have registered one.
   bool loses_devices = false;
   /// Set by `end_all_tokens` if the user's session list must be deleted.
-  bool had_logins = false;
+  bool had_sessions = false;
   /// True if the user has no valid tokens, because the account is new or all
   /// its tokens were just revoked (by incrementing the token epoch).
   bool has_new_epoch = true;
@@ -40,8 +40,8 @@ struct account_rows {
   void end_all_tokens(unix_ms now_ms) {
     auto& tokens = credentials.tokens;
     ++tokens.epoch;
-    had_logins = had_logins || !tokens.login_ids.empty();
-    tokens.login_ids.clear();
+    had_sessions = had_sessions || !tokens.session_ids.empty();
+    tokens.session_ids.clear();
     tokens.only_listed = false;
     has_new_epoch = true;
     tokens.since_ms = std::max(tokens.since_ms, now_ms);
@@ -193,8 +193,8 @@ struct account_commands : state_machine {
     // No older token is valid, so the list of sessions is complete.
     if (version_ >= version_1_0
         && (account.has_new_epoch || !account.was_claimed))
-      account.credentials.lists_all_logins = true;
-    if (account.had_logins) {
+      account.credentials.lists_all_sessions = true;
+    if (account.had_sessions) {
       view_.erase(keys_.logins(user));
       note_removed_text(account.credentials.tokens.since_ms);
     }
@@ -658,10 +658,11 @@ struct account_commands : state_machine {
     if (account.row.disabled)
       return rejected(errc::forbidden, "This account is disabled.");
     if (adopts) {
-      auto& login = account.credentials;
-      login.identity = command.identity;
-      login.jwt_issuer = std::exchange(login.tokens.issuer, 0);
-      login.lists_all_logins = true; // the account has never had a session
+      auto& credentials = account.credentials;
+      credentials.identity = command.identity;
+      credentials.jwt_issuer = std::exchange(credentials.tokens.issuer, 0);
+      credentials.lists_all_sessions
+        = true; // the account has never had a session
       store(command.user, account);
       return {.fresh = true};
     }
@@ -701,19 +702,19 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account) || account.row.removal)
       return {.error = errc::user_not_found};
-    auto& login = account.credentials;
+    auto& credentials = account.credentials;
     if (account.row.is_operator)
       return rejected(
         errc::forbidden,
         "operators must log in with a password: make another account an "
         "operator, and use it to revoke this user's operator status");
-    if (login.tokens.issuer == key_issuer())
+    if (credentials.tokens.issuer == key_issuer())
       return rejected(errc::forbidden,
                       "this user is a bot, and authenticates with an API key");
-    if (login.identity == command.after && login.password_hash.empty()
-        && login.tokens.issuer == 0)
+    if (credentials.identity == command.after
+        && credentials.password_hash.empty() && credentials.tokens.issuer == 0)
       return {};
-    if (login.identity != command.before)
+    if (credentials.identity != command.before)
       return rejected(errc::conflict,
                       "this user's identity has changed in the meantime");
     // `iat` has whole seconds, and a JWT issued just after linking must be
@@ -721,11 +722,11 @@ struct account_commands : state_machine {
     account.end_all_tokens(command.after.empty() ? command.now_ms
                                                  : command.now_ms - 1000);
     account.replace_password({}, command.now_ms);
-    login.two_factor.reset();
-    login.identity = command.after;
-    login.tokens.issuer = login.jwt_issuer = 0;
+    credentials.two_factor.reset();
+    credentials.identity = command.after;
+    credentials.tokens.issuer = credentials.jwt_issuer = 0;
     if (!command.after.empty())
-      login.reset_ms = 0;
+      credentials.reset_ms = 0;
     // Anyone with the same username could claim an unclaimed account, so the
     // account must not become unclaimed again, even if an API key is revoked.
     account.row.unclaimed = false;
@@ -828,7 +829,7 @@ struct account_commands : state_machine {
       devices.since_ms = command.now_ms;
     devices.all.push_back(command.device);
     if (command.by && rule.lists(*command.by))
-      devices.all.back().login = command.by->hash;
+      devices.all.back().session = command.by->hash;
     return {};
   }
 

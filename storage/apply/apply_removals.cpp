@@ -21,11 +21,11 @@ struct removal_commands : state_machine {
     if (shard_of(user) != shard_)
       return {.error = errc::internal};
     user_row row;
-    credentials_row login;
+    credentials_row credentials;
     const bool exists = view_.read(keys_.user(user), row)
-                        && view_.read(keys_.credentials(user), login);
+                        && view_.read(keys_.credentials(user), credentials);
     if (command.is_replay)
-      return close_account(command, row, login);
+      return close_account(command, row, credentials);
     if (!exists)
       return {.error = errc::user_not_found};
     if (row.removal && row.removal->mode >= command.mode)
@@ -36,17 +36,17 @@ struct removal_commands : state_machine {
       return rejected(errc::forbidden,
                       "an operator's account cannot be deleted: another "
                       "operator must first revoke its operator status");
-    if (login.tokens.issuer == key_issuer())
+    if (credentials.tokens.issuer == key_issuer())
       return rejected(
         errc::forbidden,
         "this user is a bot: an operator must remove its API key instead");
-    return close_account(command, row, login);
+    return close_account(command, row, credentials);
   }
 
   /// Replaces the account's rows with blank ones instead of clearing fields, so
   /// that fields added in the future are erased by default.
   apply_result close_account(const remove_user& command, const user_row& before,
-                             const credentials_row& login) {
+                             const credentials_row& credentials) {
     const auto& user = command.user;
     const auto earlier = before.removal.value_or(user_removal{command.now_ms});
     const auto mode = std::max(earlier.mode, command.mode);
@@ -60,13 +60,13 @@ struct removal_commands : state_machine {
     row.removal = user_removal{earlier.at_ms, mode};
     view_.put(keys_.user(user), row);
     view_.put(keys_.credentials(user),
-              credentials_row{.tokens = {.epoch = login.tokens.epoch + 1,
-                                         .issuer = login.tokens.issuer,
+              credentials_row{.tokens = {.epoch = credentials.tokens.epoch + 1,
+                                         .issuer = credentials.tokens.issuer,
                                          .disabled = true}});
     index_user(user, row);
     const bool had_devices = view_.exists(keys_.devices(user));
-    on(
-      start_sweep{user, mode, login.identity, command.now_ms, command.by_self});
+    on(start_sweep{user, mode, credentials.identity, command.now_ms,
+                   command.by_self});
     note_removed_text(command.now_ms);
     put_user_event(user, command.now_ms);
     return {.fresh = true,

@@ -467,7 +467,7 @@ private:
   apply_result handle(command_view<commands_of_hooks> command);
   apply_result handle(command_view<commands_of_invites> command);
   apply_result handle(command_view<commands_of_jobs> command);
-  apply_result handle(command_view<commands_of_logins> command);
+  apply_result handle(command_view<commands_of_sessions> command);
   apply_result handle(command_view<commands_of_messages> command);
   apply_result handle(command_view<commands_of_preferences> command);
   apply_result handle(command_view<commands_of_removals> command);

@@ -59,7 +59,7 @@ struct credentials_row {
   /// True if the session list covers all of the user's tokens. False if the
   /// user may hold tokens from before the server tracked sessions, and has not
   /// logged in since.
-  bool lists_all_logins = false;
+  bool lists_all_sessions = false;
   /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<two_factor_row> two_factor{};
   /// Set if an external JWT created this SSO account: the hash of the issuer,
@@ -70,7 +70,7 @@ struct credentials_row {
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
-    added_field{&credentials_row::lists_all_logins, 3},
+    added_field{&credentials_row::lists_all_sessions, 3},
     added_field{&credentials_row::two_factor, 3},
     added_field{&credentials_row::jwt_issuer, 4},
     added_field{&credentials_row::awaits_default_groups, 4}};
@@ -83,10 +83,10 @@ struct credentials_row {
   }
 };
 
-struct logins_row {
+struct sessions_row {
   static constexpr version_number added_in = 3;
 
-  std::vector<login_info> all{}; // sessions, most recently renewed last
+  std::vector<session_info> all{}; // sessions, most recently renewed last
 };
 
 /// Marks a username as unavailable for self-registration.
@@ -460,8 +460,8 @@ struct devices_row {
   static constexpr std::tuple added_fields{
     added_field{&devices_row::since_ms, 3}};
 
-  [[nodiscard]] bool has_login(std::uint64_t id) const {
-    return std::ranges::count(all, id, &push_device::login) > 0;
+  [[nodiscard]] bool has_session(std::uint64_t id) const {
+    return std::ranges::count(all, id, &push_device::session) > 0;
   }
 
   bool operator==(const devices_row&) const = default;

@@ -125,7 +125,7 @@ CAUCUS_TABLE(7, user, user_row, (user_id user),
   .user = by_command.except("an empty row that reserves the user id"))
 CAUCUS_TABLE(8, credentials, credentials_row, (user_id user),
   .user = by_command.except("a row that rejects all tokens"))
-CAUCUS_TABLE(101, logins, logins_row, (user_id user),
+CAUCUS_TABLE(101, logins, sessions_row, (user_id user),
   .user = erased)
 CAUCUS_TABLE(45, identity, identity_row, (key_text hash),
   .user = kept("prevents evading sanctions with a new account"))

@@ -147,12 +147,12 @@ public:
   /// restrictions were lost with that row. A disabled account stays disabled.
   void erase_orphaned_credentials(unix_ms now_ms) {
     store_.scan<data_table::credentials>(
-      [&](const names& key, const credentials_row& login) {
+      [&](const names& key, const credentials_row& credentials) {
         const user_id user{key.first};
         if (state_.user(user))
           return;
         store_.erase(keys_of(user).credentials(user));
-        if (login.tokens.disabled)
+        if (credentials.tokens.disabled)
           store_.commit(
             key.shard,
             put_user{.user = user, .disabled = true, .now_ms = now_ms});
@@ -227,10 +227,11 @@ public:
 
   void repair_sso_links() {
     store_.scan<data_table::credentials>(
-      [this](const names& key, const credentials_row& login) {
-        if (!login.identity.empty()) // never replaces an existing SSO mapping
-          store_.commit(shard_of_identity(login.identity),
-                        bind_identity{.identity = login.identity,
+      [this](const names& key, const credentials_row& credentials) {
+        if (!credentials.identity
+               .empty()) // never replaces an existing SSO mapping
+          store_.commit(shard_of_identity(credentials.identity),
+                        bind_identity{.identity = credentials.identity,
                                       .user = user_id{key.first}});
       });
   }

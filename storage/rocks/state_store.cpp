@@ -382,13 +382,14 @@ user_id state_store::user_of_identity(const std::string& identity) {
   return row ? row->user : user_id{};
 }
 
-user_logins state_store::logins_of(const user_id& user) {
+user_sessions state_store::sessions_of(const user_id& user) {
   const auto shard = shard_of(user);
-  const auto row = find<data_table::logins>(shard, user).value_or(logins_row{});
+  const auto row
+    = find<data_table::logins>(shard, user).value_or(sessions_row{});
   const auto devices = find<data_table::devices>(shard, user);
-  user_logins found;
-  for (const auto& login : row.all)
-    found.all.push_back({login, devices && devices->has_login(login.id)});
+  user_sessions found;
+  for (const auto& session : row.all)
+    found.all.push_back({session, devices && devices->has_session(session.id)});
   return found;
 }
 

@@ -141,7 +141,7 @@ public:
   std::optional<credentials_row> credentials(const user_id& user);
   /// Returns an empty id if the SSO identity is not mapped to an account.
   user_id user_of_identity(const std::string& identity);
-  user_logins logins_of(const user_id& user);
+  user_sessions sessions_of(const user_id& user);
   std::optional<sweep_row> sweep(shard_id shard, const user_id& user);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,

@@ -28,10 +28,10 @@ std::vector<command> commands_about_users(const user_id& ann,
     try_code{ann, "box", 7, "hash", true, 9, 5},
     set_two_factor{ann, 2, "old", "new", {"hash"}, 7, 5},
     remove_two_factor{ann, 5},
-    record_login{
+    record_session{
       ann, {7, 4, 5, 6, "192.0.2.1", "curl"}, 1, token_facts{7, 1, 4, 0, 2}},
-    end_login{ann, 7, 5, true},
-    expire_logins{ann, 5},
+    end_session{ann, 7, 5, true},
+    expire_sessions{ann, 5},
     reserve_names{{ann, bob}},
     log_out_user{ann, true, 5},
     start_reset{{{ann, bob, 9}, {{"shop", 4}}}, true, 5},

@@ -42,32 +42,32 @@ function showOwnLinks(store) {
   );
 }
 
-export function showLogins(store, session) {
+export function showSessions(store, session) {
   const { client } = store;
   const end = id =>
     list.attempt(async () => {
       await endLogin(nodes, { token: session.token, id });
       await list.reload();
     });
-  function rowOf(login) {
-    const name = login.id === EARLIER ? t("Older sessions") : agentText(login.agent);
+  function rowOf(session) {
+    const name = session.id === EARLIER ? t("Older sessions") : agentText(session.agent);
     return h(
       "li",
       {},
       h(
         "span",
         { class: "person-text" },
-        h("strong", { title: login.agent }, name),
-        detailsOf(login, client.nodeTime()),
+        h("strong", { title: session.agent }, name),
+        detailsOf(session, client.nodeTime()),
       ),
-      login.current
+      session.current
         ? h("span", { class: "badge" }, t("This device"))
         : h(
             "button",
             {
               type: "button",
               class: "quiet danger",
-              onClick: () => end(login.id),
+              onClick: () => end(session.id),
               "aria-label": t("Log out: {name}", { name }),
             },
             t("Log out"),
@@ -83,7 +83,7 @@ export function showLogins(store, session) {
     load: async () => {
       const { logins: all } = await logins(nodes, { token: session.token });
       endOthers.hidden = all.length < 2;
-      return { items: [...all.filter(login => login.current), ...all.filter(login => !login.current)] };
+      return { items: [...all.filter(session => session.current), ...all.filter(session => !session.current)] };
     },
   });
   list.element.append(endOthers);

@@ -39,7 +39,7 @@ function languageField(store) {
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
-function sectionsOf(store, { alerts, onPassword, onTwoFactor, onLogins, onLogoutEverywhere, onExport, onRemove }) {
+function sectionsOf(store, { alerts, onPassword, onTwoFactor, onSessions, onLogoutEverywhere, onExport, onRemove }) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
@@ -57,7 +57,7 @@ function sectionsOf(store, { alerts, onPassword, onTwoFactor, onLogins, onLogout
       t("Security"),
       endsTokens && onPassword && link("key", t("Change password"), onPassword),
       endsTokens && onPassword && link("lock", t("Two-factor authentication"), onTwoFactor),
-      endsTokens && link("devices", t("Active sessions"), onLogins),
+      endsTokens && link("devices", t("Active sessions"), onSessions),
       endsTokens && link("logout", t("Log out everywhere"), onLogoutEverywhere),
     ),
     section(

@@ -107,7 +107,7 @@ task<bool> commit_identity(link_context at, set_identity change) {
   change.now_ms = at.services->now();
   const auto result = AWAIT(commit_linking(at, shard_of(change.user), change));
   const auto row = AWAIT(ask_linking(at, read_credentials{change.user}));
-  end_sessions(at.self, at.services->actors, row);
+  close_revoked_connections(at.self, at.services->actors, row);
   co_return result.fresh;
 }
 

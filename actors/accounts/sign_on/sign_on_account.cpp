@@ -192,7 +192,7 @@ account_task open_sso_account(account_steps& steps, sso_account request) {
     co_return reject_sso(steps.services(), text_of(user.error()));
   if (!user)
     co_return user.error();
-  const auto credentials = AWAIT(steps.check_sessions(*user));
+  const auto credentials = AWAIT(steps.recheck_connections(*user));
   // An operator may have unlinked the account in the meantime.
   if (credentials.tokens.disabled || credentials.identity != request.identity)
     co_return account_rejection(errc::forbidden);

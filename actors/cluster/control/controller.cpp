@@ -132,8 +132,8 @@ private:
     for (const auto& gone : all_gone)
       for (const auto& relay : deps_.services->actors.relays)
         self_->send(relay,
-                    revoke_sessions{user_id{gone.name},
-                                    auth::revocation_rule_for(all_gone)});
+                    revoke_connections{user_id{gone.name},
+                                       auth::revocation_rule_for(all_gone)});
   }
 
   /// Extends the time for which this node trusts its cluster map. A standalone

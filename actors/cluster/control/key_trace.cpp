@@ -108,9 +108,9 @@ task<std::vector<webhook>> trace_webhooks(key_tracer job) {
 task<> revoke_traced_account(key_tracer job, user_id user) {
   AWAIT(commit_across_failover(
     job, shard_of(user), revoke_grants{user, job.key, job.services->now()}));
-  const auto login
+  const auto credentials
     = AWAIT(ask_across_failover(job, job.router, read_credentials{user}));
-  end_sessions(job.self, job.services->actors, login);
+  close_revoked_connections(job.self, job.services->actors, credentials);
 }
 
 } // namespace

@@ -46,7 +46,7 @@ public:
       wait_(limits::link_retry_min, limits::link_retry_max), rng_(fresh_seed()),
       next_epoch_(deps_.boot.value()) {
     self_->set_down_handler([this](const caf::down_msg& message) {
-      if (session_ && message.source == remote_)
+      if (connection_ && message.source == remote_)
         down("the connection was lost", true);
     });
     // A single handler forwards all link_actor messages to the peer.
@@ -116,7 +116,7 @@ private:
   }
 
   [[nodiscard]] bool is_current(std::uint64_t epoch) const noexcept {
-    return session_ && session_->epoch() == epoch;
+    return connection_ && connection_->epoch() == epoch;
   }
 
   void carry() {
@@ -130,7 +130,7 @@ private:
   }
 
   errc carry_request(const open_request& request, const caf::message& message) {
-    if (!session_ || requests_.full() || !session_->has_credit())
+    if (!connection_ || requests_.full() || !connection_->has_credit())
       return errc::unavailable;
     const auto number = requests_.add({request, shard_of_command(message)});
     const auto bytes = add_item(link_item_kind::request, number, message);
@@ -160,9 +160,9 @@ private:
   }
 
   void carry_post(const caf::message& message) {
-    if (!session_)
+    if (!connection_)
       return;
-    if (!session_->has_credit()) {
+    if (!connection_->has_credit()) {
       // Raft messages and relayed traffic can safely be dropped: Raft
       // retransmits, and a relayed link reconnects.
       if (message.match_elements<raft_mail>()
@@ -183,10 +183,10 @@ private:
   }
 
   void count_item(std::size_t bytes) {
-    session_->add(bytes);
-    if (session_->overrun())
+    connection_->add(bytes);
+    if (connection_->overrun())
       return down("the peer is too slow: the send queue overflowed");
-    if (session_->batch_full())
+    if (connection_->batch_full())
       send_batch();
     else
       flush_soon();
@@ -199,18 +199,18 @@ private:
 
   void flush() {
     flush_due_ = false;
-    if (!session_)
+    if (!connection_)
       return;
-    if (session_->batch_due())
+    if (connection_->batch_due())
       send_batch();
   }
 
   void send_batch() {
     requests_.all_sent();
-    const auto seq = session_->next_batch();
+    const auto seq = connection_->next_batch();
     // Read the Raft log positions last, so that they are at least as recent as
     // every message in the batch.
-    link_batch batch{session_->epoch(), seq, writer_.take(),
+    link_batch batch{connection_->epoch(), seq, writer_.take(),
                      floor_told_.take(deps_.services->status.reads)};
     rollback_.stamp(batch);
     send_to_peer(caf::make_message(std::move(batch)));
@@ -226,7 +226,7 @@ private:
     }
     for (auto& frame : heads_.take_all()) {
       carry_post(caf::make_message(std::move(frame)));
-      if (!session_)
+      if (!connection_)
         return;
     }
   }
@@ -259,11 +259,11 @@ private:
     if (!is_current(epoch))
       return false;
     const auto now = mono_now(self_);
-    if (session_->dead(now)) {
+    if (connection_->dead(now)) {
       down("the peer stopped responding");
       return false;
     }
-    session_->heard(now);
+    connection_->heard(now);
     pulse_.heard();
     return true;
   }
@@ -279,7 +279,7 @@ private:
       return;
     if (batch.items.size() > limits::link_batch_bytes_hard)
       return down("a batch from the peer was too large");
-    if (!session_->arrived(batch.seq, batch.items.size()))
+    if (!connection_->arrived(batch.seq, batch.items.size()))
       return down("a batch from the peer was lost");
     if (!rollback_.accept(batch)) // the next handshake reports the details
       return down("a disk rollback was detected");
@@ -289,24 +289,24 @@ private:
     link_items_reader items{batch.items,
                             deps_.services->settings.program.highest};
     link_item item;
-    while (session_ && items.next(item))
+    while (connection_ && items.next(item))
       hand_on(item);
-    if (!session_)
+    if (!connection_)
       return;
     if (!items.ok())
       return down("a batch from the peer was malformed");
-    if (const auto seq = session_->ack())
-      send_to_peer(caf::make_message(link_ack{session_->epoch(), *seq}));
+    if (const auto seq = connection_->ack())
+      send_to_peer(caf::make_message(link_ack{connection_->epoch(), *seq}));
   }
 
   void on_ack(const link_ack& ack) {
     if (!note_sign_of_life(ack.epoch))
       return;
-    if (!session_->taken(ack.seq))
+    if (!connection_->taken(ack.seq))
       return down("an acknowledgement from the peer was invalid");
-    if (session_->batch_due())
+    if (connection_->batch_due())
       send_batch();
-    if ((must_resync_ || !heads_.empty()) && session_->has_credit())
+    if ((must_resync_ || !heads_.empty()) && connection_->has_credit())
       send_heads();
   }
 
@@ -345,7 +345,7 @@ private:
     if (to.one)
       post_shared(self_, to.one, message);
     if (message.match_elements<fan_out>()
-        || message.match_elements<revoke_sessions>())
+        || message.match_elements<revoke_connections>())
       ++deps_.services->metrics.frames.from_links;
     if (to.relays)
       post_to_relays(self_, deps_.services->actors, message);
@@ -364,7 +364,7 @@ private:
   }
 
   void on_response(const link_response& response) {
-    if (!session_ || (response.number >> number_bits) != tag_)
+    if (!connection_ || (response.number >> number_bits) != tag_)
       return; // the link broke, so the peer has already failed the request
     const auto number = response.number & number_mask;
     const auto& message = response.message;
@@ -372,7 +372,7 @@ private:
       const auto& why = message.get_as<caf::error>(0);
       return respond_with_error(number, to_errc(why), text_of(why));
     }
-    const auto had_credit = session_->has_credit();
+    const auto had_credit = connection_->has_credit();
     const auto bytes = add_item(link_item_kind::response, number, message);
     if (bytes == 0)
       return respond_with_error(
@@ -397,7 +397,7 @@ private:
   // -- connecting and disconnecting -------------------------------------------
 
   void dial() {
-    const auto direct = session_ && !via_;
+    const auto direct = connection_ && !via_;
     if (direct || dialing_ || ended_ || deps_.services->status.stopping)
       return;
     if (via_ && mono_now(self_) < distrust_until_)
@@ -489,7 +489,7 @@ private:
   /// raised. Disconnect it, so that it receives no Raft log entries that it
   /// cannot apply.
   void drop_outdated_peer() {
-    if (!session_
+    if (!connection_
         || peer_format_.highest
              >= deps_.services->settings.map.format().version)
       return;
@@ -505,8 +505,8 @@ private:
     constexpr std::uint64_t tags = 0xfffff; // 20 bits, above number_bits
     tag_ = tag_ % tags + 1;
     up_at_ = mono_now(self_);
-    session_.emplace(epoch, up_at_, deps_.services->cache_percent,
-                     deps_.services->actors.links.send_memory);
+    connection_.emplace(epoch, up_at_, deps_.services->cache_percent,
+                        deps_.services->actors.links.send_memory);
     rollback_.begin_epoch();
     remote_ = remote;
     via_ = via;
@@ -531,7 +531,7 @@ private:
   }
 
   void down(const std::string& why, bool was_closed = false) {
-    if (!session_)
+    if (!connection_)
       return;
     deps_.services->actors.links.drop(peer_.node);
     deps_.services->status.clocks.drop(peer_.node);
@@ -540,8 +540,8 @@ private:
       if (mono_now(self_) - up_at_ >= limits::link_trust_time.count())
         distrust_.reset();
     }
-    send_to_peer(caf::make_message(link_bye{session_->epoch()}));
-    session_.reset();
+    send_to_peer(caf::make_message(link_bye{connection_->epoch()}));
+    connection_.reset();
     remote_ = nullptr;
     via_.reset();
     writer_ = {};
@@ -566,17 +566,17 @@ private:
     if (deps_.services->status.rollback.is_quarantined())
       down(link_rollback_check::quarantined);
     drop_outdated_peer();
-    if (!session_)
+    if (!connection_)
       return;
-    if (session_->dead(now)
+    if (connection_->dead(now)
         || (via_ && !deps_.services->actors.links.find(*via_))) {
       down(via_ ? "the relaying node stopped responding"
                 : "the peer stopped responding");
       seek_third_node();
       return;
     }
-    const auto ping
-      = caf::make_message(link_ping{session_->epoch(), deps_.services->now()});
+    const auto ping = caf::make_message(
+      link_ping{connection_->epoch(), deps_.services->now()});
     send_to_peer(ping);
     if (pulse_.suspects_peer())
       send_via_all(ping);
@@ -587,8 +587,8 @@ private:
   void report(const std::string& problem, bool removed = false) {
     if (deps_.link_manager)
       self_->send(deps_.link_manager,
-                  link_report{peer_.node, session_.has_value(), peer_boot_,
-                              session_ ? session_->epoch() : 0, problem,
+                  link_report{peer_.node, connection_.has_value(), peer_boot_,
+                              connection_ ? connection_->epoch() : 0, problem,
                               removed, via_});
   }
 
@@ -635,7 +635,7 @@ private:
   }
 
   void seek_third_node() {
-    if (!is_dialer() || session_ || awaits_welcome_ || ended_
+    if (!is_dialer() || connection_ || awaits_welcome_ || ended_
         || deps_.services->status.stopping)
       return;
     send_via_all(caf::make_message(hello(++next_epoch_)));
@@ -715,12 +715,12 @@ private:
       return report(allowed.error());
     }
     if (is_dialer()) {
-      if (!session_ && greeting.epoch == next_epoch_)
+      if (!connection_ && greeting.epoch == next_epoch_)
         up({}, greeting, greeting.epoch, via);
       return;
     }
-    if (session_ && greeting.boot == peer_boot_
-        && greeting.epoch <= session_->epoch())
+    if (connection_ && greeting.boot == peer_boot_
+        && greeting.epoch <= connection_->epoch())
       return; // a duplicate that took another route
     down("the peer opened a new link");
     up({}, greeting, greeting.epoch, via);
@@ -753,7 +753,7 @@ private:
   bool ended_ = false;
   /// The members below belong to the current connection to the peer, and are
   /// empty while the link is down.
-  std::optional<link_session> session_;
+  std::optional<link_connection> connection_;
   link_peer_actor remote_; // null while the link is relayed
   std::optional<node_id> via_;
   boot_id peer_boot_;

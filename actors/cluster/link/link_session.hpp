@@ -22,11 +22,11 @@ namespace caucus {
 ///
 /// Batches are numbered 1, 2, 3, ... in each direction. This detects loss and
 /// duplication, so each item is delivered in order and at most once.
-class link_session {
+class link_connection {
 public:
-  link_session(std::uint64_t epoch, mono_ms now,
-               std::size_t cache_percent = 100,
-               memory_pool_ptr memory = std::make_shared<memory_pool>())
+  link_connection(std::uint64_t epoch, mono_ms now,
+                  std::size_t cache_percent = 100,
+                  memory_pool_ptr memory = std::make_shared<memory_pool>())
     : epoch_(epoch), heard_(now),
       window_(limits::link_credit_bytes
               * std::clamp<std::size_t>(cache_percent,

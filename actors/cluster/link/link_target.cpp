@@ -60,7 +60,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<read_conversation>:
     case caf::type_id_v<read_feed>:
     case caf::type_id_v<read_credentials>:
-    case caf::type_id_v<read_user_logins>:
+    case caf::type_id_v<read_user_sessions>:
     case caf::type_id_v<check_token>: return to(actors.reader());
     case caf::type_id_v<snapshot_chunk_request>:
       return to(actors.snapshot_source);
@@ -77,7 +77,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<count_expired>:
     case caf::type_id_v<read_jobs>: return to(actors.maintenance);
     case caf::type_id_v<fan_out>:
-    case caf::type_id_v<revoke_sessions>:
+    case caf::type_id_v<revoke_connections>:
     case caf::type_id_v<resync_clients>: return {nullptr, true};
     case caf::type_id_v<link_forward>:
       return to_link(actors, as<link_forward>(message));
@@ -117,12 +117,12 @@ link_target target_of(const actor_registry& actors,
       return shard(shard_of(as<profile_changed>(message).user));
     case caf::type_id_v<user_call>:
       return shard(shard_of(as<user_call>(message).user));
-    case caf::type_id_v<session_up>:
-      return shard(shard_of(as<session_up>(message).user));
-    case caf::type_id_v<session_down>:
-      return shard(shard_of(as<session_down>(message).user));
-    case caf::type_id_v<sessions_told>:
-      return shard(as<sessions_told>(message).shard);
+    case caf::type_id_v<connection_up>:
+      return shard(shard_of(as<connection_up>(message).user));
+    case caf::type_id_v<connection_down>:
+      return shard(shard_of(as<connection_down>(message).user));
+    case caf::type_id_v<connections_reported>:
+      return shard(as<connections_reported>(message).shard);
     case caf::type_id_v<presence_query>:
       return shard(shard_of_first(as<presence_query>(message).users));
     case caf::type_id_v<propose>: return replica(as<propose>(message).shard);

@@ -19,10 +19,10 @@ void run_in_connection(const command_context& context,
                        frame::session_set request) {
   const auto& client = context.client;
   client.self->send(client.services->relay,
-                    session_up{.user = client.user,
-                               .session = client.session,
-                               .node = client.node().actors.node,
-                               .is_active = request.is_active},
+                    connection_up{.user = client.user,
+                                  .connection = client.connection,
+                                  .node = client.node().actors.node,
+                                  .is_active = request.is_active},
                     connection_actor{client.self});
   context.commands.respond(context.ref, frame::done{});
 }

@@ -15,7 +15,7 @@ namespace caucus {
 /// checks new connections against this cache. Not thread safe.
 class recent_revocations {
 public:
-  void add(const revoke_sessions& revocation) {
+  void add(const revoke_connections& revocation) {
     if (!by_user_.insert_or_assign(revocation.user, revocation.rule).second)
       std::erase(order_, revocation.user); // move the user to the back
     order_.push_back(revocation.user);

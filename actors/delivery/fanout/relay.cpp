@@ -49,11 +49,11 @@ public:
       [this](caf::exit_msg& message) { on_exit(message); });
     return {
       [this](caf::open_atom, const connection_actor& conn) { on_open(conn); },
-      [this](const expect_session& request, const connection_actor& conn) {
+      [this](const expect_connection& request, const connection_actor& conn) {
         return on_expect(request, conn);
       },
-      [this](const session_up& session, const connection_actor& conn) {
-        on_session(session, conn);
+      [this](const connection_up& connection, const connection_actor& conn) {
+        on_connection(connection, conn);
       },
       [this](const fan_out& broadcast) { on_fan_out(broadcast); },
       [this](const watch_list& watched, const connection_actor& conn) {
@@ -67,10 +67,10 @@ public:
         group_watches_.grant(conn.id(), request.conv);
         return profile_changes_.unchanged_ms(request.conv, mono_now(self_));
       },
-      [this](const announce_sessions& announcement) {
+      [this](const announce_connections& announcement) {
         on_announce(announcement);
       },
-      [this](const revoke_sessions& revocation) { on_revoke(revocation); },
+      [this](const revoke_connections& revocation) { on_revoke(revocation); },
       [this](const resync_clients&) { on_resync(); },
       [this](const wake_me& request, const connection_actor& conn) {
         on_wake_me(request, conn);
@@ -88,12 +88,12 @@ private:
   struct client {
     connection_actor handle;
     user_id user; // empty before hello
-    session_id session;
+    connection_id connection;
     bool told_to_go = false;
     bool quiet = false;
     mono_ms since = 0; // when the connection authenticated
     std::vector<cluster::channel> channels{}; // its subscriptions, sorted
-    user_id expected{};                       // see `expect_session`
+    user_id expected{};                       // see `expect_connection`
     std::optional<bool> is_active{};
   };
 
@@ -104,33 +104,34 @@ private:
       self_->send(conn, *leaving_);
   }
 
-  void on_session(const session_up& session, const connection_actor& conn) {
+  void on_connection(const connection_up& connection,
+                     const connection_actor& conn) {
     const auto i = clients_.find(conn.id());
     if (i == clients_.end())
       return; // the connection has ended
-    i->second.is_active = session.is_active;
+    i->second.is_active = connection.is_active;
     if (!i->second.user.value().empty())
-      return report_session(i->second, true);
-    i->second.user = session.user;
-    i->second.session = session.session;
+      return report_connection(i->second, true);
+    i->second.user = connection.user;
+    i->second.connection = connection.connection;
     i->second.since = mono_now(self_);
-    by_user_[session.user].push_back(conn);
+    by_user_[connection.user].push_back(conn);
     end_arrival(i->second);
-    if (const auto* rule = revoked_.find(session.user))
-      self_->send(conn, revoke_sessions{session.user, *rule});
-    i->second.quiet = session.quiet;
-    by_shard_[shard_of(session.user).value()].insert(conn.id());
-    report_session(i->second, false);
+    if (const auto* rule = revoked_.find(connection.user))
+      self_->send(conn, revoke_connections{connection.user, *rule});
+    i->second.quiet = connection.quiet;
+    by_shard_[shard_of(connection.user).value()].insert(conn.id());
+    report_connection(i->second, false);
   }
 
-  void report_session(const client& own, bool again) {
+  void report_connection(const client& own, bool again) {
     if (!own.quiet)
       self_->send(services_->actors.router,
-                  session_up{.user = own.user,
-                             .session = own.session,
-                             .node = services_->actors.node,
-                             .again = again,
-                             .is_active = own.is_active});
+                  connection_up{.user = own.user,
+                                .connection = own.connection,
+                                .node = services_->actors.node,
+                                .again = again,
+                                .is_active = own.is_active});
   }
 
   /// Whether the event comes from a deposed shard leader. Such an event can
@@ -225,15 +226,15 @@ private:
     // All recipients share one message object, to avoid per-recipient copies.
     const auto msg = caf::make_message(broadcast.content);
     std::size_t cost = 1;
-    const auto post_to = [&](const std::vector<connection_actor>& sessions) {
-      for (const auto& conn : sessions)
-        if (broadcast.except_session == session_id{}
-            || broadcast.except_session != clients_.at(conn.id()).session)
+    const auto post_to = [&](const std::vector<connection_actor>& connections) {
+      for (const auto& conn : connections)
+        if (broadcast.except_connection == connection_id{}
+            || broadcast.except_connection != clients_.at(conn.id()).connection)
           post_shared(self_, conn, msg);
-      cost += sessions.size();
+      cost += connections.size();
     };
     each_receiver(broadcast,
-                  [&](const user_id& user) { post_to(sessions_of(user)); });
+                  [&](const user_id& user) { post_to(connections_of(user)); });
     if (broadcast.arrived_ms > 0 && cost > 1)
       count_deliveries(broadcast.arrived_ms, cost - 1);
     if (broadcast.leaves)
@@ -252,10 +253,10 @@ private:
   }
 
   /// `arrived_ms` may come from another node, whose clock may be ahead.
-  void count_deliveries(unix_ms arrived_ms, std::size_t sessions) {
+  void count_deliveries(unix_ms arrived_ms, std::size_t connections) {
     const auto took_ms = std::max<unix_ms>(services_->now() - arrived_ms, 0);
     services_->metrics.frames.delivery_ms.add(
-      static_cast<std::uint64_t>(took_ms), sessions);
+      static_cast<std::uint64_t>(took_ms), connections);
   }
 
   /// Notifies event feed consumers. They read stored events from disk, so those
@@ -278,7 +279,7 @@ private:
   }
 
   [[nodiscard]] const std::vector<connection_actor>&
-  sessions_of(const user_id& user) const {
+  connections_of(const user_id& user) const {
     static const std::vector<connection_actor> none;
     const auto i = by_user_.find(user);
     return i == by_user_.end() ? none : i->second;
@@ -290,24 +291,24 @@ private:
   /// `quiet` connections, which do not count for presence. Later updates also
   /// go through the router actor, so they cannot overtake these reports. Each
   /// connection also revalidates its token.
-  void on_announce(const announce_sessions& announcement) {
+  void on_announce(const announce_connections& announcement) {
     // The old leader may have committed a profile change without publishing it.
     profile_changes_ = profile_changes{mono_now(self_)};
     const auto long_ago
       = mono_now(self_) - in_ms(limits::presence_repeat_age_max);
     for (const auto id : by_shard_.at(announcement.shard.value())) {
       const auto& client = clients_.at(id);
-      report_session(client, client.since < long_ago);
+      report_connection(client, client.since < long_ago);
       post_shared(self_, client.handle, caf::make_message(announcement));
     }
     self_->send(services_->actors.router,
-                sessions_told{announcement.shard, services_->actors.node,
-                              announcement.term});
+                connections_reported{announcement.shard, services_->actors.node,
+                                     announcement.term});
   }
 
-  void on_revoke(const revoke_sessions& revocation) {
+  void on_revoke(const revoke_connections& revocation) {
     revoked_.add(revocation);
-    for (const auto& conn : sessions_of(revocation.user))
+    for (const auto& conn : connections_of(revocation.user))
       self_->send(conn, revocation);
   }
 
@@ -326,7 +327,7 @@ private:
                 net::traffic::control,
                 {},
                 {}}});
-    const auto check = caf::make_message(announce_sessions{});
+    const auto check = caf::make_message(announce_connections{});
     for (auto& [id, client] : clients_) {
       if (client.user.value().empty())
         continue;
@@ -427,7 +428,7 @@ private:
     if (!gone.quiet)
       self_->send(
         services_->actors.router,
-        session_down{gone.user, gone.session, services_->actors.node});
+        connection_down{gone.user, gone.connection, services_->actors.node});
   }
 
   // -- pub/sub subscriptions --------------------------------------------------
@@ -471,7 +472,7 @@ private:
     return names;
   }
 
-  caf::result<void> on_expect(const expect_session& request,
+  caf::result<void> on_expect(const expect_connection& request,
                               const connection_actor& conn) {
     const auto i = clients_.find(conn.id());
     if (i == clients_.end())
@@ -499,7 +500,7 @@ private:
       groups_.remove_user(own.expected);
   }
 
-  caf::result<void> add_to_channels(const expect_session& request) {
+  caf::result<void> add_to_channels(const expect_connection& request) {
     std::optional<message_seq> heard;
     if (by_user_.contains(request.user))
       heard.emplace(); // an existing connection may have missed any entry
@@ -548,17 +549,17 @@ private:
 
   /// Forwards a profile change. These are rare, so they are not batched.
   std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
-    std::unordered_set<caf::actor_id> sessions;
+    std::unordered_set<caf::actor_id> connections;
     for (const auto& group : broadcast.about.groups)
       for (const auto id : group_watches_.watchers_of(group))
-        sessions.insert(id);
+        connections.insert(id);
     if (const auto i = watchers_.find(broadcast.about.row.user);
         i != watchers_.end())
       for (const auto& conn : i->second)
-        sessions.insert(conn.id());
-    for (const auto id : sessions)
+        connections.insert(conn.id());
+    for (const auto id : connections)
       tell_watcher(clients_.at(id), broadcast, msg);
-    return sessions.size();
+    return connections.size();
   }
 
   /// Forwards a presence or profile change to one subscriber. Skips the user
@@ -623,18 +624,18 @@ private:
   /// presence and typing indicators, and returns their number.
   std::size_t tell_group_watchers(const fan_out& broadcast,
                                   const caf::message& msg) {
-    const auto sessions
+    const auto connections
       = group_watches_.watchers_of(broadcast.content.outgoing.conv);
-    for (const auto id : sessions)
+    for (const auto id : connections)
       if (const auto& watcher = clients_.at(id);
           watcher.user != broadcast.except)
         post_shared(self_, watcher.handle, msg);
-    return sessions.size();
+    return connections.size();
   }
 
   void end_watches(const fan_out& broadcast) {
     for (const auto& user : *broadcast.users)
-      for (const auto& conn : sessions_of(user)) {
+      for (const auto& conn : connections_of(user)) {
         group_watches_.drop(conn.id(), broadcast.content.outgoing.conv);
         update_channels(clients_.at(conn.id()));
       }
@@ -668,7 +669,7 @@ private:
   std::unordered_map<caf::actor_id, client> clients_;
   std::unordered_map<user_id, std::vector<connection_actor>> by_user_;
   /// Connections whose token is being validated: they have sent
-  /// `expect_session`, but not yet `session_up`.
+  /// `expect_connection`, but not yet `connection_up`.
   std::set<std::pair<user_id, caf::actor_id>> arriving_;
   group_channels groups_{
     self_, services_->actors,

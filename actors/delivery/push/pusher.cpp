@@ -549,9 +549,9 @@ private:
     const auto rule = deps_.settings.two_factor();
     if (user.disabled || rule == two_factor_rule::optional)
       return user.disabled;
-    const auto login = deps_.state->credentials(user.user);
-    return login && !login->two_factor
-           && storage::needs_two_factor(rule, user, *login);
+    const auto credentials = deps_.state->credentials(user.user);
+    return credentials && !credentials->two_factor
+           && storage::needs_two_factor(rule, user, *credentials);
   }
 
   [[nodiscard]] recipient_list

@@ -8,26 +8,26 @@ namespace caucus {
 
 namespace {
 
-class login_expiry : public shard_task {
+class session_expiry : public shard_task {
 public:
   using shard_task::shard_task;
 
   task<pause> step(shard_id shard) override {
     const auto users
       = store_.positions(shard, {storage::data_table::logins},
-                         checked_[shard.value()], limits::login_step_users);
+                         checked_[shard.value()], limits::session_step_users);
     if (users.empty()) {
       checked_[shard.value()].clear();
-      co_return limits::login_expiry_pause;
+      co_return limits::session_expiry_pause;
     }
     const auto now = context_.trusted_now();
-    const auto is_due = [now](const login_state& state) {
-      return state.kept_at(now) != state.login;
+    const auto is_due = [now](const session_state& state) {
+      return state.kept_at(now) != state.session;
     };
     std::vector<task<>> parts;
     for (const auto& name : users)
       if (const user_id user{name};
-          std::ranges::any_of(store_.logins_of(user).all, is_due))
+          std::ranges::any_of(store_.sessions_of(user).all, is_due))
         parts.push_back(expire(shard, {user, now}));
     charge({2 * users.size(), parts.size()});
     AWAIT(when_all_ended(std::move(parts)));
@@ -36,7 +36,7 @@ public:
   }
 
 private:
-  task<> expire(shard_id shard, expire_logins change) {
+  task<> expire(shard_id shard, expire_sessions change) {
     AWAIT(commit_here(shard, change));
   }
 
@@ -45,8 +45,8 @@ private:
 
 } // namespace
 
-std::unique_ptr<shard_task> make_login_expiry(task_context& context) {
-  return std::make_unique<login_expiry>(context);
+std::unique_ptr<shard_task> make_session_expiry(task_context& context) {
+  return std::make_unique<session_expiry>(context);
 }
 
 } // namespace caucus

@@ -18,7 +18,7 @@ using broker_actor = caf::typed_actor<
   caf::result<void>(unsubscribe_channels),
   // Client events and token revocations, published to the subscribed nodes, in
   // order per sender.
-  caf::result<void>(fan_out), caf::result<void>(revoke_sessions),
+  caf::result<void>(fan_out), caf::result<void>(revoke_connections),
   // A pub/sub message from another node's broker.
   caf::result<void>(cluster::pubsub_mail),
   // A cluster link went up or down. Arrives before any message that the link

@@ -20,10 +20,10 @@ using connection_actor = caf::typed_actor<
   // INTERNAL: a timer from the relay actor, for retrying commands.
   caf::result<void>(caf::tick_atom),
   // From the relay actor: closes the connection if its token has been revoked.
-  caf::result<void>(revoke_sessions),
+  caf::result<void>(revoke_connections),
   // INTERNAL: from the relay actor: a token revocation may have been missed.
   // Asks the user's shard whether the token is valid.
-  caf::result<void>(announce_sessions),
+  caf::result<void>(announce_connections),
   // The socket closed. The actor stops, and the I/O thread's relay actor
   // unregisters it.
   caf::result<void>(socket_closed)>;
@@ -44,9 +44,9 @@ using accounts_actor = caf::typed_actor<
   // Returns a new token.
   caf::result<net::account_response>(refresh_token),
   // Returns the user's login sessions.
-  caf::result<net::account_response>(list_logins),
+  caf::result<net::account_response>(list_sessions),
   // Revokes login sessions. Responds once the revocation has been broadcast.
-  caf::result<net::account_response>(end_logins),
+  caf::result<net::account_response>(end_sessions),
   // Inspects a password reset link and returns its user and creator, or redeems
   // the link and returns a token.
   caf::result<net::account_response>(open_reset_link),

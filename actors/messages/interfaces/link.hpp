@@ -21,8 +21,8 @@ namespace caucus {
 using link_actor = caf::typed_actor<
   // Forwarded to the shard's actor on the peer node.
   caf::result<frame::reply>(conv_call), caf::result<frame::reply>(user_call),
-  caf::result<void>(session_up), caf::result<void>(session_down),
-  caf::result<void>(sessions_told), caf::result<void>(slow_down),
+  caf::result<void>(connection_up), caf::result<void>(connection_down),
+  caf::result<void>(connections_reported), caf::result<void>(slow_down),
   caf::result<frame::reply>(block_changed),
   caf::result<frame::reply>(profile_changed),
   caf::result<std::vector<frame::presence_row>>(presence_query),
@@ -40,7 +40,7 @@ using link_actor = caf::typed_actor<
   caf::result<conv_snapshot>(read_conversation),
   caf::result<feed_part>(read_feed),
   caf::result<storage::credentials_row>(read_credentials),
-  caf::result<user_logins>(read_user_logins),
+  caf::result<user_sessions>(read_user_sessions),
   caf::result<frame::reply>(check_token),
   // Forwarded to the actor that serves Raft snapshots on the peer node.
   caf::result<snapshot_chunk>(snapshot_chunk_request),
@@ -57,7 +57,7 @@ using link_actor = caf::typed_actor<
   caf::result<expired_count>(count_expired), caf::result<node_jobs>(read_jobs),
   // Forwarded to the peer node's relay actors, which pass them to clients.
   caf::result<void>(fan_out), caf::result<void>(resync_clients),
-  caf::result<void>(revoke_sessions),
+  caf::result<void>(revoke_connections),
   // Forwarded to the actor that handles file uploads on the peer node.
   caf::result<part_offset>(part_call),
   // Forwarded to the peer node's pub/sub broker.

@@ -15,10 +15,10 @@ using presence_actor = caf::typed_actor<
   // Broadcasts the user's stored profile, and returns it.
   caf::result<frame::reply>(profile_changed),
   // A connection opened, so the user is online.
-  caf::result<void>(session_up),
+  caf::result<void>(connection_up),
   // A connection closed. The user goes offline shortly after the last
   // connection closes.
-  caf::result<void>(session_down),
+  caf::result<void>(connection_down),
   // Broadcasts the status again after a failover, or sends a broadcast that was
   // postponed because of overload.
   caf::result<void>(caf::flush_atom),

@@ -20,7 +20,7 @@ using reader_actor
                      caf::result<sync_rows>(read_sync),
                      caf::result<std::vector<user_row>>(read_users),
                      caf::result<storage::credentials_row>(read_credentials),
-                     caf::result<user_logins>(read_user_logins),
+                     caf::result<user_sessions>(read_user_sessions),
                      caf::result<frame::reply>(check_token),
                      caf::result<std::vector<user_id>>(read_members),
                      caf::result<feed_part>(read_feed),

@@ -19,11 +19,11 @@ using relay_actor = caf::typed_actor<
   caf::result<void>(caf::open_atom, connection_actor),
   // Subscribes to the pub/sub channels of the user and the user's large groups
   // until the connection closes.
-  caf::result<void>(expect_session, connection_actor),
+  caf::result<void>(expect_connection, connection_actor),
   // The connection has authenticated, and receives the user's events from now
   // on. Also notifies the user's shard. Sending this again only updates
   // `is_active`.
-  caf::result<void>(session_up, connection_actor),
+  caf::result<void>(connection_up, connection_actor),
   // Delivers an event to all connections of the given users. If the thread is
   // backlogged, events are queued, and each conversation gets an equal share of
   // deliveries.
@@ -38,11 +38,11 @@ using relay_actor = caf::typed_actor<
   // how many milliseconds the profiles of the group's members are unchanged.
   caf::result<std::uint32_t>(caf::ok_atom, watch_group, connection_actor),
   // After a leader change, reports all connections of the shard's users to the
-  // router, followed by the end marker `sessions_told`.
-  caf::result<void>(announce_sessions),
+  // router, followed by the end marker `connections_reported`.
+  caf::result<void>(announce_connections),
   // A token revocation. Forwarded to the user's connections, including those
   // still authenticating.
-  caf::result<void>(revoke_sessions),
+  caf::result<void>(revoke_connections),
   // Notifies every client that it may have missed events.
   caf::result<void>(resync_clients),
   // INTERNAL: a connection asks to be woken after some time.

@@ -18,8 +18,9 @@ using router_actor = caf::typed_actor<
   // local replica is recent enough.
   caf::result<frame::reply>(conv_call),
   // Routed to the user's shard.
-  caf::result<frame::reply>(user_call), caf::result<void>(session_up),
-  caf::result<void>(session_down), caf::result<frame::reply>(profile_changed),
+  caf::result<frame::reply>(user_call), caf::result<void>(connection_up),
+  caf::result<void>(connection_down),
+  caf::result<frame::reply>(profile_changed),
   // Routed to the conversation's shard.
   caf::result<void>(slow_down), caf::result<frame::reply>(block_changed),
   // Routed to the shard's leader. Returns the result once applied. After
@@ -42,7 +43,7 @@ using router_actor = caf::typed_actor<
   caf::result<webhook_response>(webhook_call),
   // Routed to a disk reader on the node that leads the user's shard.
   caf::result<storage::credentials_row>(read_credentials),
-  caf::result<user_logins>(read_user_logins),
+  caf::result<user_sessions>(read_user_sessions),
   caf::result<frame::reply>(check_token),
   // INTERNAL: from a shard of this node: it has started or stopped serving.
   caf::result<void>(leadership),
@@ -53,7 +54,7 @@ using router_actor = caf::typed_actor<
   caf::result<void>(link_changed),
   // INTERNAL: one I/O thread has finished reporting its client connections to a
   // shard's new leader.
-  caf::result<void>(sessions_told),
+  caf::result<void>(connections_reported),
   // INTERNAL: from a relay actor: an event for long-polling event feed
   // consumers.
   caf::result<void>(delivery)>;

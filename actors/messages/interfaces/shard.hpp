@@ -20,14 +20,14 @@ using shard_actor = caf::typed_actor<
   // Runs a client command. A write is committed before the response is sent.
   caf::result<frame::reply>(user_call),
   // Forwarded to the user's presence actor, which is started if needed.
-  caf::result<void>(session_up), caf::result<void>(session_down),
+  caf::result<void>(connection_up), caf::result<void>(connection_down),
   caf::result<frame::reply>(profile_changed),
   // Returns the presence of users in any shards that this node serves.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   // INTERNAL: the replica's role changed. The shard notifies the router.
   caf::result<void>(leadership),
   // A node has finished reporting the connections of this shard's users.
-  caf::result<void>(sessions_told),
+  caf::result<void>(connections_reported),
   // INTERNAL: from the router: a peer is unreachable, so its client connections
   // may be gone.
   caf::result<void>(link_changed),

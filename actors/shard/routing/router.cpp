@@ -58,11 +58,11 @@ public:
       [this](const user_call& call) {
         return ask_shard(shard_of(call.user), call);
       },
-      [this](const session_up& session) {
-        post_to_shard(shard_of(session.user), session);
+      [this](const connection_up& event) {
+        post_to_shard(shard_of(event.user), event);
       },
-      [this](const session_down& session) {
-        post_to_shard(shard_of(session.user), session);
+      [this](const connection_down& event) {
+        post_to_shard(shard_of(event.user), event);
       },
       [this](const slow_down& report) {
         post_to_shard(shard_of(report.conv), report);
@@ -96,19 +96,19 @@ public:
           });
       },
       [this](const read_credentials& query) {
-        return ask_about_login<storage::credentials_row>(query);
+        return ask_about_account<storage::credentials_row>(query);
       },
-      [this](const read_user_logins& query) {
-        return ask_about_login<user_logins>(query);
+      [this](const read_user_sessions& query) {
+        return ask_about_account<user_sessions>(query);
       },
       [this](const check_token& request) {
-        return ask_about_login<frame::reply>(request);
+        return ask_about_account<frame::reply>(request);
       },
       [this](const leadership& leadership) { on_leadership(leadership); },
       [this](const leader_change& change) { on_leader_change(change); },
       [this](const leader_report& report) { on_report(report); },
       [this](const link_changed& change) { on_link(change); },
-      [this](const sessions_told& told) { count_finished_relay(told); },
+      [this](const connections_reported& told) { count_finished_relay(told); },
       [this](const delivery& event) { feed_.on_event(event); },
     };
   }
@@ -133,7 +133,7 @@ private:
   /// downtime. After limits::map_lease, the node proceeds without it, as a
   /// partitioned node would.
   template <class R, class Message>
-  caf::result<R> ask_about_login(const Message& message) {
+  caf::result<R> ask_about_account(const Message& message) {
     if (services_->settings.map_lease_end == 0
         && mono_now(self_) - started_at_ < in_ms(limits::map_lease))
       return caf::make_error(errc::unavailable);
@@ -227,7 +227,7 @@ private:
       return;
     if (services_->actors.broker)
       self_->send(services_->actors.broker, change);
-    request_sessions(change.shard, change.term);
+    request_connections(change.shard, change.term);
     feed_.note_event(); // we may have missed the old leader's last frames
     if (before && *before != change.node)
       if (const auto link = services_->actors.links.find(*before))
@@ -304,37 +304,38 @@ private:
 
   /// Asks each I/O thread's relay actor to report its client connections to the
   /// shard's new leader.
-  void request_sessions(shard_id shard, log_term term) {
+  void request_connections(shard_id shard, log_term term) {
     if (shard == control_shard)
       return; // the control group has no users
     // After the leader's node reconnects, the client connections can be
     // requested a second time in the same Raft term. Responses to the two
     // requests are indistinguishable, so wait for all of them.
-    auto& round = session_rounds_[shard];
+    auto& round = connection_rounds_[shard];
     if (round.term != term)
       round = {term};
     round.missing += services_->actors.relays.size();
     if (services_->actors.relays.empty())
-      confirm_sessions(shard, term);
+      confirm_connections(shard, term);
     for (const auto& relay : services_->actors.relays)
-      self_->send(relay, announce_sessions{shard, term});
+      self_->send(relay, announce_connections{shard, term});
   }
 
-  void count_finished_relay(const sessions_told& told) {
-    const auto i = session_rounds_.find(told.shard);
-    if (i == session_rounds_.end() || i->second.term != told.term)
+  void count_finished_relay(const connections_reported& told) {
+    const auto i = connection_rounds_.find(told.shard);
+    if (i == connection_rounds_.end() || i->second.term != told.term)
       return;
     if (--i->second.missing == 0)
-      confirm_sessions(told.shard, told.term);
+      confirm_connections(told.shard, told.term);
   }
 
   /// Notifies the shard's new leader that this node has reported all its client
   /// connections.
-  void confirm_sessions(shard_id shard, log_term term) {
-    session_rounds_.erase(shard);
-    if (const auto leader = find_receiver<void, sessions_told>(
+  void confirm_connections(shard_id shard, log_term term) {
+    connection_rounds_.erase(shard);
+    if (const auto leader = find_receiver<void, connections_reported>(
           services_->actors, leaders_.server(shard), shard_here(shard)))
-      self_->send(leader, sessions_told{shard, services_->actors.node, term});
+      self_->send(leader,
+                  connections_reported{shard, services_->actors.node, term});
   }
 
   router_actor::pointer self_;
@@ -344,11 +345,11 @@ private:
   const mono_ms started_at_ = mono_now(self_);
   /// Counts the relay actors (one per I/O thread) that have yet to report their
   /// client connections to a new shard leader.
-  struct session_round {
+  struct connection_round {
     log_term term;
     std::size_t missing = 0;
   };
-  std::map<shard_id, session_round> session_rounds_;
+  std::map<shard_id, connection_round> connection_rounds_;
   std::set<node_id> known_; // peers that have reported which shards they lead
   /// Peer nodes whose events for our clients may have been lost.
   std::set<node_id> missed_;

@@ -254,7 +254,7 @@ private:
 };
 
 /// Runs one chat client. Use it on one thread only.
-class chat_loop final : client_port, session_owner {
+class chat_loop final : client_port, connection_owner {
 public:
   /// `screen`: the same object as `shown`, or null if the view prints lines.
   chat_loop(const options& flags, std::string password, client_options who,
@@ -313,30 +313,30 @@ private:
     if (!where || (!flags_.allow_remote && is_exposed(*where)))
       return client().on_closed(1006, "invalid or unencrypted URL: " + url,
                                 clock::now());
-    session_ = open_session(io_, *this, *where, flags_.ca_file);
+    connection_ = open_connection(io_, *this, *where, flags_.ca_file);
   }
 
   void send(std::string command) override {
-    if (session_)
-      session_->send(std::move(command));
+    if (connection_)
+      connection_->send(std::move(command));
   }
   void close() override {
-    if (session_)
-      session_->close();
+    if (connection_)
+      connection_->close();
   }
   void cut() override {
-    if (session_)
-      session_->cut();
-    session_.reset();
+    if (connection_)
+      connection_->cut();
+    connection_.reset();
   }
   void login_needed() override { login_due_ = true; }
-  // -- implementation of `session_owner`
+  // -- implementation of `connection_owner`
   void on_open() override { client().on_open(clock::now()); }
   void on_frame(std::string_view frame) override {
     client().on_frame(frame, clock::now());
   }
   void on_closed(const closing& how) override {
-    session_.reset();
+    connection_.reset();
     client().on_closed(how.code, how.why, clock::now());
   }
 
@@ -456,7 +456,7 @@ private:
   void say_goodbye() {
     client().stop();
     const auto until = clock::now() + close_time;
-    while (session_ && io_.run_one_until(until) > 0) {
+    while (connection_ && io_.run_one_until(until) > 0) {
     }
     cut();
     if (input_.is_open())
@@ -470,7 +470,7 @@ private:
   boost::asio::posix::stream_descriptor input_{io_};
   screen_view* screen_; // null: the view prints lines
   presenter presenter_;
-  std::shared_ptr<session> session_;
+  std::shared_ptr<client_connection> connection_;
   line_source lines_; // scripted input, and `--open`
   std::optional<clock::time_point> exit_deadline_;
   std::optional<clock::time_point> logged_in_at_;

@@ -65,12 +65,12 @@ std::vector<account> make_accounts(const cli::target& target,
 
 void client::open(loop& on) {
   cut();
-  session_ = on.open(*this);
+  connection_ = on.open(*this);
 }
 
 void client::cut() {
-  if (session_)
-    session_->cut();
+  if (connection_)
+    connection_->cut();
   asked_.clear();
   pages_ = {pages_.in_flight_max};
   others_ = {others_.in_flight_max};
@@ -91,14 +91,14 @@ void client::ask(std::string_view op, std::string_view fields,
 void client::tell(std::string_view op, std::string_view fields) {
   std::string text = R"({"op":")";
   text.append(op).append("\"").append(fields).append("}");
-  session_->send(std::move(text));
+  connection_->send(std::move(text));
 }
 
 void client::send_held(request_queue& queue) {
   for (; queue.in_flight < queue.in_flight_max && !queue.held.empty();
        queue.held.pop_front()) {
     ++queue.in_flight;
-    session_->send(std::move(queue.held.front()));
+    connection_->send(std::move(queue.held.front()));
   }
 }
 
@@ -135,8 +135,8 @@ void client::on_closed(const closing& how) {
 }
 
 void client_pool::add(const std::vector<account>& accounts,
-                      const std::vector<std::size_t>& user_of_session) {
-  for (const auto user : user_of_session)
+                      const std::vector<std::size_t>& user_of_connection) {
+  for (const auto user : user_of_connection)
     clients_.push_back(
       std::make_unique<client>(*this, clients_.size(), accounts[user]));
 }

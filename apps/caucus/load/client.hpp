@@ -32,7 +32,7 @@ struct account {
 class client_pool;
 
 /// One user connection. Use it only on the event loop's thread. Not movable.
-class client final : public session_owner {
+class client final : public connection_owner {
 public:
   using response_handler = std::function<void(const frame_item&)>;
 
@@ -77,7 +77,7 @@ private:
 
   client_pool& client_pool_;
   const account& who_;
-  std::shared_ptr<lean_session> session_;
+  std::shared_ptr<lean_connection> connection_;
   std::map<std::uint64_t, request> asked_;
   request_queue pages_{limits::pages_in_flight_max};
   // Paginated requests also count against the overall in-flight limit, so other
@@ -94,10 +94,10 @@ public:
   client_pool(const client_pool&) = delete;
   client_pool& operator=(const client_pool&) = delete;
 
-  /// Adds an unopened connection for each entry of `user_of_session`.
+  /// Adds an unopened connection for each entry of `user_of_connection`.
   /// `accounts` must outlive this object.
   void add(const std::vector<account>& accounts,
-           const std::vector<std::size_t>& user_of_session);
+           const std::vector<std::size_t>& user_of_connection);
 
   /// Opens or reopens all connections, `at_once` at a time. Calls `on_ready`
   /// after each successful `hello`. Throws std::runtime_error if a connection

@@ -77,8 +77,8 @@ void loop::add_target(const cli::target& target) {
     node.tls = make_client_tls("");
 }
 
-std::shared_ptr<lean_session> loop::open(session_owner& owner) {
-  auto made = std::make_shared<lean_session>(*this, owner);
+std::shared_ptr<lean_connection> loop::open(connection_owner& owner) {
+  auto made = std::make_shared<lean_connection>(*this, owner);
   made->connect(endpoints_[opened_++ % endpoints_.size()]);
   return made;
 }
@@ -124,13 +124,13 @@ void loop::wait(clock::time_point until) {
     = ::epoll_pwait2(poll_.raw(), events.data(), events_max, &left, nullptr);
   for (int i = 0; i < count; ++i) {
     const auto& event = events[static_cast<std::size_t>(i)];
-    static_cast<lean_session*>(event.data.ptr)->on_events(event.events);
+    static_cast<lean_connection*>(event.data.ptr)->on_events(event.events);
   }
 }
 
 // -- WebSocket connections ----------------------------------------------------
 
-void lean_session::connect(const loop::endpoint& node) {
+void lean_connection::connect(const loop::endpoint& node) {
   socket_ = fd{static_cast<int>(
     checked(::socket(node.address.ss_family,
                      SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0),
@@ -152,28 +152,28 @@ void lean_session::connect(const loop::endpoint& node) {
           "epoll_ctl");
 }
 
-void lean_session::on_events(std::uint32_t events) {
+void lean_connection::on_events(std::uint32_t events) {
   if ((events & EPOLLOUT) != 0 && !(leaving_.empty() && wire_.empty()))
     flush();
   if ((events & (EPOLLIN | EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0)
     read((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0);
 }
 
-void lean_session::send(std::string command) {
+void lean_connection::send(std::string command) {
   if (ended_)
     return;
   waiting_.push_back(std::move(command));
   want_flush();
 }
 
-void lean_session::want_flush() {
+void lean_connection::want_flush() {
   if (!open_ || eager_)
     return;
   eager_ = true;
   loop_.eager_.push_back(shared_from_this());
 }
 
-void lean_session::flush() {
+void lean_connection::flush() {
   eager_ = false;
   while (!ended_) {
     if (wire_.empty()) {
@@ -198,7 +198,7 @@ void lean_session::flush() {
 
 /// Encodes the queued commands as WebSocket frames in the send buffer,
 /// `leaving_`. `dialing::separator` controls batching.
-void lean_session::gather() {
+void lean_connection::gather() {
   const auto kind = loop_.how_.binary ? ws_op::binary : ws_op::text;
   const auto& separator = loop_.how_.separator;
   if (!separator) {
@@ -227,7 +227,7 @@ void lean_session::gather() {
                  waiting_.begin() + static_cast<std::ptrdiff_t>(taken));
 }
 
-void lean_session::read(bool to_the_end) {
+void lean_connection::read(bool to_the_end) {
   auto& buffer = loop_.buffer_;
   while (!ended_) {
     const auto got = ::recv(socket_.raw(), buffer.data(), buffer.size(), 0);
@@ -247,7 +247,7 @@ void lean_session::read(bool to_the_end) {
   }
 }
 
-void lean_session::decrypt(std::string_view bytes) {
+void lean_connection::decrypt(std::string_view bytes) {
   std::string plain;
   const auto is_alive = tls_->decrypt(bytes, plain);
   take(plain);
@@ -257,7 +257,7 @@ void lean_session::decrypt(std::string_view bytes) {
     flush(); // continues the handshake
 }
 
-void lean_session::take(std::string_view bytes) {
+void lean_connection::take(std::string_view bytes) {
   const bool joined = !rest_.empty();
   if (joined) {
     rest_ += bytes;
@@ -273,7 +273,7 @@ void lean_session::take(std::string_view bytes) {
     rest_.assign(bytes);
 }
 
-std::string_view lean_session::read_upgrade(std::string_view bytes) {
+std::string_view lean_connection::read_upgrade(std::string_view bytes) {
   constexpr std::string_view end_of_head = "\r\n\r\n";
   const auto at = bytes.find(end_of_head);
   if (at == std::string_view::npos) {
@@ -292,7 +292,7 @@ std::string_view lean_session::read_upgrade(std::string_view bytes) {
   return bytes.substr(at + end_of_head.size());
 }
 
-std::string_view lean_session::read_frames(std::string_view bytes) {
+std::string_view lean_connection::read_frames(std::string_view bytes) {
   ws_frame frame;
   while (!ended_) {
     const auto next = take_frame(bytes, frame);
@@ -306,7 +306,7 @@ std::string_view lean_session::read_frames(std::string_view bytes) {
   return {};
 }
 
-void lean_session::on_frame(const ws_frame& frame) {
+void lean_connection::on_frame(const ws_frame& frame) {
   switch (frame.op) {
     case ws_op::ping:
       append_frame(leaving_, ws_op::pong, frame.payload);
@@ -326,7 +326,7 @@ void lean_session::on_frame(const ws_frame& frame) {
   owner_.on_frame(whole);
 }
 
-void lean_session::on_close_frame(std::string_view payload) {
+void lean_connection::on_close_frame(std::string_view payload) {
   if (payload.size() < 2)
     return end("closed");
   const auto code = read_big_endian(payload.substr(0, 2));
@@ -334,12 +334,12 @@ void lean_session::on_close_frame(std::string_view payload) {
       + std::string{payload.substr(2)});
 }
 
-void lean_session::cut() {
+void lean_connection::cut() {
   ended_ = true;
   socket_ = fd{};
 }
 
-void lean_session::end(const std::string& why) {
+void lean_connection::end(const std::string& why) {
   if (ended_)
     return;
   cut();

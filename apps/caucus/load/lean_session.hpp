@@ -29,7 +29,7 @@ struct dialing {
   bool binary = false;
 };
 
-class lean_session;
+class lean_connection;
 
 /// What `loop::pace` does after a call of its task.
 enum class pace_step : std::uint8_t { next, wait, end };
@@ -51,7 +51,7 @@ public:
   /// Starts a connection, choosing targets round-robin. `on_open` or
   /// `on_closed` is called later, never from this call. The owner must not
   /// destroy the connection from within any connection's callback.
-  std::shared_ptr<lean_session> open(session_owner& owner);
+  std::shared_ptr<lean_connection> open(connection_owner& owner);
 
   /// Calls `task` at the time `when`, or at once if that has passed.
   void at(clock::time_point when, std::function<void()> task) {
@@ -67,7 +67,7 @@ public:
   bool run_until(clock::time_point deadline, const std::function<bool()>& done);
 
 private:
-  friend class lean_session;
+  friend class lean_connection;
 
   struct endpoint {
     std::string upgrade; // the HTTP upgrade request
@@ -85,16 +85,17 @@ private:
   dialing how_;
   std::vector<endpoint> endpoints_;
   std::size_t opened_ = 0;
-  fd poll_;                                          // the epoll descriptor
-  std::string buffer_;                               // target of every recv()
-  std::vector<std::shared_ptr<lean_session>> eager_; // have data to send
+  fd poll_;            // the epoll descriptor
+  std::string buffer_; // target of every recv()
+  std::vector<std::shared_ptr<lean_connection>> eager_; // have data to send
   timer_queue timers_;
 };
 
 /// One WebSocket. Use it only on the event loop's thread.
-class lean_session : public std::enable_shared_from_this<lean_session> {
+class lean_connection : public std::enable_shared_from_this<lean_connection> {
 public:
-  lean_session(loop& on, session_owner& owner) : loop_(on), owner_(owner) {}
+  lean_connection(loop& on, connection_owner& owner)
+    : loop_(on), owner_(owner) {}
 
   /// Queues one command. It may share a WebSocket frame with others (see
   /// `dialing::separator`).
@@ -121,7 +122,7 @@ private:
   void end(const std::string& why);
 
   loop& loop_;
-  session_owner& owner_;
+  connection_owner& owner_;
   fd socket_;
   std::vector<std::string> waiting_;
   std::optional<tls_codec> tls_;

@@ -17,16 +17,16 @@ struct conversation_plan {
 
 /// A connection that sends messages.
 struct speaker_plan {
-  std::size_t session = 0;
+  std::size_t connection = 0;
   std::size_t conversation = 0;
   /// How many other connections receive this sender's messages.
   std::size_t listeners = 0;
 };
 
 struct load_plan {
-  std::vector<std::size_t> user_of_session;
+  std::vector<std::size_t> user_of_connection;
   /// One conversation per connection. Empty if the scenario sends no messages.
-  std::vector<std::size_t> conversation_of_session;
+  std::vector<std::size_t> conversation_of_connection;
   std::vector<conversation_plan> conversations;
   std::vector<speaker_plan> speakers;
 };

@@ -43,9 +43,9 @@ double cpu_us_per_unit(const load_report& report, const usage_span& usage) {
   return per(usage.cpu_seconds() * 1e6, units());
 }
 
-double rss_per_session(const load_report& report) {
-  return per(static_cast<double>(report.sessions.end.rss_bytes)
-               - static_cast<double>(report.sessions.begin.rss_bytes),
+double rss_per_connection(const load_report& report) {
+  return per(static_cast<double>(report.connections.end.rss_bytes)
+               - static_cast<double>(report.connections.begin.rss_bytes),
              static_cast<double>(report.options.connections));
 }
 
@@ -148,7 +148,7 @@ bool good(const load_report& report) {
   // `day` scenario fetches those messages, so the others may miss deliveries.
   const auto may_skip
     = totals.heads > 0 && report.options.workload != scenario::day;
-  return totals.sessions_lost == 0 && totals.errors.empty()
+  return totals.connections_lost == 0 && totals.errors.empty()
          && totals.pending == 0 && found.lost == 0 && found.doubled == 0
          && found.whole
          && (totals.delivered == totals.expected
@@ -178,13 +178,13 @@ nlohmann::json to_json(const load_report& report) {
                         {"heads", totals.heads},
                         {"errors", totals.errors},
                         {"unanswered", totals.pending},
-                        {"sessions_lost", totals.sessions_lost},
+                        {"sessions_lost", totals.connections_lost},
                         {"generator", usage_json(report, report.own)}};
   if (!report.timeline.empty())
     result["timeline"] = timeline_json(report);
   if (!options.server.empty()) {
     result["server"] = usage_json(report, report.server);
-    result["rss_bytes_per_session"] = rss_per_session(report);
+    result["rss_bytes_per_session"] = rss_per_connection(report);
   }
   if (const auto& found = report.found) {
     result["read_back"] = {{"acknowledged", found->acknowledged},

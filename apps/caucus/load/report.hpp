@@ -32,7 +32,7 @@ struct load_totals {
   std::uint64_t expected = 0;  // deliveries expected for acknowledged messages
   std::uint64_t heads = 0;     // `heads` events, sent to slow consumers
   std::uint64_t pending = 0;   // requests without a response
-  std::size_t sessions_lost = 0;
+  std::size_t connections_lost = 0;
   std::map<std::string, std::uint64_t> errors{}; // by code
 };
 
@@ -88,7 +88,7 @@ struct load_report {
   // The server's CPU and memory usage. Zero unless `options.server` lists its
   // PIDs.
   usage_span server;
-  usage_span sessions; // while the connections were being opened
+  usage_span connections; // while the connections were being opened
 };
 
 /// Runs one measurement (run.cpp) with options that `complete` has accepted. It

@@ -141,7 +141,7 @@ private:
     std::string members;
     for (const auto user : planned.users) {
       if (planned.direct && planned.users.size() == 2
-          && user == plan.user_of_session[planned.creator])
+          && user == plan.user_of_connection[planned.creator])
         continue; // the creator becomes a member automatically
       members += members.empty() ? "\"" : ",\"";
       members += context_.accounts[user].user + '"';
@@ -166,7 +166,7 @@ private:
                         + R"(","body":{"n":)" + n + R"(,"pad":")" + padding_
                         + R"("})";
     sent_.push_back({due, static_cast<std::uint32_t>(speaker)});
-    context_.client_pool[who.session].ask(
+    context_.client_pool[who.connection].ask(
       "msg.send", fields,
       [this, number](const frame_item& item) { on_response(number, item); });
   }
@@ -206,7 +206,7 @@ private:
       return;
     const auto& message = sent_[number];
     const auto& speaker = context_.plan.speakers[message.speaker];
-    if (speaker.session == listener.number)
+    if (speaker.connection == listener.number)
       return; // whether a sender gets its own message depends on the server
     context_.count_delivery(message.due, clock::now());
     if (context_.options.marks)
@@ -215,12 +215,13 @@ private:
   }
 
   /// Sends a delivery receipt, as real clients do.
-  void mark(std::size_t session, std::size_t conversation, std::uint64_t seq) {
-    auto& waiting = marking_[session];
+  void mark(std::size_t connection, std::size_t conversation,
+            std::uint64_t seq) {
+    auto& waiting = marking_[connection];
     if (waiting == marks_max)
       return;
     ++waiting;
-    context_.client_pool[session].ask(
+    context_.client_pool[connection].ask(
       "mark.delivered",
       conv_field(conversation) + R"(,"seq":)" + std::to_string(seq),
       [this, &waiting](const frame_item& item) {
@@ -277,22 +278,23 @@ public:
 
   void start() {
     running_ = true;
-    const auto sessions = context_.client_pool.size();
+    const auto connections = context_.client_pool.size();
     // Requests above this limit would only queue in the generator.
-    const auto max = sessions * limits::pages_in_flight_max;
+    const auto max = connections * limits::pages_in_flight_max;
     for (std::size_t i = 0; i < std::min(context_.options.window, max); ++i)
-      ask_page(i % sessions, clock::now());
+      ask_page(i % connections, clock::now());
   }
 
   void stop() { running_ = false; }
   [[nodiscard]] std::size_t pending() const { return waiting_; }
 
 private:
-  void ask_page(std::size_t session, clock::time_point due) {
-    const auto conversation = context_.plan.conversation_of_session[session];
+  void ask_page(std::size_t connection, clock::time_point due) {
+    const auto conversation
+      = context_.plan.conversation_of_connection[connection];
     const auto before = 1 + below(talk_.head(conversation) + 1);
     ++waiting_;
-    const auto on_response = [this, session, due](const frame_item& item) {
+    const auto on_response = [this, connection, due](const frame_item& item) {
       --waiting_;
       if (item.type == frame_item::kind::failure)
         context_.count_error(item);
@@ -300,13 +302,13 @@ private:
       if (context_.measures(now))
         context_.report.errand.record_span(now - due);
       if (running_)
-        ask_page(session, now);
+        ask_page(connection, now);
     };
-    context_.client_pool[session].ask("msg.history",
-                                      talk_.conv_field(conversation)
-                                        + R"(,"limit":50,"before":)"
-                                        + std::to_string(before),
-                                      on_response);
+    context_.client_pool[connection].ask("msg.history",
+                                         talk_.conv_field(conversation)
+                                           + R"(,"limit":50,"before":)"
+                                           + std::to_string(before),
+                                         on_response);
   }
 
   /// A random number from 0 to `bound - 1`.
@@ -441,9 +443,9 @@ void run_day(load_context& run, const std::string& prefix) {
   busy_day day{run, prefix};
   if (run.options.scripted)
     return day.follow_input();
-  run.report.sessions.begin = usage_of(run.options.server);
+  run.report.connections.begin = usage_of(run.options.server);
   day.connect_all();
-  run.report.sessions.end = usage_of(run.options.server);
+  run.report.connections.end = usage_of(run.options.server);
   day.start();
   pass_time(run, habits::typing_seconds / run.options.speed);
   warm_up(run);
@@ -459,15 +461,15 @@ void run_plan(load_context& run, const std::string& prefix) {
   run.accounts = options.key.empty()
                    ? make_accounts(run.target, prefix, options.users, setup_max)
                    : make_accounts_with_key(run, prefix);
-  run.report.sessions.begin = usage_of(options.server);
-  run.client_pool.add(run.accounts, run.plan.user_of_session);
+  run.report.connections.begin = usage_of(options.server);
+  run.client_pool.add(run.accounts, run.plan.user_of_connection);
   progress meter{"connections"};
   std::size_t ready = 0;
   run.client_pool.open(run.loop, opening_max, clock::now() + setup_max,
                        [&] { meter.show(++ready, run.client_pool.size()); });
   if (options.workload == scenario::idle)
     warm_up(run);
-  run.report.sessions.end = usage_of(options.server);
+  run.report.connections.end = usage_of(options.server);
   if (options.workload == scenario::idle)
     measure(run, pass_time);
   else if (options.workload == scenario::storm)
@@ -491,7 +493,7 @@ load_report run_load(const load_options& options) {
     run_day(run, prefix);
   else
     run_plan(run, prefix);
-  run.report.totals.sessions_lost = run.client_pool.lost();
+  run.report.totals.connections_lost = run.client_pool.lost();
   if (run.client_pool.lost() > 0)
     std::cerr << "  a connection was lost: " << run.client_pool.failure()
               << '\n';

@@ -45,14 +45,15 @@ task<net::account_response> serve(const api_context& at,
              logout_account{at.request->token, op.everywhere});
 }
 
-task<net::account_response> serve(const api_context& at, const login_list&) {
+task<net::account_response> serve(const api_context& at, const session_list&) {
   return ask(at.self, at.parts->accounts,
-             list_logins{at.request->token, at.request->from});
+             list_sessions{at.request->token, at.request->from});
 }
 
-task<net::account_response> serve(const api_context& at, const login_end& op) {
+task<net::account_response> serve(const api_context& at,
+                                  const session_end& op) {
   return ask(at.self, at.parts->accounts,
-             end_logins{at.request->token, at.request->from, op.id});
+             end_sessions{at.request->token, at.request->from, op.id});
 }
 
 task<net::account_response> serve(const api_context& at,

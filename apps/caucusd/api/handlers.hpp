@@ -53,8 +53,8 @@ task<net::account_response> serve(const api_context&, const account_register&);
 task<net::account_response> serve(const api_context&, const account_login&);
 task<net::account_response> serve(const api_context&, const token_refresh&);
 task<net::account_response> serve(const api_context&, const account_logout&);
-task<net::account_response> serve(const api_context&, const login_list&);
-task<net::account_response> serve(const api_context&, const login_end&);
+task<net::account_response> serve(const api_context&, const session_list&);
+task<net::account_response> serve(const api_context&, const session_end&);
 task<net::account_response> serve(const api_context&, const password_change&);
 task<net::account_response> serve(const api_context&,
                                   const net::reset_request&);

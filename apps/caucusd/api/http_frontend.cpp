@@ -113,7 +113,7 @@ void audit_denial(api_context at, errc code) {
   // Identify the caller only if the token looks valid. Verifying an invalid
   // token again would count its rejection twice in the metrics.
   const bool is_known
-    = (tokens.is_login(call.token, now)
+    = (tokens.is_session_token(call.token, now)
        || (code == errc::forbidden && call.token.starts_with(auth::key_prefix)))
       && tokens.verify(call.token, now, at.sender) == errc::none;
   audit_failure(at,
@@ -133,7 +133,7 @@ void audit_account_request(api_context at,
   const auto token
     = call.declared.sender == access::user ? call.token : response.token;
   const bool has_token
-    = tokens.is_login(token, services.now())
+    = tokens.is_session_token(token, services.now())
       && tokens.verify(token, services.now(), at.sender) == errc::none;
   const bool is_authenticated = !response.user.value().empty();
   auto line = call.line;
@@ -252,7 +252,7 @@ void http_frontend::authorize(std::string token, guarded_work work,
     return done(net::http_error(errc::shutting_down, {}));
   const bool is_user
     = is_privileged(work.needed)
-      && at.parts->tokens->is_login(token, at.services().now());
+      && at.parts->tokens->is_session_token(token, at.services().now());
   if (is_privileged(work.needed) && !is_user)
     if (const auto code = check_privilege(at, token, work.needed);
         code != errc::none) {

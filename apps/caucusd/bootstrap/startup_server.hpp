@@ -31,15 +31,17 @@ public:
   expected<void> open(net::server& owner) {
     if (const auto port = server_.bind(&owner); !port)
       return unexpected{port.error()};
-    server_.start({server_.io_threads(), std::make_shared<no_sessions>()});
+    server_.start({server_.io_threads(), std::make_shared<no_connections>()});
     return {};
   }
 
   void set_status(std::string status) { status_.set(std::move(status)); }
 
 private:
-  struct no_sessions : net::session_acceptor {
-    std::shared_ptr<net::session_events> accept() override { return nullptr; }
+  struct no_connections : net::connection_acceptor {
+    std::shared_ptr<net::connection_events> accept() override {
+      return nullptr;
+    }
   };
 
   void run(std::shared_ptr<const http_ops::call>, on_response done) override {

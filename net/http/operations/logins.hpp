@@ -5,7 +5,7 @@
 
 namespace caucus::http_ops {
 
-struct listed_login : login_info {
+struct listed_session : session_info {
   bool is_own = false;
   bool has_pushes = false;
 
@@ -36,11 +36,11 @@ struct listed_login : login_info {
   }
 };
 
-struct listed_logins : net::account_response {
+struct listed_sessions : net::account_response {
   void describe(auto& d) const {
-    std::vector<listed_login> rows;
-    for (const auto& [login, has_pushes] : logins)
-      rows.push_back({login, login.id == own_login, has_pushes});
+    std::vector<listed_session> rows;
+    for (const auto& [session, has_pushes] : sessions)
+      rows.push_back({session, session.id == own_session, has_pushes});
     d.object("LoginList",
              "The caller's sessions, most recently renewed first.");
     d.required("logins", rows);
@@ -49,10 +49,10 @@ struct listed_logins : net::account_response {
 
 /// Like logout, `login.list` and `login.end` are exempt from the login rate
 /// limit.
-struct login_list {
+struct session_list {
   static constexpr declaration declared{
     "login.list", access::user, effect::reads, rate_class::request, logged::no};
-  using response = listed_logins;
+  using response = listed_sessions;
 
   void describe(auto& d) {
     d.about("Lists the caller's sessions.");
@@ -62,7 +62,7 @@ struct login_list {
   }
 };
 
-struct login_end {
+struct session_end {
   std::string id;
 
   static constexpr declaration declared{"login.end", access::user,
@@ -78,7 +78,7 @@ struct login_end {
     d.required("id", id, api::text(1, 20),
                "A session `id` from `login.list`, or `others` for all sessions "
                "except the current one.");
-    d.check(id == net::other_logins
+    d.check(id == net::other_sessions
               || id.find_first_not_of("0123456789") == std::string::npos,
             "`id` must be a session id, or `others`");
     d.error(errc::forbidden,

@@ -14,7 +14,7 @@ namespace caucus::http_ops {
 
 using operation = large_variant<type_list<
   registration_info, account_register, account_login, token_refresh,
-  account_logout, login_list, login_end, password_change, reset_check,
+  account_logout, session_list, session_end, password_change, reset_check,
   password_reset, invite_preview, sso_start, sso_finish, node_route,
   node_fallbacks, push_key, cluster_status, node_drain, node_undrain,
   node_remove, upgrade_check, upgrade_finish, setting_list, setting_put, backup,

@@ -44,9 +44,9 @@ struct fixture : test::deterministic {
     return {[this](const make_hash&) { return std::to_string(++hashes); },
             [this](const read_credentials& query)
               -> caf::result<storage::credentials_row> {
-              if (!logins.contains(query.user.value()))
+              if (!credentials.contains(query.user.value()))
                 return caf::make_error(errc::user_not_found);
-              return logins[query.user.value()];
+              return credentials[query.user.value()];
             },
             [this](const propose& proposal) -> caf::result<apply_result> {
               if (writes_left == 0)
@@ -54,7 +54,7 @@ struct fixture : test::deterministic {
               --writes_left;
               const auto row
                 = get<create_user>(*decode_command(*proposal.command));
-              logins[row.user.value()]
+              credentials[row.user.value()]
                 = {.password_hash = row.password_hash, .used_setup = true};
               return apply_result{};
             },
@@ -74,7 +74,7 @@ struct fixture : test::deterministic {
   std::shared_ptr<auth::token_authority> signer
     = std::make_shared<auth::token_authority>(std::string(32, 'a'));
   accounts_actor accounts;
-  std::map<std::string, storage::credentials_row> logins;
+  std::map<std::string, storage::credentials_row> credentials;
   std::string state;
   int hashes = 0;
   // How many writes succeed in the next `set_up`. Later writes are lost.
@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(fixture, "a setup that made no account can be finished") {
     CHECK(set_up("ann") == errc::none);
   }
   SUBCASE("with another name, if another user has taken the first") {
-    logins["ann"] = {};
+    credentials["ann"] = {};
     CHECK(set_up("ann") == errc::user_exists);
     CHECK(set_up("bob") == errc::none);
   }
@@ -101,7 +101,7 @@ TEST_CASE_FIXTURE(
   writes_left = 2;
   CHECK(set_up("ann") == errc::none);
   CHECK(set_up("bob") == errc::forbidden);
-  CHECK(logins.size() == 1);
+  CHECK(credentials.size() == 1);
   CHECK(state == setup_finished);
 }
 

@@ -33,7 +33,7 @@ struct fixture : connection_fixture {
 };
 
 /// Returns a revocation of all earlier tokens of the user.
-revoke_sessions all_of(const char* user) {
+revoke_connections all_of(const char* user) {
   return {user_id{user}, {1, now, {}}};
 }
 
@@ -135,8 +135,8 @@ TEST_CASE_FIXTURE(fixture,
   enter("alice", out);
   enter("alice", other);
   REQUIRE(script.checks.size() == 2);
-  tell(relay, revoke_sessions{user_id{"alice"},
-                              {0, 0, {{script.checks[0].token.hash, now}}}});
+  tell(relay, revoke_connections{user_id{"alice"},
+                                 {0, 0, {{script.checks[0].token.hash, now}}}});
   run();
   CHECK(out->closed == net::close_code::unauthorized);
   CHECK_FALSE(other->closed);
@@ -153,7 +153,7 @@ TEST_CASE_FIXTURE(fixture, "a session that starts after a revocation but was "
 TEST_CASE_FIXTURE(fixture,
                   "tokens are checked again when a shard gets a new leader") {
   enter("alice", out);
-  const announce_sessions message{shard_of(user_id{"alice"}), log_term{2}};
+  const announce_connections message{shard_of(user_id{"alice"}), log_term{2}};
   tell(relay, message);
   run();
   CHECK(script.checks.size() == 2);
@@ -171,7 +171,7 @@ TEST_CASE_FIXTURE(fixture, "an HTTP session is not reported to a new leader, "
   text.insert(text.size() - 1, R"(,"quiet":true)");
   say(connect(out), text);
   shard_responses(errc::bad_token);
-  tell(relay, announce_sessions{shard_of(user_id{"alice"}), log_term{2}});
+  tell(relay, announce_connections{shard_of(user_id{"alice"}), log_term{2}});
   run();
   CHECK(script.ups.empty());
   CHECK(out->closed == net::close_code::unauthorized);
@@ -191,7 +191,7 @@ TEST_CASE_FIXTURE(fixture,
                   "sessions stay open if no shard can check their tokens") {
   enter("alice", out);
   shard_responses(errc::unavailable);
-  tell(relay, announce_sessions{shard_of(user_id{"alice"}), log_term{2}});
+  tell(relay, announce_connections{shard_of(user_id{"alice"}), log_term{2}});
   run();
   advance(limits::command_retry_time + limits::command_retry_max);
   CHECK_FALSE(out->closed);

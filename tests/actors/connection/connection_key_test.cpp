@@ -66,8 +66,8 @@ TEST_CASE_FIXTURE(fixture,
   auto conn = connect(out);
   greet(conn, "ck_one");
   const auto remove = [this](const service_key& gone) {
-    tell(relay, revoke_sessions{user_id{gone.name},
-                                auth::revocation_rule_for({gone})});
+    tell(relay, revoke_connections{user_id{gone.name},
+                                   auth::revocation_rule_for({gone})});
     run();
   };
   remove(other);
@@ -88,7 +88,7 @@ TEST_CASE_FIXTURE(
             "forbidden"));
   CHECK(has(renew("ck_two"), R"("token_s":60)"));
   tell(relay,
-       revoke_sessions{user_id{"shop"}, auth::revocation_rule_for({key})});
+       revoke_connections{user_id{"shop"}, auth::revocation_rule_for({key})});
   run();
   CHECK_FALSE(out->closed);
 }

@@ -238,7 +238,7 @@ TEST_CASE_FIXTURE(
   role = user_role::member;
   // This empty revocation leaves the token valid, but makes the connection pick
   // up the user's new role.
-  tell(relay, revoke_sessions{user_id{"shop"}, {}});
+  tell(relay, revoke_connections{user_id{"shop"}, {}});
   run();
   CHECK_FALSE(out->closed);
   CHECK(has(response_to(conn, send_as("ann", "g:1")), "forbidden"));
@@ -252,7 +252,7 @@ TEST_CASE_FIXTURE(fixture,
   say(conn, R"({"op":"event.list","rid":2,"wait_s":20})");
   CHECK(out->take().empty());
   role = user_role::member;
-  tell(relay, revoke_sessions{user_id{"shop"}, {}});
+  tell(relay, revoke_connections{user_id{"shop"}, {}});
   run();
   feed.deliver(frame::reply{frame::event_page{{{"{}", "c1"}}, "c1"}});
   run();

@@ -406,7 +406,7 @@ TEST_CASE_FIXTURE(
   script.on_check = [](const check_token&) -> caf::result<frame::reply> {
     return caf::make_error(errc::bad_token);
   };
-  tell(thief, announce_sessions{});
+  tell(thief, announce_connections{});
   run();
   CHECK_FALSE(out->closed);
   say(thief, R"({"op":"msg.send","conv":"g:2","body":{},"cid":"1"})");

@@ -71,10 +71,12 @@ TEST_CASE_FIXTURE(
   const auto first = script.checks[0].token;
   response_to(conn, renewal("alice", now + 600'000));
   const auto second = script.checks[1].token;
-  tell(relay, revoke_sessions{user_id{"alice"}, {0, 0, {{first.hash, now}}}});
+  tell(relay,
+       revoke_connections{user_id{"alice"}, {0, 0, {{first.hash, now}}}});
   run();
   CHECK_FALSE(out->closed);
-  tell(relay, revoke_sessions{user_id{"alice"}, {0, 0, {{second.hash, now}}}});
+  tell(relay,
+       revoke_connections{user_id{"alice"}, {0, 0, {{second.hash, now}}}});
   run();
   CHECK(out->closed == net::close_code::unauthorized);
 }
@@ -85,10 +87,10 @@ TEST_CASE_FIXTURE(fixture,
   say(conn, R"({"op":"hello","rid":1,"token":")"
               + tokens->issue({user_id{"alice"}, now + 60'000, {0, 3}}, now)
               + "\"}");
-  tell(relay, revoke_sessions{user_id{"alice"}, {2}});
+  tell(relay, revoke_connections{user_id{"alice"}, {2}});
   run();
   CHECK_FALSE(out->closed);
-  tell(relay, revoke_sessions{user_id{"alice"}, {4}});
+  tell(relay, revoke_connections{user_id{"alice"}, {4}});
   run();
   CHECK(out->closed == net::close_code::unauthorized);
 }

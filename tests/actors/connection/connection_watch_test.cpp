@@ -163,7 +163,7 @@ TEST_CASE_FIXTURE(watching_groups, "a watch reports the time since the group's "
   CHECK(has(watch_later(), ":200}"));
   tell(relay, resync_clients{});
   CHECK(has(watch_later(), ":100}"));
-  tell(relay, announce_sessions{shard_of(user_id{"bob"}), log_term{2}});
+  tell(relay, announce_connections{shard_of(user_id{"bob"}), log_term{2}});
   CHECK(has(watch_later(), ":100}"));
 }
 

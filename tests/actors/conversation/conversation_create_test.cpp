@@ -146,10 +146,10 @@ TEST_CASE("two users who create the same conversation at once both get it") {
     auto ann = node.new_client();
     auto bob = node.new_client();
     node.tell(ann, std::string{"ann"},
-              conv_call{conv, user_id{"ann"}, session_id{1},
+              conv_call{conv, user_id{"ann"}, connection_id{1},
                         of(conv_kind::direct, {"bob"})});
     node.tell(bob, std::string{"bob"},
-              conv_call{conv, user_id{"bob"}, session_id{2},
+              conv_call{conv, user_id{"bob"}, connection_id{2},
                         of(conv_kind::direct, {"ann"})});
     node.run_shuffled(rng);
     REQUIRE(node.responses->size() == 2);

@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(in_a_club,
   auto ann = new_client();
   const auto call = [&](const char* label, frame::op op) {
     tell(ann, std::string{label},
-         conv_call{room, user_id{"ann"}, session_id{1}, std::move(op)});
+         conv_call{room, user_id{"ann"}, connection_id{1}, std::move(op)});
   };
   call("1", message(room, "c2"));
   call("2", frame::msg_edit{room, message_seq{1}, R"({"b":2})"});
@@ -165,7 +165,7 @@ TEST_CASE_FIXTURE(in_a_club, "the cached members are the rows on disk") {
     const auto page = ask<frame::reply>(
       services->actors.router, conv_call{.conv = room,
                                          .user = bob,
-                                         .session = {},
+                                         .connection = {},
                                          .op = frame::conv_members{room, {}, 0},
                                          .privileged = true});
     std::vector<member_row> cached;

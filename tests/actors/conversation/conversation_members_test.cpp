@@ -139,7 +139,7 @@ TEST_CASE_FIXTURE(
   post("ann", room);
   post("ann", room);
   const auto say = [this](frame::op op, bool hidden) {
-    conv_call call{room, user_id{"bob"}, session_id{1}, std::move(op)};
+    conv_call call{room, user_id{"bob"}, connection_id{1}, std::move(op)};
     call.hidden = hidden;
     CHECK(error_of(ask<frame::reply>(services->actors.router, call))
           == errc::none);

@@ -24,7 +24,7 @@ struct with_service : fake_node {
   /// Sends a command with the permissions of a backend (role `service`).
   caf::expected<frame::reply> act(const conv_id& conv, frame::op op,
                                   const std::string& as = "shop") {
-    conv_call call{conv, user_id{as}, session_id{1}, std::move(op)};
+    conv_call call{conv, user_id{as}, connection_id{1}, std::move(op)};
     call.privileged = true;
     return ask<frame::reply>(services->actors.router, call);
   }
@@ -172,11 +172,12 @@ TEST_CASE_FIXTURE(with_service,
   REQUIRE(ask_conv("ann", tea, message(tea, "c1")));
   auto client = new_client();
   script->hold = true;
-  conv_call end{tea, user_id{"shop"}, session_id{1}, frame::conv_delete{tea}};
+  conv_call end{tea, user_id{"shop"}, connection_id{1},
+                frame::conv_delete{tea}};
   end.privileged = true;
   tell(client, std::string{"delete"}, end);
   tell(client, std::string{"send"},
-       conv_call{tea, user_id{"ann"}, session_id{1}, message(tea, "c2")});
+       conv_call{tea, user_id{"ann"}, connection_id{1}, message(tea, "c2")});
   run();
   CHECK(responses->empty());
   script->hold = false;

@@ -27,7 +27,7 @@ struct in_a_room : fake_node {
 
   conv_call post_of(const std::string& user, const std::string& cid,
                     const std::string& body = "{}") {
-    return {room, user_id{user}, session_id{1}, message(room, cid, body)};
+    return {room, user_id{user}, connection_id{1}, message(room, cid, body)};
   }
 };
 
@@ -212,7 +212,7 @@ TEST_CASE_FIXTURE(in_a_room, "a linearizable history is read after a barrier") {
   frame::msg_history all{room, {}, {}, 0};
   all.linearizable = true;
   auto ann = new_client();
-  tell(ann, "read", conv_call{room, user_id{"ann"}, session_id{1}, all});
+  tell(ann, "read", conv_call{room, user_id{"ann"}, connection_id{1}, all});
   run();
   CHECK(script->barriers == 1);
   CHECK(reads_done == 0);
@@ -241,7 +241,7 @@ TEST_CASE_FIXTURE(in_a_room,
   script->error = errc::none;
   script->hold = true; // like a leader that is cut off from its followers
   auto ann = new_client();
-  tell(ann, "read", conv_call{room, user_id{"ann"}, session_id{1}, all});
+  tell(ann, "read", conv_call{room, user_id{"ann"}, connection_id{1}, all});
   advance(limits::command_timeout);
   REQUIRE(responses->size() == 1);
   CHECK(responses->front().error == errc::timeout);

@@ -30,8 +30,8 @@ struct with_readers : fake_node {
   }
 
   void read(const std::string& user, std::uint64_t seq,
-            std::uint64_t session = 7, bool hidden = false) {
-    conv_call call{room, user_id{user}, session_id{session},
+            std::uint64_t connection = 7, bool hidden = false) {
+    conv_call call{room, user_id{user}, connection_id{connection},
                    frame::mark_read{room, message_seq{seq}}};
     call.hidden = hidden;
     tell(client, user, call);
@@ -86,9 +86,9 @@ TEST_CASE_FIXTURE(with_readers,
   const auto told = events("mark");
   REQUIRE(told.size() == 2);
   CHECK(names(*told[0].users) == name_list{"u1", "u2"});
-  CHECK(told[0].except_session == session_id{7});
+  CHECK(told[0].except_connection == connection_id{7});
   CHECK(names(*told[1].users) == name_list{"u0", "u1", "u3"});
-  CHECK(told[1].except_session == session_id{});
+  CHECK(told[1].except_connection == connection_id{});
 }
 
 TEST_CASE_FIXTURE(

@@ -59,7 +59,7 @@ TEST_CASE_FIXTURE(
   const auto client = new_client();
   const auto send = [&](const char* user, const std::string& cid) {
     tell(client, cid,
-         conv_call{conv, user_id{user}, session_id{1}, message(conv, cid)});
+         conv_call{conv, user_id{user}, connection_id{1}, message(conv, cid)});
     run();
   };
   for (int i = 0; i < 6; ++i)
@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(fake_node,
   };
   pause();
   tell(new_client(), std::string{"a"},
-       conv_call{conv, user_id{"ann"}, session_id{1}, message(conv, "a")});
+       conv_call{conv, user_id{"ann"}, connection_id{1}, message(conv, "a")});
   for (int i = 0;
        i <= limits::pacing_wait_max / limits::fan_out_report_interval; ++i)
     pause();

@@ -27,7 +27,7 @@ struct slow_node : fake_node {
 
   void say(const std::string& label, frame::op op, const conv_id& to = room) {
     tell(client, label,
-         conv_call{to, user_id{"ann"}, session_id{1}, std::move(op)});
+         conv_call{to, user_id{"ann"}, connection_id{1}, std::move(op)});
     run();
   }
 
@@ -120,7 +120,7 @@ TEST_CASE_FIXTURE(slow_node,
                   "slow marks and creations time out, but take effect") {
   script->hold = false;
   tell(new_client(), std::string{"bob"},
-       conv_call{room, user_id{"bob"}, session_id{2}, message(room, "c1")});
+       conv_call{room, user_id{"bob"}, connection_id{2}, message(room, "c1")});
   run();
   forget();
   script->hold = true;
@@ -140,7 +140,7 @@ TEST_CASE_FIXTURE(
   slow_node,
   "posts whose callers have timed out still count against the limit") {
   for (std::size_t i = 0; i < limits::conversation_pending_max; ++i) {
-    conv_call call{room, user_id{"ann"}, session_id{1},
+    conv_call call{room, user_id{"ann"}, connection_id{1},
                    message(room, "c" + std::to_string(i))};
     call.privileged = true; // bypasses the per-caller quota
     tell(client, std::to_string(i), call);

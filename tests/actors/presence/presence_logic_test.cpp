@@ -9,8 +9,8 @@ using namespace caucus;
 namespace {
 
 using status = presence_status;
-const session_id one{1};
-const session_id two{2};
+const connection_id one{1};
+const connection_id two{2};
 
 presence_logic ann() {
   return presence_logic{{.user = user_id{"ann"}}};
@@ -48,7 +48,7 @@ TEST_CASE("a session that is reported twice counts once") {
   logic.up(one, 150);
   logic.down(one, 200);
   logic.down(one, 300);
-  CHECK(!logic.has_sessions());
+  CHECK(!logic.has_connections());
   CHECK(logic.shown().last_seen_ms == 200);
 }
 

@@ -47,10 +47,11 @@ struct with_friends : fake_node {
   }
 
   /// Opens a connection of Ann, or reports whether the connection is active.
-  void set_active(std::uint64_t session, bool is_active) {
-    tell(shard,
-         session_up{
-           user_id{"ann"}, session_id{session}, {}, true, false, is_active});
+  void set_active(std::uint64_t connection, bool is_active) {
+    tell(
+      shard,
+      connection_up{
+        user_id{"ann"}, connection_id{connection}, {}, true, false, is_active});
     run();
   }
 
@@ -199,8 +200,8 @@ TEST_CASE_FIXTURE(with_friends,
 TEST_CASE_FIXTURE(with_friends,
                   "an active user has time to reconnect after a node fails") {
   const node_id peer{7};
-  tell(shard,
-       session_up{user_id{"ann"}, session_id{1}, peer, false, false, true});
+  tell(shard, connection_up{user_id{"ann"}, connection_id{1}, peer, false,
+                            false, true});
   run();
   tell(shard, link_changed{peer, boot_id{1}, false});
   run();
@@ -232,7 +233,7 @@ TEST_CASE_FIXTURE(with_friends,
   run();
   CHECK(heard_by("bob", "ann").empty());
   SUBCASE("a node reports the user's connection") {
-    tell(presence, session_up{inherited.user, session_id{1}, {}, true});
+    tell(presence, connection_up{inherited.user, connection_id{1}, {}, true});
     run();
     CHECK(heard_by("bob", "ann") == list{"online"});
   }
@@ -301,7 +302,8 @@ TEST_CASE_FIXTURE(with_friends,
   script->hold = true; // going offline waits until last_seen is stored
   advance(3s);
   tell(replica, caf::tick_atom_v);
-  tell(services->actors.router, session_up{user_id{"ann"}, session_id{2}, {}});
+  tell(services->actors.router,
+       connection_up{user_id{"ann"}, connection_id{2}, {}});
   run();
   script->hold = false;
   commit();
@@ -334,7 +336,7 @@ TEST_CASE_FIXTURE(with_friends, "a shard that is no longer led forgets its "
   lead(false);
   up("eve", 2);
   lead(true);
-  tell(shard, session_up{user_id{"ann"}, session_id{1}, {}, true});
+  tell(shard, connection_up{user_id{"ann"}, connection_id{1}, {}, true});
   run();
   // The new leader announces Ann, because her stored status was not `online`.
   CHECK(heard_by("bob", "ann") == list{"online"});
@@ -450,7 +452,7 @@ TEST_CASE_FIXTURE(with_friends,
   forget();
   lead(false);
   lead(true);
-  tell(shard, session_up{user_id{"ann"}, session_id{1}, {}, true});
+  tell(shard, connection_up{user_id{"ann"}, connection_id{1}, {}, true});
   run();
   CHECK(heard_by("bob", "ann").empty());
   choose("ann", presence_status::busy);
@@ -485,7 +487,7 @@ TEST_CASE_FIXTURE(with_friends,
   forget();
   script->hold = true;
   tell(services->actors.router,
-       user_call{user_id{"ann"}, session_id{1},
+       user_call{user_id{"ann"}, connection_id{1},
                  frame::presence_set{presence_status::away}});
   run();
   CHECK(heard_by("bob", "ann").empty());
@@ -503,8 +505,8 @@ TEST_CASE_FIXTURE(
   // Bob must be notified although the changes cancel out, because a query
   // between them would have returned `busy`.
   for (const auto status : {presence_status::busy, presence_status::online})
-    tell(services->actors.router,
-         user_call{user_id{"ann"}, session_id{1}, frame::presence_set{status}});
+    tell(services->actors.router, user_call{user_id{"ann"}, connection_id{1},
+                                            frame::presence_set{status}});
   run();
   script->hold = false;
   commit();

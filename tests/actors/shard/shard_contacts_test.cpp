@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(
   auto ann = new_client();
   const auto add_late = [&](const char* label) {
     tell(ann, std::string{label},
-         user_call{user_id{"ann"}, session_id{1},
+         user_call{user_id{"ann"}, connection_id{1},
                    frame::contact_add{user_id{"bob"}}});
   };
   script->hold = true;

@@ -72,7 +72,7 @@ TEST_CASE_FIXTURE(with_room,
   script->hold = true;
   auto ann = new_client();
   tell(ann, std::string{"1"},
-       conv_call{room, user_id{"ann"}, session_id{1}, message(room, "c")});
+       conv_call{room, user_id{"ann"}, connection_id{1}, message(room, "c")});
   advance(limits::conversation_idle_timeout + 5s);
   // The caller has timed out, but the conversation still waits for the commit.
   CHECK(responses->size() == 1);
@@ -92,7 +92,7 @@ TEST_CASE("a call that arrives while a conversation ends is not lost") {
     for (int i = 1; i <= 5; ++i) {
       node.tick_proposer();
       node.tell(ann, std::to_string(i),
-                conv_call{room, user_id{"ann"}, session_id{1},
+                conv_call{room, user_id{"ann"}, connection_id{1},
                           message(room, "c" + std::to_string(i))});
     }
     node.run_shuffled(rng);
@@ -116,7 +116,7 @@ TEST_CASE_FIXTURE(with_room,
   script->hold = true;
   auto ann = new_client();
   tell(ann, std::string{"1"},
-       conv_call{room, user_id{"ann"}, session_id{1}, message(room, "c")});
+       conv_call{room, user_id{"ann"}, connection_id{1}, message(room, "c")});
   run();
   kill_proposer();
   REQUIRE(responses->size() == 1);

@@ -24,8 +24,8 @@ struct with_relay : fake_node {
     return ask_user(ann.value(), request);
   }
 
-  std::vector<revoke_sessions> revoked() {
-    return told->all<revoke_sessions>();
+  std::vector<revoke_connections> revoked() {
+    return told->all<revoke_connections>();
   }
 
   std::shared_ptr<record> told = std::make_shared<record>();
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(with_relay, "a token needs a log entry only if no recent "
   const key_ref shop{"shop", 1};
   const auto entries_after_token = [this](const key_list& provenance) {
     const user_call call{
-      ann, session_id{1}, frame::user_token{ann}, {}, provenance};
+      ann, connection_id{1}, frame::user_token{ann}, {}, provenance};
     (void)ask<frame::reply>(services->actors.router, call);
     return disk->logged<grant_tokens>().size();
   };
@@ -136,7 +136,7 @@ TEST_CASE_FIXTURE(with_relay, "sessions also end if the outcome is unknown") {
 TEST_CASE_FIXTURE(with_relay, "a commit that takes too long is a timeout") {
   script->hold = true;
   tell(new_client(), std::string{"slow"},
-       user_call{ann, session_id{1}, frame::user_put{.user = ann}});
+       user_call{ann, connection_id{1}, frame::user_put{.user = ann}});
   advance(limits::command_timeout + 2s);
   REQUIRE(responses->size() == 1);
   CHECK(responses->front().error == errc::timeout);

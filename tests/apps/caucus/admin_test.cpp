@@ -58,8 +58,8 @@ public:
   std::deque<scripted_response> responses;
 };
 
-class nobody final : public net::session_acceptor {
-  std::shared_ptr<net::session_events> accept() override { return nullptr; }
+class nobody final : public net::connection_acceptor {
+  std::shared_ptr<net::connection_events> accept() override { return nullptr; }
 };
 
 scripted_response state(const char* state, int leaders, int replicas) {

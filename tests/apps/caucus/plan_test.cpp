@@ -26,7 +26,7 @@ TEST_CASE("each pair has its own conversation") {
   CHECK(plan.conversations.size() == 3);
   REQUIRE(plan.speakers.size() == 6);
   for (const auto& each : plan.speakers) {
-    CHECK(each.conversation == each.session / 2);
+    CHECK(each.conversation == each.connection / 2);
     CHECK(each.listeners == 1);
   }
 }
@@ -81,14 +81,14 @@ TEST_CASE("remaining sessions join the last group") {
   REQUIRE(plan.speakers.size() == 8);
   CHECK(plan.speakers[0].listeners == 9);
   CHECK(plan.speakers[4].listeners == 14);
-  for (auto user : plan.user_of_session)
+  for (auto user : plan.user_of_connection)
     CHECK(user < 25);
 }
 
 TEST_CASE("idle sessions share their users and send nothing") {
   auto plan
     = plan_of({.workload = scenario::idle, .connections = 10, .users = 3});
-  CHECK(plan.user_of_session.size() == 10);
+  CHECK(plan.user_of_connection.size() == 10);
   CHECK(plan.speakers.empty());
 }
 

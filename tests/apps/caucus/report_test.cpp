@@ -24,8 +24,8 @@ std::unique_ptr<load_report> sample() {
   report->totals = {.acked = 20, .delivered = 400, .expected = 400};
   report->options.server = {1};
   report->server.end = {.cpu_seconds = 0.004, .rss_bytes = 1 << 20};
-  report->sessions.begin.rss_bytes = 100'000;
-  report->sessions.end.rss_bytes = 150'000;
+  report->connections.begin.rss_bytes = 100'000;
+  report->connections.end.rss_bytes = 150'000;
   return report;
 }
 
@@ -102,7 +102,7 @@ TEST_CASE("an extra delivery, a refusal or a lost session is an error") {
   CHECK(to_table(to_json(*rejected)).find("2 rate_limited")
         != std::string::npos);
   auto lost = sample();
-  lost->totals.sessions_lost = 1;
+  lost->totals.connections_lost = 1;
   CHECK(!good(*lost));
 }
 

@@ -56,7 +56,7 @@ withNode("active sessions", scene => {
     await scene.leave(anna, phone);
   });
 
-  const listLogins = token =>
+  const listSessions = token =>
     fetch(`${scene.node.url}api/v1/logins`, { headers: { Authorization: `Bearer ${token}` } });
 
   it("are renewed by use, but admin actions then need the password", { timeout: LIMIT_MS }, async () => {
@@ -89,7 +89,7 @@ withNode("active sessions", scene => {
     await page.getByRole("menuitem", { name: "Reset password" }).click();
     await enterPassword(PASSWORD);
     await page.getByText("Reset link for").waitFor();
-    assert.equal((await (await listLogins(old)).json()).logins.length, 1);
+    assert.equal((await (await listSessions(old)).json()).logins.length, 1);
 
     const api = backEnd({ http: new URL(scene.node.url).origin }, await olga.storedToken());
     const run = async (op, fields) => (await api("POST", "commands", { op, ...fields })).ok;
@@ -126,12 +126,12 @@ withNode("active sessions", scene => {
     await page.context().setOffline(false);
     await page.reload();
     await notice.waitFor();
-    assert.equal((await listLogins(token)).status, 200);
+    assert.equal((await listSessions(token)).status, 200);
 
     await page.unroute("**/api/v1/logout");
     await page.evaluate(() => dispatchEvent(new Event("online")));
     await notice.waitFor({ state: "detached" });
-    assert.equal((await listLogins(token)).status, 401);
+    assert.equal((await listSessions(token)).status, 401);
     assert(!(await page.evaluate(() => JSON.stringify(localStorage))).includes(token));
     await scene.leave(ben);
   });

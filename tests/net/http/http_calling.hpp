@@ -42,7 +42,7 @@ inline unsigned rejection(const http_request& request) {
 }
 
 /// A fake connection actor that records the commands that it receives.
-struct fake_owner final : session_events {
+struct fake_owner final : connection_events {
   void on_open(std::shared_ptr<frame_sink> frame_sink) override {
     out = std::move(frame_sink);
   }

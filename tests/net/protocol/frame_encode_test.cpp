@@ -122,7 +122,7 @@ TEST_CASE("an error without rid is an event") {
 
 TEST_CASE(
   "the answers to hello, conv.create and msg.send have the documented fields") {
-  auto ok = reply(frame::hello_ok{user_id{"ann"}, session_id{1ULL << 60},
+  auto ok = reply(frame::hello_ok{user_id{"ann"}, connection_id{1ULL << 60},
                                   node_id{3}, 25, 60});
   CHECK(ok["user"] == "ann");
   CHECK(ok["session"] == "1152921504606846976");

@@ -359,7 +359,7 @@ std::optional<password_reset> last_reset(const json& from) {
 
 frame::hello_ok hello_ok(const json& from) {
   return {user(from, "user"),
-          session_id{decimal(text(from, "session"))},
+          connection_id{decimal(text(from, "session"))},
           node_id{from.at("node")},
           static_cast<std::uint32_t>(number(from, "ping_s")),
           static_cast<std::uint32_t>(number(from, "token_s")),

@@ -3,9 +3,9 @@
 
 #include <doctest/doctest.h>
 
-namespace caucus::net::http_session_test {
+namespace caucus::net::http_connection_test {
 
-using test::session_rig;
+using test::socket_rig;
 using std::literals::operator""sv;
 
 namespace {
@@ -32,7 +32,7 @@ const std::string login = "POST /api/v1/login HTTP/1.1\r\nHost: h\r\n"
                           R"({"user":"ann","password":"12345678"})";
 
 TEST_CASE("a page has its type, an ETag and a strict security policy") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET / HTTP/1.1\r\nHost: h\r\n\r\n");
   auto text = rig.received_raw();
   CHECK(has(text, "HTTP/1.1 200 OK\r\n"));
@@ -45,7 +45,7 @@ TEST_CASE("a page has its type, an ETag and a strict security policy") {
 }
 
 TEST_CASE("a connection can be used for several requests") {
-  session_rig rig;
+  socket_rig rig;
   for (int i = 0; i < 3; ++i)
     rig.send_raw("GET /healthz HTTP/1.1\r\nHost: h\r\n\r\n");
   rig.send_raw("GET /healthz HTTP/1.1\r\nHost: h\r\n\r\n"
@@ -61,7 +61,7 @@ TEST_CASE("a connection can be used for several requests") {
 }
 
 TEST_CASE("Expect: 100-continue gets its answer before the body is sent") {
-  session_rig rig;
+  socket_rig rig;
   const std::string head = "POST /api/v1/login HTTP/1.1\r\nHost: h\r\n"
                            "Expect: 100-Continue\r\nContent-Length: ";
   rig.send_raw(head + "36\r\n\r\n");
@@ -69,20 +69,20 @@ TEST_CASE("Expect: 100-continue gets its answer before the body is sent") {
   rig.send_raw(login.substr(login.find('{')));
   CHECK(has(rig.received_raw(), "HTTP/1.1 200 OK\r\n"));
 
-  session_rig large;
+  socket_rig large;
   large.send_raw(head + "1000000\r\n\r\n");
   CHECK(large.received_raw().starts_with("HTTP/1.1 413 "));
 }
 
 TEST_CASE("HEAD returns the length without the body") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("HEAD / HTTP/1.1\r\nHost: h\r\n\r\n");
   CHECK(has(rig.received_raw(), "Content-Length: 7\r\n"));
   CHECK_FALSE(has(rig.received_raw(), "<p>page"));
 }
 
 TEST_CASE("a matching ETag is answered without the body") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET / HTTP/1.1\r\nHost: h\r\nIf-None-Match: \"1\"\r\n\r\n");
   CHECK(has(rig.received_raw(), "304 Not Modified"));
   CHECK_FALSE(has(rig.received_raw(), "<p>page"));
@@ -90,7 +90,7 @@ TEST_CASE("a matching ETag is answered without the body") {
 }
 
 TEST_CASE("an account request waits until the service answers") {
-  session_rig rig;
+  socket_rig rig;
   rig.service.hold = true;
   rig.send_raw(login);
   REQUIRE(rig.service.held.size() == 1);
@@ -104,7 +104,7 @@ TEST_CASE("an account request waits until the service answers") {
 }
 
 TEST_CASE("a waiting request ends when its client disconnects") {
-  session_rig rig;
+  socket_rig rig;
   rig.service.hold = true;
   rig.send_raw(login);
   REQUIRE(rig.service.calls.size() == 1);
@@ -120,7 +120,7 @@ TEST_CASE("a waiting request ends when its client disconnects") {
 }
 
 TEST_CASE("a command's session ends when its client disconnects") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET /api/v1/sync HTTP/1.1\r\nHost: h\r\n"
                "Authorization: Bearer t\r\n\r\n");
   REQUIRE(rig.owner->opened == 1);
@@ -132,7 +132,7 @@ TEST_CASE("a command's session ends when its client disconnects") {
 }
 
 TEST_CASE("a request that is sent during a login is answered after it") {
-  session_rig rig;
+  socket_rig rig;
   rig.service.hold = true;
   rig.send_raw(login + "GET /heal");
   rig.send_raw("thz HTTP/1.1\r\nHost: h\r\n");
@@ -149,7 +149,7 @@ TEST_CASE("a request that is sent during a login is answered after it") {
 }
 
 TEST_CASE("a request that arrives together with a login is answered after it") {
-  session_rig rig;
+  socket_rig rig;
   rig.service.hold = true;
   rig.send_raw(login + "GET /healthz HTTP/1.1\r\nHost: h\r\n\r\n");
   REQUIRE(rig.service.held.size() == 1);
@@ -162,7 +162,7 @@ TEST_CASE("a request that arrives together with a login is answered after it") {
 }
 
 TEST_CASE("an answer after the end of the I/O thread is dropped") {
-  session_rig rig;
+  socket_rig rig;
   rig.service.hold = true;
   rig.send_raw(login);
   REQUIRE(rig.service.held.size() == 1);
@@ -176,7 +176,7 @@ TEST_CASE("an answer after the end of the I/O thread is dropped") {
 
 TEST_CASE("cookies of other applications on the host are ignored") {
   const auto cookies = "Cookie: a=" + std::string(31'000, 'c') + "\r\n";
-  session_rig rig;
+  socket_rig rig;
   for (int i = 0; i < 2; ++i)
     rig.send_raw("GET /healthz HTTP/1.1\r\nHost: h\r\n" + cookies + "\r\n");
   rig.send_raw(std::string{upgrade_head} + cookies + "\r\n");
@@ -194,7 +194,7 @@ TEST_CASE("invalid HTTP and oversized requests are refused, and the connection "
     {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 140000\r\n\r\n", "413 "},
   };
   for (const auto& [request, status] : table) {
-    session_rig rig;
+    socket_rig rig;
     rig.send_raw(request);
     CHECK_MESSAGE(has(rig.received_raw(), status), status);
     CHECK(has(rig.received_raw(), "Connection: close"));
@@ -203,7 +203,7 @@ TEST_CASE("invalid HTTP and oversized requests are refused, and the connection "
 }
 
 TEST_CASE("an incomplete request times out after 30 s") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET / HTT");
   rig.advance(29'000);
   CHECK(rig.gauge.open() == 1);
@@ -218,11 +218,11 @@ TEST_CASE(
         "POST /api/v1/login HTTP/1.1\r\nAuthorization: Bearer t\r\n"}) {
     for (const auto* rest : {"Content-Length: 8193\r\n\r\n",
                              "Transfer-Encoding: chunked\r\n\r\n2001\r\nx"}) {
-      session_rig large;
+      socket_rig large;
       large.send_raw(head + rest);
       CHECK(large.received_raw().starts_with("HTTP/1.1 413 "));
     }
-    session_rig slow;
+    socket_rig slow;
     slow.send_raw(head + "Content-Length: 8192\r\n\r\n{");
     slow.advance(4'000);
     CHECK(slow.gauge.open() == 1);
@@ -232,7 +232,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a drain ends idle connections") {
-  session_rig rig;
+  socket_rig rig;
   rig.run();
   rig.io.drain();
   rig.run();
@@ -240,7 +240,7 @@ TEST_CASE("a drain ends idle connections") {
 }
 
 TEST_CASE("a known subprotocol is confirmed") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw(std::string{upgrade_head}
                + "Sec-WebSocket-Protocol: x, caucus.v1.json\r\n\r\n");
   CHECK(has(rig.received_raw(), "101 Switching Protocols"));
@@ -257,7 +257,7 @@ TEST_CASE("a forbidden upgrade is refused with a reason") {
     {"GET /chat" + std::string{upgrade_head.substr(7)} + "\r\n", "404 "},
   };
   for (const auto& [request, status] : table) {
-    session_rig rig;
+    socket_rig rig;
     rig.send_raw(request);
     CHECK_MESSAGE(has(rig.received_raw(), status), request);
     CHECK(rig.accepts == 0);
@@ -266,7 +266,7 @@ TEST_CASE("a forbidden upgrade is refused with a reason") {
 }
 
 TEST_CASE("the node's own origin may upgrade") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw(std::string{upgrade_head}
                + "Origin: https://chat.example\r\n\r\n");
   CHECK(rig.owner->opened == 1);
@@ -274,14 +274,14 @@ TEST_CASE("the node's own origin may upgrade") {
 
 TEST_CASE("a page of an allowed origin may upgrade") {
   for (const auto* origin : {"https://app.example", "https://evil.example"}) {
-    session_rig rig{0, app_origin()};
+    socket_rig rig{0, app_origin()};
     rig.send_raw(std::string{upgrade_head} + "Origin: " + origin + "\r\n\r\n");
     CHECK(rig.owner->opened == (origin == "https://app.example"sv ? 1 : 0));
   }
 }
 
 TEST_CASE("a preflight is answered before the request is looked at") {
-  session_rig rig{0, app_origin()};
+  socket_rig rig{0, app_origin()};
   rig.send_raw("OPTIONS /api/v1/conversations/g:1/messages HTTP/1.1\r\n"
                "Host: chat.example\r\nOrigin: https://app.example\r\n"
                "Access-Control-Request-Method: POST\r\n\r\n");
@@ -300,7 +300,7 @@ TEST_CASE(
     {"/api/v1/sync", "https://evil.example"},
     {"/api/v1/admin/cluster", "https://app.example"}};
   for (const auto& [target, origin] : table) {
-    session_rig rig{0, app_origin()};
+    socket_rig rig{0, app_origin()};
     rig.send_raw(start + target + " HTTP/1.1\r\nHost: chat.example\r\nOrigin: "
                  + origin + "\r\n\r\n");
     CHECK(has(rig.received_raw(), "HTTP/1.1 405 "));
@@ -314,7 +314,7 @@ TEST_CASE("a page of an allowed origin can read errors") {
     {"GET /api/v1/sync HTTP/1.1\r\n", "401 "},
     {"POST /api/v1/login HTTP/1.1\r\nContent-Length: 140000\r\n", "413 "}};
   for (const auto& [request, status] : table) {
-    session_rig rig{0, app_origin()};
+    socket_rig rig{0, app_origin()};
     rig.send_raw(request + "Host: h\r\nOrigin: https://app.example\r\n\r\n");
     CHECK_MESSAGE(has(rig.received_raw(), status), status);
     CHECK(has(rig.received_raw(),
@@ -324,7 +324,7 @@ TEST_CASE("a page of an allowed origin can read errors") {
 }
 
 TEST_CASE("without allowed origins, responses have no CORS headers") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET / HTTP/1.1\r\nHost: h\r\nOrigin: https://app.example"
                "\r\n\r\n");
   CHECK(has(rig.received_raw(), "200 OK"));
@@ -333,7 +333,7 @@ TEST_CASE("without allowed origins, responses have no CORS headers") {
 }
 
 TEST_CASE("a full node refuses upgrades with 503") {
-  session_rig rig;
+  socket_rig rig;
   rig.full = true;
   rig.send_raw(std::string{upgrade_head} + "\r\n");
   CHECK(has(rig.received_raw(), "503 "));
@@ -342,7 +342,7 @@ TEST_CASE("a full node refuses upgrades with 503") {
 }
 
 TEST_CASE("an invalid upgrade never opens a session") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET /ws HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\n"
                "Connection: Upgrade\r\nSec-WebSocket-Version: 13\r\n\r\n");
   CHECK(has(rig.received_raw(), "400 "));
@@ -351,9 +351,9 @@ TEST_CASE("an invalid upgrade never opens a session") {
 }
 
 TEST_CASE("a link preview or push request from a node is rejected") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw("GET / HTTP/1.1\r\nCaucus-Untrusted-Url: 1\r\n\r\n");
   CHECK(rig.received_raw().starts_with("HTTP/1.1 403 "));
 }
 
-} // namespace caucus::net::http_session_test
+} // namespace caucus::net::http_connection_test

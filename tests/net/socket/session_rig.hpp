@@ -23,7 +23,7 @@ namespace beast = boost::beast;
 
 /// Records the events of a connection. `greet` may send frames when the
 /// connection opens.
-class recorder final : public session_events {
+class recorder final : public connection_events {
 public:
   void on_open(std::shared_ptr<frame_sink> where) override {
     ++opened;
@@ -90,16 +90,16 @@ private:
   input_meter meter_;
 };
 
-class session_rig : public session_acceptor {
+class socket_rig : public connection_acceptor {
 public:
   using stream = beast::test::stream;
 
   /// Makes I/O operation number `fail_at` on the server's socket fail. With 0,
   /// none fails.
-  explicit session_rig(std::size_t fail_at = 0, allowed_origins origins = {});
-  ~session_rig() override;
+  explicit socket_rig(std::size_t fail_at = 0, allowed_origins origins = {});
+  ~socket_rig() override;
 
-  std::shared_ptr<session_events> accept() override;
+  std::shared_ptr<connection_events> accept() override;
 
   /// Runs ready handlers until none is left.
   void run();
@@ -149,7 +149,7 @@ private:
 // takes a minute.
 namespace caucus::net {
 
-extern template class http_session<test::memory_socket>;
-extern template class ws_session<test::memory_socket>;
+extern template class http_connection<test::memory_socket>;
+extern template class ws_connection<test::memory_socket>;
 
 } // namespace caucus::net

@@ -8,14 +8,14 @@
 
 namespace caucus::net {
 
-template class http_session<test::memory_socket>;
-template class ws_session<test::memory_socket>;
+template class http_connection<test::memory_socket>;
+template class ws_connection<test::memory_socket>;
 
 } // namespace caucus::net
 
 namespace caucus::net::test {
 
-session_rig::session_rig(std::size_t fail_at, allowed_origins origins)
+socket_rig::socket_rig(std::size_t fail_at, allowed_origins origins)
   : fails(fail_at), router(service, fake_files(), std::move(origins)),
     client_end(io.context()) {
   auto server_end = fail_at == 0 ? memory_socket{io.context()}
@@ -23,12 +23,12 @@ session_rig::session_rig(std::size_t fail_at, allowed_origins origins)
   client_end.connect(server_end);
   if (!gauge.enter(1))
     std::abort();
-  std::make_shared<http_session<memory_socket>>(std::move(server_end), context,
-                                                connection_slot{gauge})
+  std::make_shared<http_connection<memory_socket>>(
+    std::move(server_end), context, connection_slot{gauge})
     ->start();
 }
 
-session_rig::~session_rig() {
+socket_rig::~socket_rig() {
   io.shutdown();
   client_end.close();
   if (client)
@@ -36,38 +36,38 @@ session_rig::~session_rig() {
   run();
 }
 
-std::shared_ptr<session_events> session_rig::accept() {
+std::shared_ptr<connection_events> socket_rig::accept() {
   if (full)
     return nullptr;
   ++accepts;
   return owner;
 }
 
-void session_rig::run() {
+void socket_rig::run() {
   io.context().restart();
   while (io.context().poll() != 0) {
   }
 }
 
-void session_rig::advance(mono_ms ms) {
+void socket_rig::advance(mono_ms ms) {
   now += ms;
   io.wheel().advance(now);
   run();
 }
 
-void session_rig::send_raw(std::string_view bytes) {
+void socket_rig::send_raw(std::string_view bytes) {
   beast::error_code ignored;
   client_end.write_some(boost::asio::buffer(bytes.data(), bytes.size()),
                         ignored);
   run();
 }
 
-std::string session_rig::received_raw() const {
+std::string socket_rig::received_raw() const {
   auto text = client_end.str();
   return {text.data(), text.size()};
 }
 
-void session_rig::connect(std::string subprotocol) {
+void socket_rig::connect(std::string subprotocol) {
   client.emplace(std::move(client_end));
   client->set_option(beast::websocket::stream_base::decorator(
     [subprotocol](beast::websocket::request_type& request) {
@@ -82,7 +82,7 @@ void session_rig::connect(std::string subprotocol) {
   run();
 }
 
-void session_rig::read() {
+void socket_rig::read() {
   client->async_read(buffer, [this](beast::error_code error, std::size_t) {
     if (error) {
       client_error = error;
@@ -94,14 +94,14 @@ void session_rig::read() {
   });
 }
 
-void session_rig::send(std::string text, bool last) {
+void socket_rig::send(std::string text, bool last) {
   auto kept = std::make_shared<std::string>(std::move(text));
   client->async_write_some(last, boost::asio::buffer(*kept),
                            [kept](beast::error_code, std::size_t) {});
   run();
 }
 
-void session_rig::say_goodbye() {
+void socket_rig::say_goodbye() {
   client->async_close({1000}, [](beast::error_code) {});
   run();
 }

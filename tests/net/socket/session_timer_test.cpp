@@ -3,7 +3,7 @@
 
 #include <doctest/doctest.h>
 
-namespace caucus::net::session_timer_test {
+namespace caucus::net::connection_timer_test {
 
 namespace {
 
@@ -12,8 +12,8 @@ using action = timer_action;
 constexpr mono_ms s = 1000;
 constexpr mono_ms day = 86400 * s;
 
-session_timer known(mono_ms now) {
-  session_timer timer{now, 0};
+connection_timer known(mono_ms now) {
+  connection_timer timer{now, 0};
   timer.identified(day);
   return timer;
 }
@@ -21,14 +21,14 @@ session_timer known(mono_ms now) {
 } // namespace
 
 TEST_CASE("a client that does not say hello within 10 s is closed") {
-  session_timer timer{0, 0};
+  connection_timer timer{0, 0};
   CHECK(timer.check(0, 0).next == 10 * s);
   CHECK(timer.check(9 * s, 0).action == action::none);
   CHECK(timer.check(10 * s, 0).action == action::hello_timeout);
 }
 
 TEST_CASE("a session ends when its token expires") {
-  session_timer timer{0, 0};
+  connection_timer timer{0, 0};
   timer.identified(20 * s);
   CHECK(timer.check(1 * s, 0).next == 20 * s);
   timer.heard(19 * s);
@@ -40,7 +40,7 @@ TEST_CASE("a session ends when its token expires") {
 }
 
 TEST_CASE("other traffic does not replace hello") {
-  session_timer timer{0, 0};
+  connection_timer timer{0, 0};
   timer.heard(9 * s);
   CHECK(timer.check(10 * s, 0).action == action::hello_timeout);
 }
@@ -69,12 +69,12 @@ TEST_CASE("any traffic counts as an answer to a ping") {
 }
 
 TEST_CASE("jitter sends pings earlier, by a limited time") {
-  session_timer early{0, session_timer::jitter_max};
+  connection_timer early{0, connection_timer::jitter_max};
   early.identified(day);
-  CHECK(early.check(0, 0).next == 25 * s - session_timer::jitter_max);
-  session_timer bounded{0, 1000 * s};
+  CHECK(early.check(0, 0).next == 25 * s - connection_timer::jitter_max);
+  connection_timer bounded{0, 1000 * s};
   bounded.identified(day);
-  CHECK(bounded.check(0, 0).next == 25 * s - session_timer::jitter_max);
+  CHECK(bounded.check(0, 0).next == 25 * s - connection_timer::jitter_max);
 }
 
 TEST_CASE("a client that reads nothing for 60 s is closed") {
@@ -137,4 +137,4 @@ TEST_CASE("a connection that does not close within 5 s is cut") {
   CHECK(timer.check(8 * s, 0).action == action::close_timeout);
 }
 
-} // namespace caucus::net::session_timer_test
+} // namespace caucus::net::connection_timer_test

@@ -11,10 +11,10 @@ namespace caucus::net::ws_cbor_test {
 
 using test::control;
 using test::message;
-using test::session_rig;
+using test::socket_rig;
 
 TEST_CASE("a CBOR session sends and receives binary messages") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect("caucus.v1.cbor");
   rig.client->binary(true);
   rig.send("\xA0");
@@ -32,7 +32,7 @@ TEST_CASE("a CBOR session sends and receives binary messages") {
 }
 
 TEST_CASE("a text message in a CBOR session closes it with 1003") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect("caucus.v1.cbor");
   rig.send("{}");
   CHECK(rig.owner->messages.empty());
@@ -40,7 +40,7 @@ TEST_CASE("a text message in a CBOR session closes it with 1003") {
 }
 
 TEST_CASE("a binary message is never read as JSON") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect("caucus.v1.cbor");
   rig.client->binary(true);
   for (auto text : {R"({"op":"conv.list"})", "", "\xC1\xA0"}) {
@@ -52,7 +52,7 @@ TEST_CASE("a binary message is never read as JSON") {
 }
 
 TEST_CASE("a slow CBOR client gets its `heads` event in CBOR") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect("caucus.v1.cbor");
   for (std::uint64_t seq = 1; seq <= 100; ++seq)
     rig.owner->out->push(message(seq, 4096));

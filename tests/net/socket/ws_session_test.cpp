@@ -4,11 +4,11 @@
 #include <doctest/doctest.h>
 #include <nlohmann/json.hpp>
 
-namespace caucus::net::ws_session_test {
+namespace caucus::net::ws_connection_test {
 
 using test::control;
 using test::message;
-using test::session_rig;
+using test::socket_rig;
 
 namespace {
 
@@ -21,7 +21,7 @@ constexpr auto upgrade = "GET /ws HTTP/1.1\r\nHost: h\r\nUpgrade: websocket\r\n"
 } // namespace
 
 TEST_CASE("a session starts with the upgrade and ends with a close frame") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   REQUIRE(rig.handshake);
   CHECK_FALSE(*rig.handshake);
@@ -33,7 +33,7 @@ TEST_CASE("a session starts with the upgrade and ends with a close frame") {
 }
 
 TEST_CASE("messages of every size arrive complete") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   std::vector<std::string> sent;
   for (std::size_t size :
@@ -46,7 +46,7 @@ TEST_CASE("messages of every size arrive complete") {
 }
 
 TEST_CASE("a fragmented message arrives complete") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   std::string part(100, 'x');
   for (int i = 0; i < 4; ++i)
@@ -56,7 +56,7 @@ TEST_CASE("a fragmented message arrives complete") {
 }
 
 TEST_CASE("the frames of one burst are sent as one array") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   for (auto text : {"1", "2", "3"})
     rig.owner->out->push(control(text));
@@ -71,7 +71,7 @@ TEST_CASE("the frames of one burst are sent as one array") {
 }
 
 TEST_CASE("frames that were pushed before a close are sent first") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.owner->out->push(control("1"));
   rig.owner->out->close(close_code::going_away);
@@ -86,7 +86,7 @@ TEST_CASE("frames that were pushed before a close are sent first") {
 
 TEST_CASE(
   "frames that are sent in on_open reach the client, even before a close") {
-  session_rig rig;
+  socket_rig rig;
   rig.owner->greet = [](frame_sink& out) {
     out.push(control("hi"));
     out.close(close_code::unauthorized);
@@ -98,7 +98,7 @@ TEST_CASE(
 }
 
 TEST_CASE("a slow client gets a `heads` event for the messages it missed") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   for (std::uint64_t seq = 1; seq <= 100; ++seq)
     rig.owner->out->push(message(seq, 4096));
@@ -111,7 +111,7 @@ TEST_CASE("a slow client gets a `heads` event for the messages it missed") {
 }
 
 TEST_CASE("reading pauses while the client does not read its answers") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.owner->reply = [](frame_sink& out, std::string_view) {
     out.push(control(std::string(limits::write_queue_pause_bytes + 1, '1')));
@@ -124,7 +124,7 @@ TEST_CASE("reading pauses while the client does not read its answers") {
 }
 
 TEST_CASE("messages beyond the owner's limit stay in the socket") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.owner->out->set_read_limit(1);
   for (const auto* text : {"a", "b", "c"})
@@ -139,7 +139,7 @@ TEST_CASE("messages beyond the owner's limit stay in the socket") {
 }
 
 TEST_CASE("a binary frame closes with 1003") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.client->binary(true);
   rig.send("x");
@@ -149,7 +149,7 @@ TEST_CASE("a binary frame closes with 1003") {
 }
 
 TEST_CASE("a message above the size limit closes with 1009") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.send(std::string(limits::frame_bytes_max + 1, 'x'));
   CHECK(rig.owner->messages.empty());
@@ -159,7 +159,7 @@ TEST_CASE("a message above the size limit closes with 1009") {
 }
 
 TEST_CASE("text that is not UTF-8 closes with 1007") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.send("\xC3(");
   CHECK(rig.owner->messages.empty());
@@ -168,7 +168,7 @@ TEST_CASE("text that is not UTF-8 closes with 1007") {
 }
 
 TEST_CASE("a session without hello ends after 10 s") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.advance(9'000);
   CHECK(rig.owner->closed == 0);
@@ -179,7 +179,7 @@ TEST_CASE("a session without hello ends after 10 s") {
 
 TEST_CASE(
   "a session ends when its token expires, unless the token is renewed") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.owner->out->identified(std::chrono::seconds{5});
   rig.advance(3'000);
@@ -192,7 +192,7 @@ TEST_CASE(
 }
 
 TEST_CASE("an idle client that answers pings stays connected") {
-  session_rig rig;
+  socket_rig rig;
   int pings = 0;
   rig.connect();
   rig.owner->out->identified(std::chrono::hours{1});
@@ -207,7 +207,7 @@ TEST_CASE("an idle client that answers pings stays connected") {
 }
 
 TEST_CASE("a client that reads nothing is closed by the ping timeout") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw(upgrade); // this client never reads
   REQUIRE(rig.owner->opened == 1);
   rig.owner->out->identified(std::chrono::hours{1});
@@ -218,10 +218,10 @@ TEST_CASE("a client that reads nothing is closed by the ping timeout") {
 }
 
 TEST_CASE("an invalid frame during a close has no effect") {
-  session_rig rig;
+  socket_rig rig;
   rig.send_raw(upgrade);
   REQUIRE(rig.owner->opened == 1);
-  const std::weak_ptr<frame_sink> session = rig.owner->out;
+  const std::weak_ptr<frame_sink> connection = rig.owner->out;
   // Send a part of a masked frame, so that the server waits for the rest.
   rig.send_raw(std::string_view{"\x81\x8A\0\0\0\0abc", 9});
   rig.owner->out->close(close_code::abusive);
@@ -231,11 +231,11 @@ TEST_CASE("an invalid frame during a close has no effect") {
     rig.advance(1'000);
   CHECK(rig.owner->closed == 1);
   CHECK(rig.owner->code == close_code::abusive);
-  CHECK(session.expired());
+  CHECK(connection.expired());
 }
 
 TEST_CASE("a client that disappears ends the session") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.client->next_layer().close();
   rig.run();
@@ -244,7 +244,7 @@ TEST_CASE("a client that disappears ends the session") {
 }
 
 TEST_CASE("stopping the I/O thread closes the session as going_away") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   rig.owner->out->push(control("1"));
   rig.io.shutdown();
@@ -254,7 +254,7 @@ TEST_CASE("stopping the I/O thread closes the session as going_away") {
 }
 
 TEST_CASE("a frame sink without its session does nothing") {
-  session_rig rig;
+  socket_rig rig;
   rig.connect();
   auto out = rig.owner->out;
   out->close(close_code::going_away);
@@ -273,7 +273,7 @@ TEST_CASE(
   for (; !clean; ++step) {
     REQUIRE(step < 200);
     INFO("operation ", step);
-    session_rig rig{step};
+    socket_rig rig{step};
     rig.owner->greet = [](frame_sink& out) {
       out.identified(std::chrono::hours{1});
       out.push(control("1"));
@@ -303,4 +303,4 @@ TEST_CASE(
   CHECK(step > 6);
 }
 
-} // namespace caucus::net::ws_session_test
+} // namespace caucus::net::ws_connection_test

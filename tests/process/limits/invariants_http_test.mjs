@@ -26,7 +26,7 @@ async function newUser(fields) {
 const newToken = async fields =>
   (await node.post("/api/v1/login", { user: await newUser(fields), password: "password" })).body.token;
 const withToken = fields => async () => ({ ...fields, token: await newToken() });
-const withTwoLogins = async () => {
+const withTwoSessions = async () => {
   const user = { user: await newUser(), password: "password" };
   await node.post("/api/v1/login", user);
   return { id: "others", token: (await node.post("/api/v1/login", user)).body.token };
@@ -76,7 +76,7 @@ const cases = {
     "token.refresh": withToken(),
     "second_factor.info": withToken(),
     "login.list": withToken(),
-    "login.end": withTwoLogins,
+    "login.end": withTwoSessions,
     "account.logout": withToken({ everywhere: true }),
     "password.change": withToken({ password: "password", new_password: password }),
   },

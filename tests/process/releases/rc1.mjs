@@ -51,7 +51,7 @@ export async function hideSecrets(directory, { operator, exchanges }, start) {
 
 /// Checks the session list for a token issued by rc.1: the token has its own session, and one more
 /// item, with id "0", stands for all earlier sessions. Ending that item revokes only the other tokens of rc.1.
-export async function expectEarlierLogins(node, exchanges) {
+export async function expectEarlierSessions(node, exchanges) {
   const own = tokenOfAnn(exchanges);
   const { answer } = await send(node, { token: own, method: "GET", path: "/api/v1/logins" });
   assert(answer.logins[0].current);

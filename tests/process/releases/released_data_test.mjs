@@ -56,7 +56,7 @@ async function expectResponses(node, { version, nowMs, operator, exchanges }, mo
   assert.equal((await logInWithSso(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
   await replay(node, operate("GET", "cluster", { jobs: [] }));
-  if (version === rc1.version) await rc1.expectEarlierLogins(node, exchanges);
+  if (version === rc1.version) await rc1.expectEarlierSessions(node, exchanges);
 }
 
 /// Verifies the backup `name`, and restores it. Returns the name of the new data directory.

@@ -23,7 +23,7 @@ struct of_ann : test::machine_fixture {
   of_ann() : machine_fixture(shard_of(ann)) {}
 
   user_row user() { return row<user_row>(keys.user(ann)).value(); }
-  credentials_row login() {
+  credentials_row credentials() {
     return row<credentials_row>(keys.credentials(ann)).value();
   }
   std::vector<std::string> devices() {
@@ -73,12 +73,12 @@ TEST_CASE_FIXTURE(of_ann, "only the first claim of an account succeeds") {
   CHECK(user().unclaimed);
   SUBCASE("an issuer") {
     CHECK(by_issuer() == errc::none);
-    CHECK(login().tokens.allows({1, 0, 1, 7}));
+    CHECK(credentials().tokens.allows({1, 0, 1, 7}));
     CHECK(by_token() == errc::forbidden);
   }
   SUBCASE("an activation link") {
     CHECK(by_activation() == errc::none);
-    CHECK(login().password_hash == "invited");
+    CHECK(credentials().password_hash == "invited");
     CHECK(by_token() == errc::forbidden);
   }
   SUBCASE("a token") {
@@ -152,7 +152,7 @@ TEST_CASE_FIXTURE(of_ann,
   put({.name = "A"}); // keeps the origin
   CHECK(put({.password_hash = "h", .origin = "redis"}) == errc::none);
   CHECK(user().origin == "redis");
-  CHECK(login().password_hash == "h");
+  CHECK(credentials().password_hash == "h");
 }
 
 TEST_CASE_FIXTURE(
@@ -171,12 +171,12 @@ TEST_CASE_FIXTURE(
   SUBCASE("an admin") {
     put({.role = user_role::admin});
   }
-  const auto before = login();
+  const auto before = credentials();
   CHECK(put({.name = "New", .password_hash = "h", .origin = "redis"})
         == errc::none);
   CHECK(user().name == "New");
-  CHECK(login().password_hash == before.password_hash);
-  CHECK(login().tokens == before.tokens);
+  CHECK(credentials().password_hash == before.password_hash);
+  CHECK(credentials().tokens == before.tokens);
 }
 
 // -- changes made with API keys -----------------------------------------------
@@ -189,7 +189,7 @@ TEST_CASE_FIXTURE(
   add_device("phone");
   CHECK(has_grant(user().grants, "thief", grant_kind::device));
   CHECK(revoke().outbox_rows == 1);
-  CHECK_FALSE(login().tokens.allows({1, 0, 1, 0}));
+  CHECK_FALSE(credentials().tokens.allows({1, 0, 1, 0}));
   CHECK(devices().empty());
   CHECK(user().grants.empty());
   CHECK(revoke() == apply_result{});
@@ -214,8 +214,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking a key removes its password, even if it "
   put({.password_hash = "stolen", .provenance = thief});
   CHECK(run(set_password{ann, "changed", 1}).fresh);
   revoke();
-  CHECK(login().password_hash.empty());
-  CHECK_FALSE(login().tokens.allows({1, 2, 1, 0}));
+  CHECK(credentials().password_hash.empty());
+  CHECK_FALSE(credentials().tokens.allows({1, 2, 1, 0}));
   CHECK(by_issuer() == errc::user_exists);
   CHECK(by_activation(51) == errc::none);
 }
@@ -230,8 +230,8 @@ TEST_CASE_FIXTURE(of_ann, "revoking an API key removes the role and device "
   CHECK(revoke().outbox_rows == 0);
   CHECK(user().role == user_role::member);
   CHECK(devices() == names{"own"});
-  CHECK(login().password_hash == "eve");
-  CHECK(login().tokens.allows({1, 0, 1, 0}));
+  CHECK(credentials().password_hash == "eve");
+  CHECK(credentials().tokens.allows({1, 0, 1, 0}));
 }
 
 TEST_CASE_FIXTURE(of_ann,
@@ -241,7 +241,7 @@ TEST_CASE_FIXTURE(of_ann,
   put({.disabled = false, .provenance = thief});
   revoke();
   CHECK(user().disabled);
-  CHECK(login().tokens.disabled);
+  CHECK(credentials().tokens.disabled);
 }
 
 TEST_CASE_FIXTURE(
@@ -252,7 +252,7 @@ TEST_CASE_FIXTURE(
   put({.role = user_role::admin, .password_hash = "b", .provenance = shop});
   revoke();
   CHECK(user().role == user_role::admin);
-  CHECK(login().password_hash == "b");
+  CHECK(credentials().password_hash == "b");
   CHECK_FALSE(user().unclaimed);
 }
 
@@ -309,15 +309,16 @@ TEST_CASE_FIXTURE(of_ann,
 TEST_CASE_FIXTURE(of_ann, "linking replaces the password and 2FA, once") {
   CHECK(run(set_identity{ann, "", "1"}).error == errc::user_not_found);
   by_registration();
-  run(set_two_factor{ann, login().tokens.epoch, "", "box", {"hash"}, 7, 5});
-  REQUIRE(login().two_factor.has_value());
-  const auto epoch = login().tokens.epoch;
+  run(
+    set_two_factor{ann, credentials().tokens.epoch, "", "box", {"hash"}, 7, 5});
+  REQUIRE(credentials().two_factor.has_value());
+  const auto epoch = credentials().tokens.epoch;
   const set_identity link{.user = ann, .after = "1", .now_ms = 5000};
   CHECK(run(link).fresh);
   CHECK(run(link) == apply_result{});
-  CHECK(login().tokens.epoch == epoch + 1);
-  CHECK(login().password_hash.empty());
-  CHECK_FALSE(login().two_factor.has_value());
+  CHECK(credentials().tokens.epoch == epoch + 1);
+  CHECK(credentials().password_hash.empty());
+  CHECK_FALSE(credentials().two_factor.has_value());
   CHECK(run(set_identity{ann, "", "2"}).error == errc::conflict);
   CHECK(run(sso_login{ann, "1"}).error == errc::none);
 }

@@ -5,7 +5,7 @@
 
 #include <doctest/doctest.h>
 
-namespace apply_logins_test {
+namespace apply_sessions_test {
 
 using namespace caucus;
 using namespace caucus::storage;
@@ -30,8 +30,8 @@ struct of_ann : test::machine_fixture {
 
   apply_result record(std::uint64_t id, unix_ms now,
                       std::optional<token_facts> by = {}) {
-    const login_info login{id, now, now, now + week, "192.0.2.1", agent};
-    return run(record_login{ann, login, rule().epoch, by});
+    const session_info session{id, now, now, now + week, "192.0.2.1", agent};
+    return run(record_session{ann, session, rule().epoch, by});
   }
 
   /// Returns the session's newest token.
@@ -39,7 +39,7 @@ struct of_ann : test::machine_fixture {
                      std::optional<token_facts> by = {}) {
     const auto result = record(id, now, by);
     REQUIRE(result.error == errc::none);
-    return {id, rule().epoch, now, 0, result.as<login_result>()->serial};
+    return {id, rule().epoch, now, 0, result.as<session_result>()->serial};
   }
 
   errc add_device(std::string name, std::optional<token_facts> by) {
@@ -50,8 +50,8 @@ struct of_ann : test::machine_fixture {
     return row<credentials_row>(keys.credentials(ann)).value().tokens;
   }
 
-  std::vector<login_info> listed() {
-    return row<logins_row>(keys.logins(ann)).value_or(logins_row{}).all;
+  std::vector<session_info> listed() {
+    return row<sessions_row>(keys.logins(ann)).value_or(sessions_row{}).all;
   }
 
   std::vector<std::string> devices() {
@@ -76,9 +76,9 @@ TEST_CASE_FIXTURE(of_ann, "a token refresh renews its session, and adds none") {
   const auto first = log_in(1, 10);
   log_in(2, 20);
   const auto second = log_in(1, 30, first);
-  CHECK(rule().login_ids == id_list{2, 1});
+  CHECK(rule().session_ids == id_list{2, 1});
   CHECK(listed().back()
-        == login_info{1, 10, 30, 30 + week, "192.0.2.1", "curl"});
+        == session_info{1, 10, 30, 30 + week, "192.0.2.1", "curl"});
   CHECK(rule().allows(first));
   CHECK(rule().allows(second));
 }
@@ -90,7 +90,7 @@ TEST_CASE_FIXTURE(of_ann,
   const auto other = log_in(2);
   add_device("phone", first);
   add_device("desk", other);
-  run(end_login{ann, 1, 30});
+  run(end_session{ann, 1, 30});
   CHECK_FALSE(rule().may_allow(first));
   CHECK_FALSE(rule().may_allow(second));
   CHECK(rule().allows(other));
@@ -99,7 +99,7 @@ TEST_CASE_FIXTURE(of_ann,
   // A refresh and a device registration were in flight when the session ended.
   CHECK(record(1, 40, second).error == errc::bad_token);
   CHECK(add_device("phone", second) == errc::forbidden);
-  CHECK(run(end_login{ann, 1, 50}) == apply_result{});
+  CHECK(run(end_session{ann, 1, 50}) == apply_result{});
 }
 
 TEST_CASE_FIXTURE(of_ann, "an older revocation does not end a newer session") {
@@ -120,11 +120,11 @@ TEST_CASE_FIXTURE(
   const auto renewed = log_in(3);
   const auto oldest = log_in(4);
   log_in(3, 10, renewed);
-  const auto limit = limits::logins_max.in(newest_version);
+  const auto limit = limits::sessions_max.in(newest_version);
   for (std::uint64_t id = 5; id <= limit; ++id)
     log_in(id);
   CHECK(rule().allows(oldest));
-  CHECK(record(1000, 10).as<login_result>()->is_list_full);
+  CHECK(record(1000, 10).as<session_result>()->is_list_full);
   CHECK(listed().size() == limit);
   CHECK_FALSE(rule().may_allow(oldest));
   for (const auto& token : {phone, laptop, renewed})
@@ -145,19 +145,19 @@ TEST_CASE_FIXTURE(of_ann, "revoking all tokens empties the session list") {
   SUBCASE("a removal") {
     run(remove_user{.user = ann, .now_ms = 20});
   }
-  CHECK_FALSE(row<logins_row>(keys.logins(ann)));
-  CHECK(rule().login_ids.empty());
+  CHECK_FALSE(row<sessions_row>(keys.logins(ann)));
+  CHECK(rule().session_ids.empty());
   // This login's password was verified before the revocation.
-  CHECK(run(record_login{ann, {2}, 0}).error == errc::bad_token);
+  CHECK(run(record_session{ann, {2}, 0}).error == errc::bad_token);
 }
 
 TEST_CASE_FIXTURE(of_ann, "an expired session loses its IP address, but a "
                           "wrong clock cannot revoke its tokens") {
   const auto token = log_in(1, 10);
   log_in(2, 20);
-  CHECK_FALSE(run(expire_logins{ann, 9 + week}).fresh);
-  run(expire_logins{ann, 10 + week});
-  REQUIRE(rule().login_ids == id_list{1, 2});
+  CHECK_FALSE(run(expire_sessions{ann, 9 + week}).fresh);
+  run(expire_sessions{ann, 10 + week});
+  REQUIRE(rule().session_ids == id_list{1, 2});
   CHECK(listed()[0].address.empty());
   CHECK(listed()[1].address == "192.0.2.1");
   CHECK(rule().allows(token));
@@ -169,10 +169,10 @@ TEST_CASE_FIXTURE(of_ann,
   log_in(1, 10);
   agent = "curl";
   const auto oldest_valid = log_in(2, 20 + week);
-  for (std::uint64_t id = 3; id <= limits::logins_max.in(newest_version) + 1;
+  for (std::uint64_t id = 3; id <= limits::sessions_max.in(newest_version) + 1;
        ++id)
     log_in(id, 20 + week);
-  CHECK(rule().login_ids.front() == 2);
+  CHECK(rule().session_ids.front() == 2);
   CHECK(rule().allows(oldest_valid));
 }
 
@@ -180,13 +180,13 @@ TEST_CASE_FIXTURE(from_rc1, "one row represents the tokens that predate the "
                             "session list, and revokes them") {
   add_device("thief", {});
   const auto own = log_in(old_token.hash, 10, old_token);
-  CHECK(rule().login_ids == id_list{earlier_logins_id, old_token.hash});
+  CHECK(rule().session_ids == id_list{earlier_sessions_id, old_token.hash});
   CHECK(rule().allows(stolen));
   SUBCASE("by its id") {
-    run(end_login{ann, earlier_logins_id, 20});
+    run(end_session{ann, earlier_sessions_id, 20});
   }
   SUBCASE("with all others") {
-    run(end_login{ann, own.hash, 20, true});
+    run(end_session{ann, own.hash, 20, true});
   }
   CHECK_FALSE(rule().may_allow(stolen));
   CHECK(record(stolen.hash, 30, stolen).error == errc::bad_token);
@@ -202,7 +202,7 @@ TEST_CASE_FIXTURE(from_rc1, "one row represents the tokens that predate the "
 TEST_CASE_FIXTURE(from_rc1, "a token that predates the session list is revoked "
                             "with the session created by its refresh") {
   const auto refreshed = log_in(stolen.hash, 10, stolen);
-  run(end_login{ann, stolen.hash, 20});
+  run(end_session{ann, stolen.hash, 20});
   CHECK_FALSE(rule().may_allow(stolen));
   CHECK_FALSE(rule().may_allow(refreshed));
   CHECK(rule().allows(old_token));
@@ -212,17 +212,17 @@ TEST_CASE_FIXTURE(from_rc1, "an unlisted token survives the end of the earlier "
                             "sessions, but not its own") {
   const token_facts jwt{.hash = 4711, .is_unlisted = true};
   log_in(1);
-  run(end_login{ann, earlier_logins_id, 20});
+  run(end_session{ann, earlier_sessions_id, 20});
   CHECK(rule().allows(jwt));
   log_in(jwt.hash, 30, jwt);
-  run(end_login{ann, jwt.hash, 40});
+  run(end_session{ann, jwt.hash, 40});
   CHECK_FALSE(rule().may_allow(jwt));
 }
 
 TEST_CASE_FIXTURE(from_rc1, "a new token epoch removes all earlier sessions") {
   run(end_all_tokens{ann, 8});
   log_in(1);
-  CHECK(rule().login_ids == id_list{1});
+  CHECK(rule().session_ids == id_list{1});
 }
 
-} // namespace apply_logins_test
+} // namespace apply_sessions_test

@@ -26,15 +26,15 @@ constexpr auto input_poll_interval = std::chrono::milliseconds{10};
 busy_day::busy_day(load_context& run, const std::string& prefix)
   : run_(run), companies_(plan_companies(prefix, run.options)) {
   run.accounts = create_companies(run, companies_);
-  run.client_pool.add(run.accounts, run.plan.user_of_session);
+  run.client_pool.add(run.accounts, run.plan.user_of_connection);
   for (auto& firm : companies_)
     for (const auto user : firm.online)
       pages_.emplace_back(run, run.client_pool[pages_.size()], firm, user);
   run.client_pool.greet
-    = [this](const client& session) { pages_[session.number].on_open(); };
+    = [this](const client& connection) { pages_[connection.number].on_open(); };
   run.client_pool.on_event
-    = [this](const client& session, const frame_item& event) {
-        pages_[session.number].on_event(event);
+    = [this](const client& connection, const frame_item& event) {
+        pages_[connection.number].on_event(event);
       };
 }
 
@@ -61,10 +61,10 @@ void busy_day::connect_all() {
 
 void busy_day::start() {
   is_running_ = true;
-  run_.client_pool.reconnect = [this](const client& session) {
+  run_.client_pool.reconnect = [this](const client& connection) {
     ++run_.report.totals.errors["connection_lost"];
-    pages_[session.number].disconnect();
-    return_at(loop::clock::now() + reconnect_pause, session.number);
+    pages_[connection.number].disconnect();
+    return_at(loop::clock::now() + reconnect_pause, connection.number);
   };
   for (const auto& habit : habits::rates)
     schedule(habit, loop::clock::now());

@@ -68,8 +68,9 @@ class company_creator {
 public:
   explicit company_creator(load_context& run)
     : run_(run), service_{account{.user = "", .token = run.options.key}} {
-    session_.add(service_, std::vector<std::size_t>(setup_connections));
-    session_.open(run.loop, opening_max, loop::clock::now() + setup_max, [] {});
+    connection_.add(service_, std::vector<std::size_t>(setup_connections));
+    connection_.open(run.loop, opening_max, loop::clock::now() + setup_max,
+                     [] {});
   }
 
   void create(const company& firm) {
@@ -78,7 +79,7 @@ public:
     const auto marker = R"(,"user":")" + firm.name + '"';
     bool exists = false;
     ++pending_;
-    session_[0].ask("user.info", marker, [&](const frame_item& response) {
+    connection_[0].ask("user.info", marker, [&](const frame_item& response) {
       --pending_;
       exists = response.type == frame_item::kind::reply;
     });
@@ -163,7 +164,7 @@ private:
   void insist(const std::string& op, const std::string& fields,
               const client::response_handler& then = {}) {
     ++pending_;
-    auto& connection = session_[sent_++ % session_.size()];
+    auto& connection = connection_[sent_++ % connection_.size()];
     connection.ask(op, fields, [=, this](const frame_item& response) {
       --pending_;
       if (response.type == frame_item::kind::reply)
@@ -181,16 +182,16 @@ private:
   void await_responses() {
     const auto in_time
       = run_.loop.run_until(loop::clock::now() + setup_max, [this] {
-          return pending_ == 0 || session_.lost() > 0;
+          return pending_ == 0 || connection_.lost() > 0;
         });
-    if (!in_time || session_.lost() > 0)
+    if (!in_time || connection_.lost() > 0)
       throw std::runtime_error{"timed out creating users "
-                               + session_.failure()};
+                               + connection_.failure()};
   }
 
   load_context& run_;
   std::vector<account> service_;
-  client_pool session_;
+  client_pool connection_;
   std::mt19937 random_{1};
   std::size_t sent_ = 0;
   std::size_t pending_ = 0; // commands in flight or awaiting a retry

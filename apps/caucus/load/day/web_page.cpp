@@ -65,9 +65,9 @@ void take_page_range(web_page::chat& shown, std::string_view page) {
 
 } // namespace
 
-web_page::web_page(load_context& run, client& session, company& firm,
+web_page::web_page(load_context& run, client& connection, company& firm,
                    std::size_t user)
-  : run_(run), session_(session), firm_(firm), me_(user),
+  : run_(run), connection_(connection), firm_(firm), me_(user),
     random_(std::random_device{}()) {
   for (auto& room : firm.rooms)
     if (std::ranges::binary_search(room.members, user))
@@ -86,11 +86,11 @@ bool web_page::is_idle() const {
   std::size_t marks = 0;
   for (const auto& each : chats_)
     marks += each.delivered.in_flight + each.read.in_flight;
-  return is_online_ && session_.pending() == marks;
+  return is_online_ && connection_.pending() == marks;
 }
 
 bool web_page::is_settled() const {
-  return is_online_ && session_.pending() == 0 && count_missing() == 0
+  return is_online_ && connection_.pending() == 0 && count_missing() == 0
          && std::ranges::none_of(chats_, [](const chat& each) {
               return each.delivered.is_owed || each.read.is_owed;
             });
@@ -105,17 +105,18 @@ std::uint64_t web_page::count_missing() const {
 
 void web_page::ask(std::string_view op, const std::string& fields,
                    reader then) {
-  session_.ask(op, fields,
-               [this, asked = loop::clock::now(),
-                then = std::move(then)](const frame_item& response) {
-                 if (response.type == frame_item::kind::failure)
-                   return run_.count_error(response);
-                 if (run_.measures(asked))
-                   run_.report.errand.record_span(loop::clock::now() - asked);
-                 if (then)
-                   then(response.text);
-                 draw();
-               });
+  connection_.ask(op, fields,
+                  [this, asked = loop::clock::now(),
+                   then = std::move(then)](const frame_item& response) {
+                    if (response.type == frame_item::kind::failure)
+                      return run_.count_error(response);
+                    if (run_.measures(asked))
+                      run_.report.errand.record_span(loop::clock::now()
+                                                     - asked);
+                    if (then)
+                      then(response.text);
+                    draw();
+                  });
 }
 
 web_page::chat* web_page::find_chat(std::string_view object) {
@@ -129,11 +130,11 @@ web_page::chat* web_page::find_chat(std::string_view object) {
 // -- user actions -------------------------------------------------------------
 
 void web_page::connect() {
-  session_.open(run_.loop);
+  connection_.open(run_.loop);
 }
 
 void web_page::disconnect() {
-  session_.cut();
+  connection_.cut();
   is_online_ = is_catching_up_ = false;
   names_.end_request();
   presence_.end_request();
@@ -176,14 +177,14 @@ void web_page::look(bool is_looking) {
 }
 
 void web_page::type() {
-  session_.tell("typing", conv_field_of(*current_) + R"(,"on":true)");
+  connection_.tell("typing", conv_field_of(*current_) + R"(,"on":true)");
 }
 
 void web_page::send(const std::string& text, loop::clock::time_point due) {
   auto& shown = *current_;
   // The idempotency key (`cid`) carries the scheduled send time, for measuring
   // delivery latency.
-  session_.ask(
+  connection_.ask(
     "msg.send",
     fmt::format(R"({},"cid":"{}","body":{{"text":"{}"}})", conv_field_of(shown),
                 due.time_since_epoch().count(), text),
@@ -232,7 +233,7 @@ void web_page::skip_wait() {
 void web_page::on_open() {
   const auto fields = fmt::format(
     R"(,"token":"{}","device":"load","agent":"caucus load","active":{})",
-    run_.accounts[session_.number].token, is_looking_);
+    run_.accounts[connection_.number].token, is_looking_);
   ask("hello", fields, [this](std::string_view) {
     if (cursor_.empty())
       names_since_ = loop::clock::now();
@@ -506,14 +507,14 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
   ++mark.in_flight;
   // Receipts are left out of the latency figures, because the node delays them
   // deliberately.
-  session_.ask(is_read ? "mark.read" : "mark.delivered",
-               fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
-               [this, &shown, &mark](const frame_item& response) {
-                 --mark.in_flight;
-                 if (response.type == frame_item::kind::failure)
-                   run_.count_error(response);
-                 touch(shown);
-               });
+  connection_.ask(is_read ? "mark.read" : "mark.delivered",
+                  fmt::format(R"({},"seq":{})", conv_field_of(shown), mark.seq),
+                  [this, &shown, &mark](const frame_item& response) {
+                    --mark.in_flight;
+                    if (response.type == frame_item::kind::failure)
+                      run_.count_error(response);
+                    touch(shown);
+                  });
 }
 
 // -- simulated web client behaviour -------------------------------------------

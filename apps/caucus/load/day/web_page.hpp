@@ -56,8 +56,9 @@ public:
     bool has_pins = false;
   };
 
-  /// `session` and `firm` must outlive this object.
-  web_page(load_context& run, client& session, company& firm, std::size_t user);
+  /// `connection` and `firm` must outlive this object.
+  web_page(load_context& run, client& connection, company& firm,
+           std::size_t user);
   web_page(const web_page&) = delete;
   web_page& operator=(const web_page&) = delete;
 
@@ -136,7 +137,7 @@ private:
   void take_presence(std::string_view object);
 
   load_context& run_;
-  client& session_;
+  client& connection_;
   const company& firm_;
   std::size_t me_;
   std::vector<chat> chats_;

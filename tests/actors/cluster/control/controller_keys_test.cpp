@@ -59,11 +59,11 @@ TEST_CASE_FIXTURE(key_node,
                   "a removed key is refused at once, and its sessions end") {
   link(node_id{1});
   REQUIRE(operate(admin_op::add_key, key_of(text)) == errc::none);
-  CHECK(got->all<revoke_sessions>().empty());
+  CHECK(got->all<revoke_connections>().empty());
   REQUIRE(operate(admin_op::remove_key, {"billing"}) == errc::none);
   run();
   CHECK(find(text) == errc::bad_token);
-  const auto ended = got->all<revoke_sessions>();
+  const auto ended = got->all<revoke_connections>();
   // The revocation goes only to this node's single relay actor.
   REQUIRE(ended.size() == 1);
   CHECK(ended[0].user == user);
@@ -112,7 +112,7 @@ TEST_CASE_FIXTURE(key_node, "the last-used date of an API key is stored once") {
   advance(3 * limits::control_interval);
   REQUIRE(written().keys.size() == 1);
   CHECK(written().keys[0].used_ms == day_of(now));
-  CHECK(got->all<revoke_sessions>().empty());
+  CHECK(got->all<revoke_connections>().empty());
   const auto version = written().version;
   REQUIRE(find(text) == errc::none);
   advance(4 * limits::control_interval);
@@ -131,7 +131,7 @@ TEST_CASE_FIXTURE(outer_node, "a node takes its keys from the newest map") {
   tell(controller, map);
   run();
   CHECK(keys->find("text", now, found) == errc::bad_token);
-  CHECK(got->all<revoke_sessions>().size() == 1);
+  CHECK(got->all<revoke_connections>().size() == 1);
   // An outdated cluster map must not restore the API key.
   map.version = 5;
   map.keys = {key_of("text")};

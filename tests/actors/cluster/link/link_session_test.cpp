@@ -8,13 +8,13 @@
 #include <string>
 #include <vector>
 
-namespace caucus::link_session_test {
+namespace caucus::link_connection_test {
 namespace {
 
 constexpr mono_ms start_ms = 1000;
 
 /// Sends full batches until the cluster link's flow control window is full.
-void fill_window(link_session& link) {
+void fill_window(link_connection& link) {
   for (std::size_t i = 0; i < limits::link_batches_in_flight_max; ++i) {
     link.add(10);
     REQUIRE(link.batch_due());
@@ -23,14 +23,14 @@ void fill_window(link_session& link) {
 }
 
 TEST_CASE("an empty session has nothing to send") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   CHECK_FALSE(link.batch_due());
   CHECK_FALSE(link.ack());
   CHECK(link.waiting_bytes() == 0);
 }
 
 TEST_CASE("an item is sent immediately while few batches are unacknowledged") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   link.add(10);
   CHECK(link.batch_due());
   CHECK(link.next_batch() == 1);
@@ -39,7 +39,7 @@ TEST_CASE("an item is sent immediately while few batches are unacknowledged") {
 }
 
 TEST_CASE("items are collected while many batches are unacknowledged") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   fill_window(link);
   link.add(10);
   CHECK_FALSE(link.batch_due());
@@ -48,7 +48,7 @@ TEST_CASE("items are collected while many batches are unacknowledged") {
 }
 
 TEST_CASE("a full batch is always sent immediately") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   fill_window(link);
   for (std::size_t i = 0; i < limits::link_batch_items_max; ++i)
     link.add(1);
@@ -59,7 +59,7 @@ TEST_CASE("a full batch is always sent immediately") {
 }
 
 TEST_CASE("credit is limited in bytes and returns with acknowledgements") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   link.add(limits::link_credit_bytes);
   CHECK_FALSE(link.has_credit());
   CHECK_FALSE(link.overrun());
@@ -71,7 +71,7 @@ TEST_CASE("credit is limited in bytes and returns with acknowledgements") {
 }
 
 TEST_CASE("a link is overrun above its hard byte limit") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   link.add(limits::link_bytes_hard);
   CHECK_FALSE(link.overrun());
   link.add(1);
@@ -79,7 +79,7 @@ TEST_CASE("a link is overrun above its hard byte limit") {
 }
 
 TEST_CASE("one acknowledgement covers all earlier batches") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   fill_window(link);
   CHECK(link.taken(limits::link_batches_in_flight_max));
   CHECK(link.waiting_bytes() == 0);
@@ -88,7 +88,7 @@ TEST_CASE("one acknowledgement covers all earlier batches") {
 }
 
 TEST_CASE("a batch out of sequence is refused") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   CHECK_FALSE(link.arrived(2));
   CHECK(link.arrived(1));
   CHECK_FALSE(link.arrived(1));
@@ -96,7 +96,7 @@ TEST_CASE("a batch out of sequence is refused") {
 }
 
 TEST_CASE("batches are acknowledged after half the window or many bytes") {
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   std::uint64_t seq = 0;
   while (seq < limits::link_batches_in_flight_max / 2) {
     CHECK_FALSE(link.ack());
@@ -111,7 +111,7 @@ TEST_CASE("batches are acknowledged after half the window or many bytes") {
 TEST_CASE("a peer counts as dead only after the full timeout") {
   using std::chrono::milliseconds;
   const auto patience = milliseconds{limits::link_timeout}.count();
-  link_session link{1, start_ms};
+  link_connection link{1, start_ms};
   CHECK_FALSE(link.dead(start_ms + patience - 1));
   CHECK(link.dead(start_ms + patience));
   link.heard(start_ms + patience - 1);
@@ -223,7 +223,7 @@ TEST_CASE("the number of pending `heads` entries is limited") {
 
 } // namespace
 TEST_CASE("a node with little memory has a smaller flow control window") {
-  link_session link{1, start_ms, 10};
+  link_connection link{1, start_ms, 10};
   link.add(limits::link_credit_bytes / 4);
   CHECK_FALSE(link.has_credit());
   link.add(limits::link_item_bytes_max);
@@ -233,13 +233,13 @@ TEST_CASE("a node with little memory has a smaller flow control window") {
 TEST_CASE("all links of a node share one memory limit") {
   const auto pool = std::make_shared<memory_pool>();
   pool->size = limits::link_bytes_hard;
-  const auto send = [](link_session& link, std::size_t bytes) {
+  const auto send = [](link_connection& link, std::size_t bytes) {
     link.add(bytes);
     (void)link.next_batch();
   };
-  link_session healthy{1, start_ms, 100, pool};
+  link_connection healthy{1, start_ms, 100, pool};
   {
-    link_session stalled{1, start_ms, 100, pool};
+    link_connection stalled{1, start_ms, 100, pool};
     send(stalled, pool->size);
     CHECK_FALSE(stalled.overrun());
     CHECK(healthy.has_credit());
@@ -253,4 +253,4 @@ TEST_CASE("all links of a node share one memory limit") {
   CHECK(pool->used.load() == 0);
 }
 
-} // namespace caucus::link_session_test
+} // namespace caucus::link_connection_test

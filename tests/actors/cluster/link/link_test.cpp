@@ -81,7 +81,7 @@ TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
   for (std::uint64_t i = 1; i <= 1000; ++i)
     tell(to_a(), raft_mail{shard_id{3}, replica_id{i}, replica_id{9}, "x"});
   tell(to_a(), leader_change{shard_id{3}, log_term{1}, node_id{1}, true});
-  tell(to_a(), session_up{user_id{"ann"}, session_id{4}, node_id{1}});
+  tell(to_a(), connection_up{user_id{"ann"}, connection_id{4}, node_id{1}});
   run();
   const auto mails = a.got->all<raft_mail>();
   REQUIRE(mails.size() == 1000);
@@ -89,7 +89,7 @@ TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
     CHECK(mails[i].from == replica_id{i + 1});
   CHECK(a.got->who_got<raft_mail>()[0] == "replica");
   CHECK(a.got->who_got<leader_change>() == std::vector<std::string>{"router"});
-  CHECK(a.got->who_got<session_up>() == std::vector<std::string>{"shard"});
+  CHECK(a.got->who_got<connection_up>() == std::vector<std::string>{"shard"});
 }
 
 TEST_CASE_FIXTURE(two_nodes, "a frame reaches every relay of the peer") {

@@ -29,13 +29,13 @@ TEST_CASE_FIXTURE(connection_fixture,
                   "a new leader resends presence only to recent connections") {
   const user_id alice{"alice"};
   const auto conn = enter("alice", out);
-  tell(relay, announce_sessions{shard_of(alice), log_term{2}});
+  tell(relay, announce_connections{shard_of(alice), log_term{2}});
   run();
   REQUIRE(script.ups.size() == 2);
   CHECK_FALSE(script.ups.back().again);
 
   advance(2 * limits::presence_repeat_age_max);
-  tell(relay, announce_sessions{shard_of(alice), log_term{3}});
+  tell(relay, announce_connections{shard_of(alice), log_term{3}});
   run();
   CHECK(script.ups.back().again);
 }
@@ -222,7 +222,7 @@ TEST_CASE_FIXTURE(connection_fixture, "closing the socket ends the session") {
   tell(conn, socket_closed{});
   run();
   REQUIRE(script.downs.size() == 1);
-  CHECK(script.downs[0].session == script.ups[0].session);
+  CHECK(script.downs[0].connection == script.ups[0].connection);
   CHECK(ask<bool>(relay, caf::join_atom_v));
 }
 

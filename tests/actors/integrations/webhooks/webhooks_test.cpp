@@ -38,8 +38,8 @@ public:
     return {
       [](const conv_call&) { return reply{errc::internal}; },
       [](const user_call&) { return reply{errc::internal}; },
-      [](const session_up&) {},
-      [](const session_down&) {},
+      [](const connection_up&) {},
+      [](const connection_down&) {},
       [this](const propose& proposal) -> caf::result<apply_result> {
         if (script_->is_stuck)
           return script_->stuck.emplace_back(
@@ -53,7 +53,7 @@ public:
       [this](const list_events& query) { return events(query.request); },
       test::no_webhooks,
       test::no_credentials,
-      test::no_logins,
+      test::no_sessions,
       test::no_check,
       test::no_leadership,
       test::no_leader_change,

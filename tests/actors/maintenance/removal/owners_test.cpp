@@ -171,7 +171,7 @@ struct full_tables : node_tables {
     run(shard_of_identity("sub"), bind_identity{"sub", alice});
     run(home, set_last_seen{alice, now, presence_status::online});
     run(home, count_bytes{alice, 1, 10, 1000});
-    run(home, record_login{alice, {.id = 1, .agent = "secret"}});
+    run(home, record_session{alice, {.id = 1, .agent = "secret"}});
     run(home, register_device{alice, {.device = "secret"}});
     run(home, queue_push{alice, group, message_seq{1}, now});
     run(home, add_contact{alice, bruno});

@@ -32,11 +32,13 @@ public:
   /// Notifies the router that one relay actor has reported all its client
   /// connections to the shard's leader.
   void told(log_term term) {
-    tell(router, sessions_told{shard, node_id{0}, term});
+    tell(router, connections_reported{shard, node_id{0}, term});
     run();
   }
 
-  std::vector<sessions_told> heard() const { return got->all<sessions_told>(); }
+  std::vector<connections_reported> heard() const {
+    return got->all<connections_reported>();
+  }
 
   const node_id peer{5};
   const shard_id shard{3};
@@ -57,7 +59,7 @@ private:
 TEST_CASE_FIXTURE(router_and_peer, "a new leader is notified once, when all "
                                    "relays have reported their connections") {
   leads(log_term{2});
-  CHECK(here.got->all<announce_sessions>().size() == 2);
+  CHECK(here.got->all<announce_connections>().size() == 2);
   told(log_term{2});
   CHECK(heard().empty());
   // A notification for an earlier Raft term is ignored.
@@ -78,7 +80,7 @@ TEST_CASE_FIXTURE(
   // The Raft term is unchanged, but the client connections are announced again,
   // because the leader may have dropped them while the nodes were disconnected.
   leads(log_term{2});
-  CHECK(here.got->all<announce_sessions>().size() == 4);
+  CHECK(here.got->all<announce_connections>().size() == 4);
   told(log_term{2});
   told(log_term{2});
   // Both notifications belong to the round from before the reconnect.

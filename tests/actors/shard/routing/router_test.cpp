@@ -34,8 +34,8 @@ public:
       [this](const user_call& call) -> caf::result<frame::reply> {
         return reply(shard_of(call.user));
       },
-      [this](const session_up&) { ++script_->calls; },
-      [this](const session_down&) { ++script_->calls; },
+      [this](const connection_up&) { ++script_->calls; },
+      [this](const connection_down&) { ++script_->calls; },
       [this](const presence_query&) {
         ++script_->calls;
         return std::vector<frame::presence_row>{};
@@ -98,16 +98,16 @@ std::vector<user_id> make_users(int count) {
 TEST_CASE_FIXTURE(with_router, "calls go to the shard of their conversation") {
   for (int i = 0; i < 200; ++i) {
     const conv_id conv{"g:" + std::to_string(i)};
-    CHECK(
-      ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
-                                          message(conv, "c")}));
+    CHECK(ask<frame::reply>(
+      router,
+      conv_call{conv, user_id{"ann"}, connection_id{1}, message(conv, "c")}));
   }
 }
 
 TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
   for (const auto& user : make_users(200))
     CHECK(ask<frame::reply>(
-      router, user_call{user, session_id{1}, frame::conv_list{}}));
+      router, user_call{user, connection_id{1}, frame::conv_list{}}));
 }
 
 TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
@@ -269,7 +269,8 @@ TEST_CASE_FIXTURE(with_router,
 TEST_CASE_FIXTURE(
   with_router, "calls to a shard without a leader are refused without effect") {
   const conv_id conv{"g:1"};
-  const conv_call call{conv, user_id{"ann"}, session_id{1}, message(conv, "c")};
+  const conv_call call{conv, user_id{"ann"}, connection_id{1},
+                       message(conv, "c")};
   CHECK(other->status.shards_ready == limits::shard_count);
   tell(router, leadership{shard_of(conv), false, false, log_term{2}});
   run();
@@ -308,7 +309,7 @@ struct with_histories : with_router {
   bool is_served_locally(frame::msg_history request = {}) {
     request.conv = conv;
     const auto got = ask<frame::reply>(
-      router, conv_call{conv, user_id{"ann"}, session_id{1}, request});
+      router, conv_call{conv, user_id{"ann"}, connection_id{1}, request});
     REQUIRE(got);
     return holds_alternative<frame::history_page>(*got);
   }
@@ -360,9 +361,9 @@ TEST_CASE_FIXTURE(with_histories,
                   "the leader is not asked if the local reader is overloaded") {
   other->status.reads.applied(shard, log_index{3});
   reader_error = errc::overloaded;
-  const auto rejected
-    = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
-                                          frame::msg_history{conv, {}, {}, 0}});
+  const auto rejected = ask<frame::reply>(
+    router, conv_call{conv, user_id{"ann"}, connection_id{1},
+                      frame::msg_history{conv, {}, {}, 0}});
   CHECK(error_of(rejected) == errc::overloaded);
   CHECK(other->metrics.histories.passed == 0);
 }
@@ -383,9 +384,9 @@ TEST_CASE_FIXTURE(with_histories,
   run();
   CHECK(is_served_locally());
   reader_error = errc::conv_not_found;
-  const auto rejected
-    = ask<frame::reply>(router, conv_call{conv, user_id{"ann"}, session_id{1},
-                                          frame::msg_history{conv, {}, {}, 0}});
+  const auto rejected = ask<frame::reply>(
+    router, conv_call{conv, user_id{"ann"}, connection_id{1},
+                      frame::msg_history{conv, {}, {}, 0}});
   CHECK(error_of(rejected) == errc::unavailable);
 }
 
@@ -451,10 +452,11 @@ TEST_CASE_FIXTURE(
   "a client request bypasses the router, unless its shard has no leader") {
   const user_id ann{"ann"};
   const std::vector requests{
-    caf::make_message(conv_call{conv, ann, session_id{1}, message(conv, "c")}),
     caf::make_message(
-      conv_call{conv, ann, session_id{1}, frame::msg_history{conv, {}, {}, 0}}),
-    caf::make_message(user_call{ann, session_id{1}, frame::conv_list{}}),
+      conv_call{conv, ann, connection_id{1}, message(conv, "c")}),
+    caf::make_message(conv_call{conv, ann, connection_id{1},
+                                frame::msg_history{conv, {}, {}, 0}}),
+    caf::make_message(user_call{ann, connection_id{1}, frame::conv_list{}}),
     caf::make_message(read_list{all_users_query{}, "", 1})};
   other->status.reads.applied(shard, log_index{3});
   for (const auto& request : requests)
