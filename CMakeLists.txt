@@ -105,7 +105,7 @@ endif()
 # with conflicting names. The last two compile so slowly that each needs its own job.
 set_source_files_properties(
   apps/caucus/chat/screen/screen_view.cpp net/socket/tcp_progress.cpp
-  net/socket/http_session.cpp tests/net/socket/session_rig_test.cpp
+  net/socket/http_connection.cpp tests/net/socket/socket_rig_test.cpp
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Each unity group instantiates the same templates again, so the large libraries
 # use fewer, larger groups.

@@ -1,7 +1,7 @@
 // A JSON object from an identity provider.
 #include "auth/claim_set.hpp"
 
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 #include "support/text.hpp"
 
 #include <nlohmann/json.hpp>

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "auth/key_ring.hpp"
-#include "auth/token_refusals.hpp"
+#include "auth/token_rejections.hpp"
 #include "model/accounts/token_rule.hpp"
 #include "model/conversations/message.hpp"
 #include "model/error.hpp"

@@ -2,7 +2,7 @@
 #include "auth/totp.hpp"
 
 #include "auth/key_registry.hpp"
-#include "model/limits/second_factor.hpp"
+#include "model/limits/two_factor.hpp"
 #include "support/encoding/url.hpp"
 
 #include <openssl/evp.h>

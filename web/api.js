@@ -4,7 +4,7 @@
 import * as account from "./client/account.js";
 import { CaucusError, needsLogin } from "./client/errors.js";
 import { fetchJson, post, withSignal } from "./client/http.js";
-import * as sso from "./client/sign_on.js";
+import * as sso from "./client/sso.js";
 import { keyOf } from "./base_url.js";
 import { deviceStorage } from "./browser/storage.js";
 import { errorText } from "./i18n/errors.js";
@@ -54,7 +54,7 @@ async function ask(request, fields, words = {}) {
 function askForToken(user, request, fields, words) {
   return ask(request, fields, words).catch(async error => {
     if (!["otp_required", "second_factor_required"].includes(error.code)) throw error;
-    const { finishLogin } = await import("./second_factor/login.js");
+    const { finishLogin } = await import("./two_factor/login.js");
     return finishLogin(error, { ...fields, user }, otp => request(nodes, { ...fields, otp }));
   });
 }

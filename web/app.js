@@ -21,14 +21,14 @@ import { isolate, numberText, t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { shareLanguage } from "./i18n/worker.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
-import { withReauthentication } from "./logins/reauthenticate.js";
+import { withReauthentication } from "./sessions/reauthenticate.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
 import { startIfSupported } from "./browser/baseline.js";
 import { deviceStorage } from "./browser/storage.js";
-import { showOwnRemoval } from "./people/removal.js";
+import { showOwnRemoval } from "./users/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
@@ -129,14 +129,14 @@ function accountActions(store, session, notifications, written) {
     onPassword: session.hasPassword && (() => showPasswordDialog(store.me, changePassword)),
     onTwoFactor: () =>
       store.attempt(async () =>
-        (await import("./second_factor/settings.js")).showTwoFactor({
+        (await import("./two_factor/settings.js")).showTwoFactor({
           store,
           session,
           onNewToken: () => renewDevice(store.client, notifications),
         }),
       ),
-    onExport: () => store.attempt(async () => (await import("./people/export.js")).showExport(store, session)),
-    onSessions: () => store.attempt(async () => (await import("./logins/logins.js")).showSessions(store, session)),
+    onExport: () => store.attempt(async () => (await import("./users/export.js")).showExport(store, session)),
+    onSessions: () => store.attempt(async () => (await import("./sessions/sessions.js")).showSessions(store, session)),
     onLogoutEverywhere: async () => {
       const wanted = await ask({
         title: t("Log out everywhere?"),

@@ -2,7 +2,7 @@
 
 import { BASE } from "./base_url.js";
 import { t } from "./i18n/i18n.js";
-import { retryLogouts } from "./logins/pending_logouts.js";
+import { retryLogouts } from "./sessions/pending_logouts.js";
 import { h } from "./ui/dom.js";
 
 /**

@@ -9,7 +9,7 @@ import {
   remember,
   rememberedSession,
 } from "./api.js";
-import { logOut } from "./logins/pending_logouts.js";
+import { logOut } from "./sessions/pending_logouts.js";
 
 export class Session {
   #session;

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "actors/accounts/password_queue.hpp"
-#include "actors/accounts/second_factor/gate.hpp"
-#include "actors/accounts/sign_on/identity_links.hpp"
+#include "actors/accounts/sso/identity_links.hpp"
+#include "actors/accounts/two_factor/gate.hpp"
 #include "actors/services/retries.hpp"
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"

@@ -6,7 +6,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
 #include "auth/key_ring.hpp"
-#include "cluster/best_copies.hpp"
+#include "cluster/backup_replicas.hpp"
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
 #include "storage/backup/pruning.hpp"

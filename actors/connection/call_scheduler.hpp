@@ -4,7 +4,7 @@
 #include "actors/connection/admission_queue.hpp"
 #include "actors/services/overload_signal.hpp"
 #include "actors/services/retry_policy.hpp"
-#include "net/session/buffer_budget.hpp"
+#include "net/connection/buffer_budget.hpp"
 #include "support/invariant.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 // Authenticates a connection, and renews and revalidates its token.
 #include "actors/connection/client_authenticator.hpp"
 
-#include "actors/accounts/sign_on/identity_links.hpp"
-#include "actors/accounts/sign_on/jwks_fetcher.hpp"
+#include "actors/accounts/sso/identity_links.hpp"
+#include "actors/accounts/sso/jwks_fetcher.hpp"
 #include "actors/connection/commands/file_commands.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"

@@ -6,7 +6,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "model/limits.hpp"
-#include "net/session/buffer_budget.hpp"
+#include "net/connection/buffer_budget.hpp"
 
 #include <random>
 

@@ -22,8 +22,8 @@
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "net/session/frame_sink.hpp"
 #include "support/invariant.hpp"
 
 #include <algorithm>

@@ -7,7 +7,7 @@
 #include "actors/services/services.hpp"
 #include "auth/token.hpp"
 #include "net/admission/quota_table.hpp"
-#include "net/session/session_events.hpp"
+#include "net/connection/connection_events.hpp"
 
 #include <functional>
 #include <memory>

@@ -13,9 +13,9 @@
 #include "model/limits.hpp"
 #include "model/log/command.hpp"
 #include "model/rights/user_rights.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "net/http/account_requests.hpp"
 #include "net/outbound/sender.hpp"
-#include "net/session/frame_sink.hpp"
 #include "support/cancel_token.hpp"
 
 #include <cstdint>

@@ -5,7 +5,7 @@
 
 #include "actors/messages/operator_messages.hpp"
 #include "cluster/activity/activity_sample.hpp"
-#include "cluster/best_copies.hpp"
+#include "cluster/backup_replicas.hpp"
 #include "cluster/bootstrap/greeting.hpp"
 #include "cluster/disk_health.hpp"
 #include "cluster/membership_step.hpp"

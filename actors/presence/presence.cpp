@@ -6,7 +6,7 @@
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
-#include "net/session/frame_sink.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "support/invariant.hpp"
 
 #include <algorithm>

@@ -3,7 +3,7 @@
 
 #include "actors/reading/history.hpp"
 #include "actors/reading/page_budget.hpp"
-#include "actors/reading/partial_answers.hpp"
+#include "actors/reading/partial_responses.hpp"
 #include "actors/services/alert_finder.hpp"
 #include "actors/services/summaries.hpp"
 #include "model/conversations/large_groups.hpp"

@@ -2,7 +2,7 @@
 #include "actors/reading/scatter_gather.hpp"
 
 #include "actors/reading/lists/list_pages.hpp"
-#include "actors/reading/partial_answers.hpp"
+#include "actors/reading/partial_responses.hpp"
 #include "actors/services/partial_results.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"

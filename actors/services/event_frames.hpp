@@ -3,8 +3,8 @@
 #pragma once
 
 #include "actors/messages/client_messages.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "net/session/frame_sink.hpp"
 
 #include <memory>
 #include <string>

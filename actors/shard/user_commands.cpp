@@ -2,7 +2,7 @@
 #include "actors/shard/user_commands.hpp"
 
 #include "actors/presence/presence_queries.hpp"
-#include "actors/reading/lists/people_search.hpp"
+#include "actors/reading/lists/user_search.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/search/message_search.hpp"

@@ -3,8 +3,8 @@
 
 #include "apps/caucus-redis/schema.hpp"
 #include "auth/group_id.hpp"
+#include "net/connection/buffer_budget.hpp"
 #include "net/protocol/frame_codec.hpp"
-#include "net/session/buffer_budget.hpp"
 
 #include <algorithm>
 #include <map>

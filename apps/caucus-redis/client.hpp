@@ -3,7 +3,7 @@
 
 #include "apps/caucus-redis/hub.hpp"
 #include "auth/token.hpp"
-#include "net/session/session_events.hpp"
+#include "net/connection/connection_events.hpp"
 
 namespace caucus::redis {
 

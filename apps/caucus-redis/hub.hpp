@@ -4,8 +4,8 @@
 
 #include "actors/runtime/pinned.hpp"
 #include "apps/caucus-redis/redis_connection.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "net/protocol/field_reader.hpp"
-#include "net/session/frame_sink.hpp"
 
 #include <set>
 #include <string>

@@ -1,6 +1,6 @@
 // Collects /metrics from the node's components.
 #include "apps/caucusd/clock.hpp"
-#include "apps/caucusd/data_folder/disk_space.hpp"
+#include "apps/caucusd/data_directory/disk_space.hpp"
 #include "apps/caucusd/health/health_monitor.hpp"
 #include "apps/caucusd/node.hpp"
 #include "apps/caucusd/release.hpp"

@@ -2,7 +2,7 @@
 #include "auth/oidc/code_flow.hpp"
 
 #include "model/limits.hpp"
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/encoding/url.hpp"
 #include "support/folding.hpp"

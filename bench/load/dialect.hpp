@@ -1,7 +1,7 @@
 // Adapts one chat server's protocol to the room benchmark.
 #pragma once
 
-#include "apps/caucus/load/lean_session.hpp"
+#include "apps/caucus/load/lean_connection.hpp"
 
 #include <cstdint>
 #include <memory>

@@ -63,12 +63,12 @@ import { Upload } from "./client/upload.js";
 import { checkCalls, checkOptionTypes, checkSuperseded, checkType, warnOnce } from "./client/warnings.js";
 
 export * from "./client/account.js";
-export * from "./client/second_factor.js";
+export * from "./client/two_factor.js";
 export * from "./client/buttons.js";
 export * from "./client/indexed_db.js";
 export * from "./client/key_value.js";
-export * from "./client/logins.js";
-export * from "./client/sign_on.js";
+export * from "./client/sessions.js";
+export * from "./client/sso.js";
 export { CaucusError };
 
 const OPTION_TYPES = {

@@ -6,7 +6,7 @@
 #include "model/limits/fair_share.hpp"
 #include "model/limits/node.hpp"
 #include "model/limits/push.hpp"
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 
 #include <chrono>
 #include <cstddef>

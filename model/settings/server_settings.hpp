@@ -3,7 +3,7 @@
 
 #include "model/accounts/directory_mode.hpp"
 #include "model/accounts/invite.hpp"
-#include "model/accounts/second_factor.hpp"
+#include "model/accounts/two_factor.hpp"
 #include "model/conversations/link_preview.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"

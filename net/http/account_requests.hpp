@@ -2,7 +2,7 @@
 #pragma once
 
 #include "model/accounts/invite.hpp"
-#include "model/accounts/logins.hpp"
+#include "model/accounts/sessions.hpp"
 #include "model/error.hpp"
 #include "net/admission/client_address.hpp"
 

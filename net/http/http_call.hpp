@@ -2,9 +2,9 @@
 // Each request runs as a virtual connection that closes after the response.
 #pragma once
 
+#include "net/connection/connection_events.hpp"
+#include "net/connection/frame_sink.hpp"
 #include "net/http/http_message.hpp"
-#include "net/session/frame_sink.hpp"
-#include "net/session/session_events.hpp"
 #include "support/encoding/json_reader.hpp"
 #include "support/expected.hpp"
 

@@ -3,7 +3,7 @@
 // are paused.
 #pragma once
 
-#include "net/session/buffer_budget.hpp"
+#include "net/connection/buffer_budget.hpp"
 #include "net/socket/tcp_progress.hpp"
 
 #include <boost/intrusive/list.hpp>

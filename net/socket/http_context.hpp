@@ -4,8 +4,8 @@
 
 #include "net/admission/address_guard.hpp"
 #include "net/admission/connection_gauge.hpp"
+#include "net/connection/connection_events.hpp"
 #include "net/http/http_router.hpp"
-#include "net/session/session_events.hpp"
 #include "net/socket/client_socket.hpp"
 #include "net/socket/io_thread.hpp"
 

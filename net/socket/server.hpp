@@ -4,9 +4,9 @@
 
 #include "model/limits.hpp"
 #include "net/admission/address_guard.hpp"
+#include "net/connection/connection_events.hpp"
 #include "net/http/allowed_origins.hpp"
 #include "net/http/http_service.hpp"
-#include "net/session/session_events.hpp"
 #include "net/socket/server_counters.hpp"
 #include "net/socket/tls_keys.hpp"
 #include "support/expected.hpp"

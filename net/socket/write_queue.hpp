@@ -3,7 +3,7 @@
 
 #include "model/conversations/message.hpp"
 #include "model/ids.hpp"
-#include "net/session/frame_sink.hpp"
+#include "net/connection/frame_sink.hpp"
 
 #include <cstddef>
 #include <memory>

@@ -1,8 +1,8 @@
 // Prints the API's operations, events, errors and schemas as one JSON object,
 // from which the reference and the SDKs are generated.
-#include "apps/caucusd/api/access_answers.hpp"
-#include "apps/caucusd/api/cluster_answers.hpp"
-#include "apps/caucusd/api/diagnosis_answers.hpp"
+#include "apps/caucusd/api/access_responses.hpp"
+#include "apps/caucusd/api/cluster_responses.hpp"
+#include "apps/caucusd/api/diagnosis_responses.hpp"
 #include "model/frames/frame.hpp"
 #include "net/http/operations/operation.hpp"
 #include "scripts/contract/json_schema.hpp"

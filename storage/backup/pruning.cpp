@@ -13,7 +13,7 @@
 
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "support/memory_guard.hpp"
 #include "support/text.hpp"
 

@@ -4,7 +4,7 @@
 #include "model/limits/backups.hpp"
 #include "storage/backup/compression.hpp"
 #include "storage/files/digest.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/memory_guard.hpp"

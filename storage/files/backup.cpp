@@ -2,7 +2,7 @@
 #include "storage/files/backup.hpp"
 
 #include "storage/files/digest.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 
 #include <algorithm>
 

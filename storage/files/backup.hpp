@@ -1,7 +1,7 @@
 // Restores uploaded files from copies of nodes' data directories. Blocking.
 #pragma once
 
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/files/guarded_store.hpp"
 
 namespace caucus::files {

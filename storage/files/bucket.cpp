@@ -6,7 +6,7 @@
 #include "model/limits/file_store.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/object_store.hpp"
-#include "storage/files/s3_answer.hpp"
+#include "storage/files/s3_response.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/freed_by.hpp"
 #include "support/memory_guard.hpp"

@@ -4,7 +4,7 @@
 
 #include "model/limits/file_store.hpp"
 #include "storage/files/digest.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/expected.hpp"
 

@@ -4,8 +4,8 @@
 // removed, reordered or given another meaning.
 #pragma once
 
-#include "model/accounts/second_factor.hpp"
 #include "model/accounts/token_rule.hpp"
+#include "model/accounts/two_factor.hpp"
 #include "model/cluster/cluster.hpp"
 #include "model/conversations/message.hpp"
 #include "model/integrations/feed.hpp"

@@ -1,7 +1,7 @@
 // Tests when a slow or full disk bars a node from Raft leadership, and when the
 // node may lead again.
 #include "cluster/disk_health.hpp"
-#include "cluster/slots.hpp"
+#include "cluster/move_slots.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>

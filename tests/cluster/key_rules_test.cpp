@@ -1,6 +1,6 @@
 // Tests when API keys may be added and removed, and how their last use is
 // recorded.
-#include "cluster/control_duty.hpp"
+#include "cluster/control_planner.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/limits.hpp"
 #include "support/codec.hpp"

@@ -1,5 +1,5 @@
 // Treats arbitrary bytes as a file store URL, and as an S3 server's response.
-#include "storage/files/s3_answer.hpp"
+#include "storage/files/s3_response.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <cstdlib>

@@ -3,7 +3,7 @@
 import { BASE } from "../base_url.js";
 import { t, tc } from "../i18n/i18n.js";
 import { bansTab } from "../moderation/bans.js";
-import { showCard } from "../people/card.js";
+import { showCard } from "../users/card.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
 import { drawWhileOpen, field, problemLine, showDialog, textButton } from "../ui/dialog.js";

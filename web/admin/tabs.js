@@ -8,7 +8,7 @@ import { clusterTab } from "./cluster.js";
 import { groupsTab } from "./groups.js";
 import { invitesTab } from "./invites.js";
 import { keysTab } from "./keys.js";
-import { usersTab } from "./people.js";
+import { usersTab } from "./users.js";
 import { reportBadge } from "./report_badge.js";
 import { reportsTab } from "./reports.js";
 import { settingsTab } from "./settings/tab.js";

@@ -19,7 +19,7 @@ import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
 import { endedInviteCard, joinCard, resetCard, setupCard } from "./link_screens.js";
 import { entryLinkIn, activationOf } from "./links.js";
-import { isBackFromProvider, takeProviderResponse } from "./sign_on.js";
+import { isBackFromProvider, takeProviderResponse } from "./sso.js";
 
 const expiredText = () => t("Your session has ended. Please log in again.");
 

@@ -3,7 +3,7 @@
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
-import { loadSecret } from "../logins/reauthenticate.js";
+import { loadSecret } from "../sessions/reauthenticate.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";

@@ -1,7 +1,7 @@
 // Creates, lists and revokes invite links to the server or to a group.
 
 import { t } from "../i18n/i18n.js";
-import { loadSecret } from "../logins/reauthenticate.js";
+import { loadSecret } from "../sessions/reauthenticate.js";
 import { nodes } from "../nodes.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";

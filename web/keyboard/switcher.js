@@ -1,8 +1,8 @@
 // The quick switcher (Ctrl+K), which jumps to a conversation, user or public group, or with `from:` to a message.
 
 import { t, tn } from "../i18n/i18n.js";
-import { GroupSearch } from "../people/group_search.js";
-import { UserSearch } from "../people/search.js";
+import { GroupSearch } from "../users/group_search.js";
+import { UserSearch } from "../users/search.js";
 import { contextOf } from "../search/context.js";
 import { MessageSearch } from "../search/message_search.js";
 import { statusOf } from "../search/results.js";

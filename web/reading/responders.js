@@ -1,7 +1,7 @@
 // The dialogs that show who reacted to a message, and who voted in a poll. Neither list updates while it is open.
 
 import { numberText, t, tn } from "../i18n/i18n.js";
-import { userLabel } from "../people/label.js";
+import { userLabel } from "../users/label.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { PagedList } from "../ui/paged_list.js";

@@ -5,7 +5,7 @@ import { hasCodes } from "../emoji/table.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
 import { t, tc } from "../i18n/i18n.js";
-import { UserPicker } from "../people/picker.js";
+import { UserPicker } from "../users/picker.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";

@@ -2,7 +2,7 @@
 
 import { hasCodes } from "../emoji/table.js";
 import { t } from "../i18n/i18n.js";
-import { userRow } from "../people/found_people.js";
+import { userRow } from "../users/found_users.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h, reconcile } from "../ui/dom.js";

@@ -10,7 +10,7 @@ import { t } from "../i18n/i18n.js";
 import { Reading } from "../reading/reading.js";
 import { convOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
 import { Drafts } from "./drafts.js";
-import { Users } from "./people.js";
+import { Users } from "./users.js";
 import { Pins } from "./pins.js";
 import { MentionResolver } from "../mentions/resolver.js";
 

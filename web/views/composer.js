@@ -10,7 +10,7 @@ import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
 import { t, tn } from "../i18n/i18n.js";
 import { followDraft, takePreview } from "../link_previews/loader.js";
-import { mentionSource } from "../people/mention_source.js";
+import { mentionSource } from "../users/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { textOf } from "../ui/format.js";

@@ -2,7 +2,7 @@
 
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
-import { UserSearch } from "../people/search.js";
+import { UserSearch } from "../users/search.js";
 import { userAvatar } from "../ui/avatar.js";
 import { showDialog } from "../ui/dialog.js";
 import { h, iconButton, reconcile } from "../ui/dom.js";

@@ -7,7 +7,7 @@ import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
 import { bansTab } from "../moderation/bans.js";
 import { groupPolicy } from "../moderation/group_policy.js";
 import { actingRole, outranks } from "../moderation/remove_member.js";
-import { openText } from "../people/open_groups.js";
+import { openText } from "../users/open_groups.js";
 import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
 import { field, problemLine, showDialog } from "../ui/dialog.js";

@@ -3,7 +3,7 @@
 import { t } from "../i18n/i18n.js";
 import { memberMenuItems, roleTexts } from "../moderation/member_menu.js";
 import { actingRole } from "../moderation/remove_member.js";
-import { UserPicker } from "../people/picker.js";
+import { UserPicker } from "../users/picker.js";
 import { userAvatar } from "../ui/avatar.js";
 import { problemLine, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";

@@ -3,7 +3,7 @@
 import { loginForm, registerForm } from "../entry/account_forms.js";
 import { heading, serverCard } from "../entry/card.js";
 import { inviteHeading } from "../entry/link_screens.js";
-import { goToProvider } from "../entry/sign_on.js";
+import { goToProvider } from "../entry/sso.js";
 import { t } from "../i18n/i18n.js";
 import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";

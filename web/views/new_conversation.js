@@ -3,8 +3,8 @@
 import { defaultGroupRow, setDefaultGroup } from "../admin/default_groups.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
-import { OpenGroups, openText } from "../people/open_groups.js";
-import { UserPicker } from "../people/picker.js";
+import { OpenGroups, openText } from "../users/open_groups.js";
+import { UserPicker } from "../users/picker.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { withNames } from "../ui/names.js";

@@ -1,7 +1,7 @@
 // Assembles the sidebar, the conversation pane and their dialogs, for both the standalone and the embedded chat.
 
 import { followKeys } from "../keyboard/shortcuts.js";
-import { showCard } from "../people/card.js";
+import { showCard } from "../users/card.js";
 import { threadsPane } from "../threads/loader.js";
 import { h } from "../ui/dom.js";
 import { hashOf } from "../ui/names.js";

@@ -4,7 +4,7 @@
 #include "actors/runtime/fatal.hpp"
 #include "actors/services/services.hpp"
 #include "auth/key_registry.hpp"
-#include "cluster/control_duty.hpp"
+#include "cluster/control_planner.hpp"
 #include "support/expected.hpp"
 
 #include <functional>
@@ -70,8 +70,8 @@ struct controller_deps {
 
 /// Spawns this node's controller. The leading controller runs on the leader of
 /// the metadata Raft group (the control group). It commits the changes chosen
-/// by cluster/control_duty, admits nodes, runs admin requests and publishes the
-/// cluster map. The other controllers store the latest map, and send their
+/// by cluster/control_planner, admits nodes, runs admin requests and publishes
+/// the cluster map. The other controllers store the latest map, and send their
 /// requests and status reports to the leader. Every controller disconnects
 /// clients while its node is draining.
 ///

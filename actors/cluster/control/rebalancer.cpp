@@ -7,7 +7,7 @@
 #include "cluster/leader_balance.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/membership_step.hpp"
-#include "cluster/slots.hpp"
+#include "cluster/move_slots.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>

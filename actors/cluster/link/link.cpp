@@ -1,9 +1,9 @@
 // The cluster link actor, which carries messages to and from one peer node.
 #include "actors/cluster/link/link.hpp"
 
+#include "actors/cluster/link/link_connection.hpp"
 #include "actors/cluster/link/link_items.hpp"
 #include "actors/cluster/link/link_rollback_check.hpp"
-#include "actors/cluster/link/link_session.hpp"
 #include "actors/cluster/link/link_target.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"

@@ -74,7 +74,8 @@ using link_actor = caf::typed_actor<
   caf::result<void>(store_token_keys), caf::result<admin_response>(admin_call),
   caf::result<join_response>(join_request)>;
 
-/// The protocol between the two ends of a cluster link; see link_session.hpp.
+/// The protocol between the two ends of a cluster link; see
+/// link_connection.hpp.
 using link_peer_actor = caf::typed_actor<
   // Dispatches each item in the batch to its local target actor.
   caf::result<void>(link_batch),

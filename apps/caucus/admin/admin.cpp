@@ -1,7 +1,6 @@
 // `caucus admin`: manages a cluster through any node.
 #include "apps/caucus/admin/admin.hpp"
 
-#include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/admin/dialogue.hpp"
@@ -9,13 +8,14 @@
 #include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/admin/recover.hpp"
 #include "apps/caucus/admin/requests.hpp"
+#include "apps/caucus/admin/responses.hpp"
 #include "apps/caucus/admin/settings.hpp"
 #include "apps/caucus/admin/sso.hpp"
 #include "apps/caucus/admin/verify.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucus/http_client.hpp"
 #include "apps/caucusd/clock.hpp"
-#include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/data_directory/address_file.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"

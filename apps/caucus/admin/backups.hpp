@@ -2,7 +2,7 @@
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"
-#include "apps/caucus/admin/temporary_folder.hpp"
+#include "apps/caucus/admin/temporary_directory.hpp"
 #include "model/log/removal_commands.hpp"
 
 #include <filesystem>

@@ -1,8 +1,8 @@
 // `caucus admin status`, `upgrade check` and `explain`.
 #include "apps/caucus/admin/diagnosis.hpp"
 
-#include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/admin/requests.hpp"
+#include "apps/caucus/admin/responses.hpp"
 #include "apps/caucus/commands.hpp"
 #include "model/ids.hpp"
 #include "net/http/http_message.hpp"

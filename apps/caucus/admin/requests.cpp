@@ -3,8 +3,8 @@
 
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/clock.hpp"
-#include "apps/caucusd/data_folder/address_file.hpp"
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/address_file.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,9 @@
 // `caucus admin settings`: shows and changes cluster-wide settings.
 #include "apps/caucus/admin/settings.hpp"
 
-#include "apps/caucus/admin/answers.hpp"
 #include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/requests.hpp"
+#include "apps/caucus/admin/responses.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "support/encoding/base64.hpp"

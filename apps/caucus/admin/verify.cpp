@@ -4,7 +4,7 @@
 
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/dialogue.hpp"
-#include "apps/caucus/admin/temporary_folder.hpp"
+#include "apps/caucus/admin/temporary_directory.hpp"
 #include "apps/caucusd/restore/verify_backup.hpp"
 #include "support/file.hpp"
 

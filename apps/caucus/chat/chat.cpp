@@ -10,7 +10,7 @@
 #include "apps/caucus/commands.hpp"
 #include "apps/caucus/http_client.hpp"
 #include "apps/caucus/target.hpp"
-#include "apps/caucus/ws_session.hpp"
+#include "apps/caucus/ws_connection.hpp"
 #include "model/ids.hpp"
 #include "support/file.hpp"
 

@@ -7,8 +7,8 @@
 // members and counts.
 #pragma once
 
-#include "apps/caucus/import/people_directory.hpp"
 #include "apps/caucus/import/source_files.hpp"
+#include "apps/caucus/import/user_mapping.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -1,7 +1,7 @@
 // The accounts and protocol clients of a load test.
 #pragma once
 
-#include "apps/caucus/load/lean_session.hpp"
+#include "apps/caucus/load/lean_connection.hpp"
 #include "model/limits.hpp"
 
 #include <chrono>

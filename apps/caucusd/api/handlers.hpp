@@ -3,9 +3,9 @@
 #pragma once
 
 #include "actors/services/requests.hpp"
-#include "apps/caucusd/api/access_answers.hpp"
-#include "apps/caucusd/api/cluster_answers.hpp"
-#include "apps/caucusd/api/diagnosis_answers.hpp"
+#include "apps/caucusd/api/access_responses.hpp"
+#include "apps/caucusd/api/cluster_responses.hpp"
+#include "apps/caucusd/api/diagnosis_responses.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
 #include "net/http/operations/operation.hpp"
 
@@ -100,7 +100,7 @@ dead_pushes serve(const api_context&, const push_list&);
 task<changed_link> serve(api_context, sso_link);
 task<changed_link> serve(api_context, sso_unlink);
 
-// Defined in second_factor_handlers.cpp.
+// Defined in two_factor_handlers.cpp.
 task<net::account_response> serve(const api_context&, const two_factor_info&);
 task<two_factor_page> serve(api_context, two_factor_list);
 totp_secret serve(const api_context&, const two_factor_start&);

@@ -1,5 +1,5 @@
 // Handlers for the operations in net/http/operations/identities.hpp.
-#include "actors/accounts/sign_on/identity_links.hpp"
+#include "actors/accounts/sso/identity_links.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 
 namespace caucus::http_ops {

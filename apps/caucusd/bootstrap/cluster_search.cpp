@@ -3,7 +3,7 @@
 
 #include "actors/cluster/link/remoting.hpp"
 #include "apps/caucusd/clock.hpp"
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"

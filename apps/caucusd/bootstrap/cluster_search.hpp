@@ -4,7 +4,7 @@
 #include "actors/messages/cluster_messages.hpp"
 #include "apps/caucusd/bootstrap/neighbours.hpp"
 #include "apps/caucusd/config/config.hpp"
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "cluster/bootstrap/bootstrap.hpp"
 
 #include <filesystem>

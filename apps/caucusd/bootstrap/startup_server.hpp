@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/limits/node.hpp"
+#include "net/connection/connection_events.hpp"
 #include "net/http/http_service.hpp"
-#include "net/session/session_events.hpp"
 #include "net/socket/server.hpp"
 #include "support/expected.hpp"
 #include "support/synchronized.hpp"

@@ -5,7 +5,7 @@
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
-#include "auth/token_refusals.hpp"
+#include "auth/token_rejections.hpp"
 #include "net/socket/server_counters.hpp"
 #include "support/metric.hpp"
 

@@ -1,15 +1,15 @@
 // `caucusd --repair`: repairs a corrupt database.
 #include "apps/caucusd/restore/repair.hpp"
 
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/limits.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/repair/repair.hpp"
 #include "storage/rocks/database.hpp"
-#include "storage/rocks/folder_lock.hpp"
+#include "storage/rocks/directory_lock.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "storage/search/node_index.hpp"
 #include "support/expected.hpp"

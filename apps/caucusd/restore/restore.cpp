@@ -2,7 +2,7 @@
 #include "apps/caucusd/restore/restore.hpp"
 
 #include "apps/caucusd/clock.hpp"
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "apps/caucusd/restore/replay_erasures.hpp"
 #include "apps/caucusd/restore/restore_plan.hpp"
@@ -12,7 +12,7 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/files/backup.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"

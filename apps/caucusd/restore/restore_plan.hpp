@@ -1,7 +1,7 @@
 // Inspects the restore sources, and selects the best one for each Raft group.
 #pragma once
 
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "cluster/newest_log.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"

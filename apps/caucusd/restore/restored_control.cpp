@@ -2,7 +2,7 @@
 // a restored cluster.
 #include "apps/caucusd/restore/restored_control.hpp"
 
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/log/command.hpp"

@@ -3,12 +3,12 @@
 #include "apps/caucusd/restore/unpack_backup.hpp"
 
 #include "actors/sequencer/sequencer.hpp"
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "auth/token.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/unpack.hpp"
-#include "storage/files/folder.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
 

@@ -1,8 +1,8 @@
 // Verifies that a backup is intact and can be restored.
 #include "apps/caucusd/restore/verify_backup.hpp"
 
-#include "apps/caucusd/data_folder/identity.hpp"
-#include "storage/files/folder.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
+#include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"
 #include "storage/rocks/rocks_handles.hpp"

@@ -4,7 +4,7 @@
 #include "apps/caucusd/settings/setting_fields.hpp"
 #include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 #include "support/suggestion.hpp"
 #include "support/text.hpp"
 

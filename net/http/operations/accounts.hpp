@@ -2,8 +2,8 @@
 #pragma once
 
 #include "model/accounts/registration.hpp"
-#include "model/limits/second_factor.hpp"
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
+#include "model/limits/two_factor.hpp"
 #include "net/http/account_requests.hpp"
 #include "net/http/operations/declaration.hpp"
 

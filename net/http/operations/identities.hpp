@@ -1,7 +1,7 @@
 // Operations that link existing accounts to SSO identities.
 #pragma once
 
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 #include "net/http/operations/declaration.hpp"
 
 namespace caucus::http_ops {

@@ -6,8 +6,8 @@
 #include "net/http/operations/accounts.hpp"
 #include "net/http/operations/cluster.hpp"
 #include "net/http/operations/identities.hpp"
-#include "net/http/operations/logins.hpp"
-#include "net/http/operations/second_factor.hpp"
+#include "net/http/operations/sessions.hpp"
+#include "net/http/operations/two_factor.hpp"
 #include "support/large_variant.hpp"
 
 namespace caucus::http_ops {

@@ -1,8 +1,8 @@
 // Tests when a node fetches the keys of an external JWT issuer.
-#include "actors/accounts/sign_on/jwks_fetcher.hpp"
+#include "actors/accounts/sso/jwks_fetcher.hpp"
 #include "auth/issuer.hpp"
 #include "model/limits/outbound.hpp"
-#include "model/limits/sign_on.hpp"
+#include "model/limits/sso.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 
 #include <doctest/doctest.h>

@@ -4,7 +4,7 @@
 #include "actors/replica/disk_writers.hpp"
 #include "model/log/command.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
-#include "tests/fixtures/actors/no_members.hpp"
+#include "tests/fixtures/actors/noop_handlers.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"
 #include "tests/fixtures/shard_names.hpp"
 

@@ -2,7 +2,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/replica/disk_writers.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
-#include "tests/fixtures/actors/no_members.hpp"
+#include "tests/fixtures/actors/noop_handlers.hpp"
 #include "tests/fixtures/actors/shard_disk.hpp"
 
 #include <doctest/doctest.h>

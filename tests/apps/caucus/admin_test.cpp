@@ -1,10 +1,10 @@
 // Tests `caucus admin` against a real HTTP port.
 #include "apps/caucus/admin/admin.hpp"
-#include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/data_directory/address_file.hpp"
 #include "auth/password.hpp"
 #include "auth/token.hpp"
 #include "net/socket/server.hpp"
-#include "tests/fixtures/caught.hpp"
+#include "tests/fixtures/captured_cli.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/net/http/fake_service.hpp"
 

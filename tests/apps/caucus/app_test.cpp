@@ -1,5 +1,5 @@
 // Tests apps/caucus/app.hpp: flags and exit codes.
-#include "tests/fixtures/caught.hpp"
+#include "tests/fixtures/captured_cli.hpp"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,5 @@
 // Tests the file in which a running node records its URL for `caucus admin`.
-#include "apps/caucusd/data_folder/address_file.hpp"
+#include "apps/caucusd/data_directory/address_file.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
-// Tests apps/caucusd/data_folder/identity.hpp.
-#include "apps/caucusd/data_folder/identity.hpp"
+// Tests apps/caucusd/data_directory/identity.hpp.
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "model/limits.hpp"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 // Tests apps/caucusd/restore/restore.hpp.
-#include "apps/caucusd/data_folder/identity.hpp"
+#include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
 #include "cluster/raft/raft_peer.hpp"
 #include "model/files/file.hpp"

@@ -6,7 +6,7 @@ import { it } from "node:test";
 
 import { login, register, resetPassword } from "../../../clients/javascript/caucus.js";
 import { command } from "../support/over_http.mjs";
-import { PASSWORD, User } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 

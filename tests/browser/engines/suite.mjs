@@ -10,7 +10,7 @@ import { Node } from "../../process/lib/node.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { LOADED } from "../support/files.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
-import { PASSWORD } from "../support/person.mjs";
+import { PASSWORD } from "../support/user.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { Desktop } from "./desktop.mjs";
 import { DRIVERS } from "./drivers.mjs";

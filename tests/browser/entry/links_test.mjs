@@ -7,7 +7,7 @@ import { it } from "node:test";
 import { inviteInfo, login, resetPassword } from "../../../clients/javascript/caucus.js";
 import { until } from "../../process/lib/wait.mjs";
 import { command } from "../support/over_http.mjs";
-import { PASSWORD, User } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 

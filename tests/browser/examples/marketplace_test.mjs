@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 
 import { binary, freePort } from "../../process/lib/node.mjs";
 import { LOADED } from "../support/files.mjs";
-import { launchBrowser, User } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusStore } from "../../../clients/javascript/store.js";
-import { Users } from "../../../web/state/people.js";
+import { Users } from "../../../web/state/users.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";

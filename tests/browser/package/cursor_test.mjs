@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { UserSearch } from "../../../web/people/search.js";
+import { UserSearch } from "../../../web/users/search.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";

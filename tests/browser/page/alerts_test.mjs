@@ -6,7 +6,7 @@ import { it } from "node:test";
 import { Client } from "../../process/lib/client.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { login, register } from "../../../clients/javascript/caucus.js";
-import { PASSWORD } from "../support/person.mjs";
+import { PASSWORD } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { waitUntilStored } from "../support/storage.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { pairByForms, PHONE } from "../support/person.mjs";
+import { pairByForms, PHONE } from "../support/user.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 withNode("two users in two browsers", scene => {

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { it } from "node:test";
 
-import { User } from "../support/person.mjs";
+import { User } from "../support/user.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const DAY_MS = 24 * 3600 * 1000;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { after, before, describe, it } from "node:test";
 
 import { Node } from "../../process/lib/node.mjs";
-import { launchBrowser, User } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 const LIMIT_MS = 600_000;

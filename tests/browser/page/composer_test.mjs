@@ -5,7 +5,7 @@ import { it } from "node:test";
 
 import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
-import { PHONE } from "../support/person.mjs";
+import { PHONE } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 withClub("the composer and the message menu", [], club => {

@@ -5,7 +5,7 @@ import { after, afterEach, it } from "node:test";
 
 import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
-import { User } from "../support/person.mjs";
+import { User } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { Site } from "../support/site.mjs";
 

@@ -13,7 +13,7 @@ import WebSocket from "ws";
 import { CaucusClient } from "../../../web/caucus.js";
 import { Node } from "../../process/lib/node.mjs";
 import { giveFile, LOADED, makePhoto } from "../support/files.mjs";
-import { launchBrowser, User } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/user.mjs";
 import { Site } from "../support/site.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 

@@ -7,7 +7,7 @@ import { Client } from "../../process/lib/client.mjs";
 import { Cluster } from "../../process/lib/cluster.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { password } from "../../process/lib/node.mjs";
-import { launchBrowser, User } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/user.mjs";
 import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";

@@ -13,7 +13,7 @@ import { fileURLToPath } from "node:url";
 
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { Node, binary, freePort } from "../../process/lib/node.mjs";
-import { launchBrowser, User } from "../support/person.mjs";
+import { launchBrowser, User } from "../support/user.mjs";
 import { LIMIT_MS } from "../support/with_node.mjs";
 
 const here = path => fileURLToPath(new URL(path, import.meta.url));

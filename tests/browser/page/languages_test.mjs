@@ -6,7 +6,7 @@ import { it } from "node:test";
 
 import { extractMessages } from "../../../web/bundler/messages.js";
 import { button, withClub } from "../support/club.mjs";
-import { DESK, User, PHONE } from "../support/person.mjs";
+import { DESK, User, PHONE } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { storeSessionOnce } from "../support/with_node.mjs";
 

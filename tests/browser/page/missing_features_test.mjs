@@ -4,7 +4,7 @@ import { it } from "node:test";
 
 import { chooseFiles, LOADED } from "../support/files.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
-import { User, PHONE } from "../support/person.mjs";
+import { User, PHONE } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { withNode } from "../support/with_node.mjs";
 

@@ -3,7 +3,7 @@
 import { it } from "node:test";
 
 import { caucus } from "../../process/lib/caucus.mjs";
-import { PASSWORD, User } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/user.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 
 const NEW_PASSWORD = "battery staple 8";

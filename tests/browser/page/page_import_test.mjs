@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { Importer, redisOfCase } from "../../process/lib/importer.mjs";
 import { password } from "../../process/lib/node.mjs";
-import { chromiumIsHere, launchBrowser, User } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, User } from "../support/user.mjs";
 
 test("redis-capital-name: Bob logs in with his old password", {
   skip: chromiumIsHere() ? false : "needs Chromium",

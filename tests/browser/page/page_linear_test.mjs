@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { buildSync } from "../../../web/node_modules/esbuild/lib/main.js";
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
-import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser } from "../support/user.mjs";
 import { MESSAGE_LENGTH, textOfLength, TEXTS } from "../support/worst_texts.mjs";
 
 const LIMIT_MS = 600_000;

@@ -5,7 +5,7 @@ import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
-import { chromiumIsHere, launchBrowser, PHONE } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, PHONE } from "../support/user.mjs";
 
 const LIMIT_MS = 600_000;
 

@@ -6,7 +6,7 @@ import { after, before, beforeEach, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt, openTab } from "../support/fake_page.mjs";
-import { chromiumIsHere, launchBrowser, PASSWORD, PHONE } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, PASSWORD, PHONE } from "../support/user.mjs";
 
 const LIMIT_MS = 600_000;
 

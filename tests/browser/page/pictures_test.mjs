@@ -5,7 +5,7 @@ import { after, before, describe, it } from "node:test";
 
 import { Node } from "../../process/lib/node.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
-import { launchBrowser, PHONE } from "../support/person.mjs";
+import { launchBrowser, PHONE } from "../support/user.mjs";
 
 const { CAUCUS_SCREENSHOTS } = process.env;
 const LIMIT_MS = 600_000;

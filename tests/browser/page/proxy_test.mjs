@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 
-import { PASSWORD, User } from "../support/person.mjs";
+import { PASSWORD, User } from "../support/user.mjs";
 import { ReverseProxy } from "../support/proxy.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Redis, startSimple } from "../../process/lib/redis.mjs";
-import { chromiumIsHere, launchBrowser, pairByForms } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser, pairByForms } from "../support/user.mjs";
 
 test("the web client works on caucus-redis, and shows only supported features", {
   skip: chromiumIsHere() ? false : "needs Chromium",

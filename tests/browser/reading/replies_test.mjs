@@ -8,7 +8,7 @@ import WebSocket from "ws";
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { CaucusServer } from "../../../clients/javascript/server.js";
 import { GroupScene } from "../support/group_scene.mjs";
-import { PHONE } from "../support/person.mjs";
+import { PHONE } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 

@@ -6,7 +6,7 @@ import { after, afterEach, before, describe, it } from "node:test";
 
 import { FakeNode } from "../support/fake_node.mjs";
 import { arriveAt } from "../support/fake_page.mjs";
-import { chromiumIsHere, launchBrowser } from "../support/person.mjs";
+import { chromiumIsHere, launchBrowser } from "../support/user.mjs";
 
 /** More than the 1,000 messages that the web client keeps in memory. */
 const MESSAGES = Number(process.env.CAUCUS_SCROLLED_MESSAGES ?? 1300);

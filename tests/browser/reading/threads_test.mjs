@@ -5,7 +5,7 @@ import { it } from "node:test";
 
 import { until } from "../../process/lib/wait.mjs";
 import { GroupScene } from "../support/group_scene.mjs";
-import { PHONE } from "../support/person.mjs";
+import { PHONE } from "../support/user.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 

@@ -6,7 +6,7 @@ import { after, afterEach, before, describe } from "node:test";
 import { login, register } from "../../../clients/javascript/caucus.js";
 import { Node } from "../../process/lib/node.mjs";
 import { command } from "./over_http.mjs";
-import { launchBrowser, PASSWORD, User } from "./person.mjs";
+import { launchBrowser, PASSWORD, User } from "./user.mjs";
 import { LIMIT_MS, storeSessionOnce } from "./with_node.mjs";
 
 /** Display names by user id. Olga is the server's operator. */

@@ -4,7 +4,7 @@
 import { readFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 
-import { User } from "./person.mjs";
+import { User } from "./user.mjs";
 
 const FILES = process.env.CAUCUSD
   ? new URL("web/", pathToFileURL(process.env.CAUCUSD))

@@ -5,7 +5,7 @@ import { randomUUID } from "node:crypto";
 
 import { Client } from "../../process/lib/client.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
-import { PASSWORD, User } from "./person.mjs";
+import { PASSWORD, User } from "./user.mjs";
 
 export class GroupScene {
   /** name -> Client */

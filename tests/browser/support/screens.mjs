@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 
-import { DESK, PHONE } from "./person.mjs";
+import { DESK, PHONE } from "./user.mjs";
 
 const { CAUCUS_SCREENSHOTS_DIR } = process.env;
 const AXE = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");

@@ -7,7 +7,7 @@ import { after, before, beforeEach, describe } from "node:test";
 import { Client } from "../../process/lib/client.mjs";
 import { fetch } from "../../process/lib/contract/contract_http.mjs";
 import { Node } from "../../process/lib/node.mjs";
-import { DESK, launchBrowser, PASSWORD, User } from "./person.mjs";
+import { DESK, launchBrowser, PASSWORD, User } from "./user.mjs";
 
 /** The time limit of one test. It is generous, because a busy machine may stall. */
 export const LIMIT_MS = 600_000;

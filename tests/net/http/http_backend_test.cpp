@@ -1,5 +1,5 @@
 // Tests the REST API for backends, and requests with several commands.
-#include "tests/net/http/http_calling.hpp"
+#include "tests/net/http/http_call_fixture.hpp"
 
 namespace caucus::net::http_backend_test {
 

@@ -1,5 +1,5 @@
 // Tests how HTTP requests are converted to commands and executed.
-#include "tests/net/http/http_calling.hpp"
+#include "tests/net/http/http_call_fixture.hpp"
 
 namespace caucus::net::http_command_test {
 

@@ -1,7 +1,7 @@
 // Tests WebSocket connections with the subprotocol `caucus.v1.cbor`.
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"
-#include "tests/net/socket/session_rig.hpp"
+#include "tests/net/socket/socket_rig.hpp"
 
 #include <doctest/doctest.h>
 

@@ -41,7 +41,7 @@ describe("the Python SDK", () => {
     t.after(() => node.remove());
     const [ann] = await node.accounts("ann", "bob");
     assert.match(
-      run(python, join(home, "tests/people.py"), node.http, node.ws, await addKey(node, "shop"), ann.token),
+      run(python, join(home, "tests/users.py"), node.http, node.ws, await addKey(node, "shop"), ann.token),
       /all worked/,
     );
   });

@@ -9,7 +9,7 @@ import { openapi, readText } from "../lib/contract/contract_files.mjs";
 import { Node } from "../lib/node.mjs";
 import { within } from "../lib/wait.mjs";
 import { WebSites } from "../lib/web_sites.mjs";
-import { ssoArgs, startProvider } from "../releases/sign_on.mjs";
+import { ssoArgs, startProvider } from "../releases/sso.mjs";
 import { attacks, times } from "./attacks.mjs";
 import { Visitor, visitorArgs } from "./visitor.mjs";
 

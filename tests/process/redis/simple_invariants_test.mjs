@@ -1,6 +1,6 @@
 // Tests three invariants for all commands of caucus-redis, with worst-case data: responses are
 // bounded, the rate-limit cost reflects the work done, and commands take effect in order.
-// `tests/apps/caucus-redis/turns_test.cpp` tests round-robin scheduling between users and IP
+// `tests/apps/caucus-redis/round_robin_test.cpp` tests round-robin scheduling between users and IP
 // addresses.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";

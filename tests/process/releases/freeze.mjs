@@ -14,7 +14,7 @@ import { WebSites, article } from "../lib/web_sites.mjs";
 import { pack } from "./archives.mjs";
 import { checkFields, checkUserFields, exportKinds, readExport, writeExports } from "./exports.mjs";
 import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
-import { startProvider } from "./sign_on.mjs";
+import { startProvider } from "./sso.mjs";
 import { Story, storyArgs as args } from "./story.mjs";
 
 const release = process.argv[2];

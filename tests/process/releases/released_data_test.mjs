@@ -17,7 +17,7 @@ import { expectExport, exportKinds, readExport, writeExports } from "./exports.m
 import * as rc1 from "./rc1.mjs";
 import { fixturesAt, previousVersion, releases } from "./releases.mjs";
 import { dropTables, isTransient, missingRows } from "./rows.mjs";
-import { logInWithSso, startProvider } from "./sign_on.mjs";
+import { logInWithSso, startProvider } from "./sso.mjs";
 
 const withProvider = await startProvider();
 const work = tempDir();

@@ -14,7 +14,7 @@ import { parallel, until } from "../lib/wait.mjs";
 import { pixel } from "../lib/web_sites.mjs";
 import { askWebhooks } from "../lib/webhook.mjs";
 import { command, replay, send } from "./exchanges.mjs";
-import { checkUrl, deviceUrl, issuer, logInWithSso, ssoArgs } from "./sign_on.mjs";
+import { checkUrl, deviceUrl, issuer, logInWithSso, ssoArgs } from "./sso.mjs";
 
 const nowhere = "http://127.0.0.1:9/";
 const device = { device: "phone", kind: "webhook", url: nowhere, secret: "s".repeat(32) };

@@ -12,7 +12,7 @@ import { Node, tempDir } from "../lib/node.mjs";
 import { pack, unpack } from "./archives.mjs";
 import { command, send } from "./exchanges.mjs";
 import { fixturesAt, previousVersion, releases } from "./releases.mjs";
-import { startProvider } from "./sign_on.mjs";
+import { startProvider } from "./sso.mjs";
 
 const withProvider = await startProvider();
 const work = tempDir();

@@ -1,6 +1,6 @@
 // Tests the parsing of bucket URLs and S3 responses. `./dev check s3` tests the
 // requests.
-#include "storage/files/s3_answer.hpp"
+#include "storage/files/s3_response.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <doctest/doctest.h>

@@ -6,7 +6,7 @@
 #include "storage/repair/repair.hpp"
 #include "storage/repair/repair_steps.hpp"
 #include "storage/restore/reconcile.hpp"
-#include "tests/storage/folder_fixture.hpp"
+#include "tests/storage/directory_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

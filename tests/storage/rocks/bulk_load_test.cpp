@@ -2,7 +2,7 @@
 // RocksDB cannot ingest a snapshot's files.
 #include "storage/rocks/rocks_handles.hpp"
 #include "support/bytes.hpp"
-#include "tests/storage/rocks/cut_disk.hpp"
+#include "tests/storage/rocks/power_cut_disk.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 // Tests that a corrupt data directory is rejected.
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
-#include "tests/storage/folder_fixture.hpp"
+#include "tests/storage/directory_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

@@ -5,7 +5,7 @@
 #include "storage/format/records.hpp"
 #include "storage/rocks/database.hpp"
 #include "support/file.hpp"
-#include "tests/storage/folder_fixture.hpp"
+#include "tests/storage/directory_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

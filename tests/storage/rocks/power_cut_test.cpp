@@ -4,7 +4,7 @@
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "tests/fixtures/map_rows.hpp"
-#include "tests/storage/rocks/cut_disk.hpp"
+#include "tests/storage/rocks/power_cut_disk.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

@@ -5,7 +5,7 @@
 #include "storage/restore/offline_store.hpp"
 #include "storage/rocks/stale_list.hpp"
 #include "support/codec.hpp"
-#include "tests/storage/folder_fixture.hpp"
+#include "tests/storage/directory_fixture.hpp"
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>

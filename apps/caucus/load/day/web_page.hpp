@@ -5,7 +5,7 @@
 
 #include "apps/caucus/load/context.hpp"
 #include "apps/caucus/load/day/company.hpp"
-#include "apps/caucus/load/day/known_people.hpp"
+#include "apps/caucus/load/day/known_users.hpp"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,6 +1,6 @@
 // Tests the cluster links between two real nodes.
+#include "actors/cluster/link/link_connection.hpp"
 #include "actors/cluster/link/link_items.hpp"
-#include "actors/cluster/link/link_session.hpp"
 #include "actors/cluster/link/link_target.hpp"
 #include "tests/fixtures/cluster/link_pair.hpp"
 

@@ -7,7 +7,7 @@
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
-#include "tests/fixtures/actors/no_members.hpp"
+#include "tests/fixtures/actors/noop_handlers.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>

@@ -11,7 +11,7 @@ import { until } from "../../lib/wait.mjs";
 import { WebSites, article } from "../../lib/web_sites.mjs";
 import { replay } from "../exchanges.mjs";
 import { dropTables, scan } from "../rows.mjs";
-import { startProvider } from "../sign_on.mjs";
+import { startProvider } from "../sso.mjs";
 import { Story, storyArgs } from "../story.mjs";
 import { current, previous } from "./builds.mjs";
 

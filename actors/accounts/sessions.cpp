@@ -1,0 +1,191 @@
+// Session management. A session is recorded before its token is issued, so the
+// user's session list is complete. Tokens are issued without a record only
+// when the disk is completely full.
+#include "actors/accounts/sessions.hpp"
+
+#include "auth/key_registry.hpp"
+#include "support/text.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// Strips everything except printable ASCII from an untrusted User-Agent
+/// header.
+std::string printable_agent(std::string agent) {
+  std::erase_if(agent, [](char c) { return c < ' ' || c > '~'; });
+  return agent;
+}
+
+/// Adds the login session to the user's session list, or updates it there.
+/// Returns the serial number to embed in the session's tokens.
+task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
+                                  net::caller from,
+                                  std::optional<token_facts> by) {
+  const auto now = steps.services().now();
+  const record_session change{who.user,
+                              {.id = who.token.hash,
+                               .began_ms = who.login_ms,
+                               .renewed_ms = now,
+                               .expires_ms = who.expires_ms,
+                               .address = net::address_text(from.address),
+                               .agent = printable_agent(from.agent),
+                               .key_id = who.key_id},
+                              who.token.epoch,
+                              by};
+  const auto applied = AWAIT(steps.commit(shard_of(who.user), change));
+  const auto* result = applied.as<session_result>();
+  if (result == nullptr)
+    co_return error_with(errc::internal);
+  // If the session list is full, this attempt or an earlier one may have
+  // evicted a session, whose connections must be closed.
+  if (result->is_list_full)
+    AWAIT_RESULT(steps.recheck_connections(who.user));
+  co_return result->serial;
+}
+
+auth::claims new_session(const storage::credentials_row& row,
+                         unix_ms login_ms) {
+  const token_facts token{.hash = stable_hash(auth::random_text(18)) | 1,
+                          .epoch = row.tokens.epoch};
+  return {.user = row.user, .token = token, .login_ms = login_ms};
+}
+
+/// A token stores its expiry in seconds.
+unix_ms whole_seconds(unix_ms time) {
+  return time - time % 1000;
+}
+
+/// Lets users log in and read while the disk is full. The token cannot be
+/// recorded in the session list, so it gets a short lifetime.
+auth::claims make_full_disk_claims(auth::claims who, const token_rule& rule,
+                                   unix_ms now) {
+  const auto soon = whole_seconds(now + in_ms(limits::unlisted_token_lifetime));
+  const bool is_listed = rule.lists(who.token);
+  who.expires_ms = is_listed ? std::max(who.expires_ms, soon) : soon;
+  who.token.serial = is_listed ? rule.last_serial : 0;
+  return who;
+}
+
+/// If the caller's token was issued before sessions were tracked, adds its
+/// session to the user's session list. Fails if the account uses neither a
+/// password nor SSO.
+task<> require_listed(account_steps& steps, auth::claims who,
+                      storage::credentials_row row, net::caller from) {
+  if (row.password_hash.empty() && row.identity.empty())
+    AWAIT(failed_task(error_with(
+      errc::forbidden, "this user has no sessions on this server: their tokens "
+                       "come from a backend or an external issuer")));
+  if (!row.tokens.lists(who.token))
+    AWAIT(put_into_list(steps, who, from, who.token));
+}
+
+account_task sign_session(account_steps& steps, auth::claims who, unix_ms now) {
+  who.token.is_unlisted = who.token.serial == 0;
+  auto response = account_success(who.user);
+  response.expires_ms = who.expires_ms;
+  response.token = steps.tokens().issue(who, now);
+  // The session list would omit a session that is recorded with a revoked key.
+  if (steps.tokens().has_key_ended(who.key_id, now))
+    co_return error_with(errc::unavailable);
+  co_return response.token.empty() ? account_rejection(errc::internal)
+                                   : response;
+}
+
+/// Records the session and signs its token. File-local, so that callers cannot
+/// bypass the 2FA check in `issue_token`.
+account_task make_session_token(account_steps& steps,
+                                storage::credentials_row row, net::caller from,
+                                std::optional<auth::claims> renewed,
+                                std::optional<unix_ms> passed_ms) {
+  const auto& services = steps.services();
+  const auto now = services.now();
+  const auto before
+    = renewed ? *renewed : new_session(row, passed_ms.value_or(now));
+  auto who = before;
+  const bool is_password_login = who.login_ms != 0 && row.identity.empty();
+  const std::chrono::seconds lifetime = is_password_login
+                                          ? services.settings.session_lifetime()
+                                          : limits::token_lifetime;
+  who.expires_ms = whole_seconds(now + in_ms(lifetime));
+  who.key_id = steps.tokens().newest_key_id();
+  const auto by = renewed ? std::optional{who.token} : std::nullopt;
+  const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
+  if (serial)
+    who.token.serial = *serial;
+  else if (retryable(code_of(serial))
+           && services.status.space_level == disk_space_level::exhausted)
+    who = make_full_disk_claims(before, row.tokens, now);
+  else
+    co_return serial.error();
+  co_return AWAIT(sign_session(steps, who, now));
+}
+
+} // namespace
+
+account_task account_steps::issue_token(storage::credentials_row row,
+                                        two_factor_check check,
+                                        net::caller from,
+                                        std::optional<auth::claims> renewed) {
+  const auto verdict = AWAIT(pass_gate(*this, row, check));
+  if (verdict.error != errc::none)
+    co_return verdict;
+  auto response
+    = AWAIT(make_session_token(*this, row, from, renewed, check.passed_ms()));
+  response.two_factor = verdict.two_factor;
+  co_return response;
+}
+
+task<> end_own_session(account_steps& steps, auth::claims who,
+                       storage::credentials_row row) {
+  const auto now = steps.services().now();
+  if (row.tokens.lists(who.token))
+    AWAIT(steps.revoke(who.user, end_session{who.user, who.token.hash, now}));
+  else // An external issuer's clock may be ahead of ours.
+    AWAIT(
+      steps.revoke(who.user, end_token{who.user, who.token.hash, who.expires_ms,
+                                       std::max(now, who.token.issued_ms)}));
+}
+
+account_task read_sessions(account_steps& steps, auth::claims who,
+                           storage::credentials_row row, net::caller from) {
+  AWAIT(require_listed(steps, who, row, from));
+  auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
+  const auto now = steps.services().now();
+  for (auto& state : found.all)
+    if (steps.tokens().has_key_ended(state.session.key_id, now))
+      state.session.expires_ms = state.session.renewed_ms;
+  std::erase_if(found.all, [now](const session_state& state) {
+    return state.is_over(now);
+  });
+  for (auto& state : found.all)
+    state.session = state.kept_at(now); // `expire_sessions` may lag by hours
+  auto response = account_success(who.user);
+  response.sessions.assign(found.all.rbegin(), found.all.rend());
+  response.own_session = who.token.hash;
+  co_return response;
+}
+
+account_task end_listed_sessions(account_steps& steps, auth::claims who,
+                                 storage::credentials_row row, net::caller from,
+                                 std::string id) {
+  AWAIT(require_listed(steps, who, row, from));
+  if (!row.tokens.lists(who.token))
+    row = AWAIT(steps.require_credentials(who.user));
+  const bool others = id == net::other_sessions;
+  const end_session change{who.user,
+                           others ? who.token.hash : leading_number(id),
+                           steps.services().now(), others};
+  // Skip the Raft write if there is no session to revoke. This request is only
+  // lightly rate-limited, so it must stay cheap.
+  const auto matches = [&](std::uint64_t session) {
+    return others ? session != change.id : std::to_string(session) == id;
+  };
+  if (std::ranges::any_of(row.tokens.session_ids, matches))
+    AWAIT(steps.revoke(who.user, change));
+  co_return account_success(who.user);
+}
+
+} // namespace caucus

@@ -1,0 +1,204 @@
+// Finds or creates the account of a user authenticated through SSO.
+//
+// The account and the identity-to-account mapping are in different shards. The
+// account is written first and stores its SSO identity, so the next login finds
+// it even if the mapping was never written.
+#include "actors/accounts/sso/sso_account.hpp"
+
+#include "actors/accounts/invite_link.hpp"
+#include "auth/jwt.hpp"
+#include "model/accounts/display_name.hpp"
+#include "model/limits/sso.hpp"
+#include "support/encoding/utf8.hpp"
+
+#include <utility>
+
+namespace caucus {
+
+namespace {
+
+// -- first SSO login: creating or linking an account --------------------------
+
+/// Searches the user directory for existing accounts that may belong to this
+/// user.
+task<std::vector<user_row>> find_similar_accounts(account_steps& steps,
+                                                  sso_account request) {
+  std::vector<user_row> found;
+  auto texts = auth::oidc::search_texts(request.newcomer);
+  std::string after;
+  for (std::size_t pages = 0; !texts.empty(); ++pages) {
+    if (pages == limits::sso_search_pages_max)
+      co_return error_with(errc::forbidden,
+                           "Too many accounts have a username similar to "
+                           "yours. Ask the operator for an activation link.");
+    const auto reply = AWAIT(
+      steps.ask_router(read_list{matching_users_query{texts.back()}, after}));
+    const auto& page = get<frame::user_page>(reply);
+    for (const auto& row : page.users)
+      if (auth::oidc::may_belong_to(request.newcomer, row.user))
+        found.push_back(row);
+    after = page.next;
+    if (after.empty())
+      texts.pop_back();
+  }
+  co_return found;
+}
+
+/// Creates an account, or takes over one that was created in advance, under the
+/// first available candidate user id. Consumes one use of the invite link
+/// `invite`.
+task<user_id> take_free_id(account_steps& steps, sso_account request,
+                           std::optional<found_invite> invite,
+                           unix_ms invited_ms = 0) {
+  const auto& services = steps.services();
+  const auto row = invite ? invite->invite : invite_row{};
+  for (const auto& user : request.newcomer.ids) {
+    const invite_reservation use{user, stable_hash(request.identity) | 1};
+    if (invite)
+      AWAIT(steps.commit(shard_of_invite(row.code),
+                         reserve_invite{row.code, use, services.now()}));
+    const sso_login creation{
+      .user = user,
+      .identity = request.identity,
+      .name = make_display_name(request.name),
+      .creates = true,
+      .claims = request.newcomer.is_vouched,
+      .now_ms = services.now(),
+      .restricted = (invite && passes_on_restriction(invite->creator))
+                    || services.settings.get().restricts_provider_users,
+      .provenance = row.provenance,
+      .group_level = services.settings.group_level(),
+      .invited_ms = invited_ms};
+    const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));
+    if (!created && code_of(created) != errc::user_exists)
+      co_return created.error();
+    if (created && created->fresh && creation.claims)
+      steps.announce_profile(user);
+    // Confirm or release the reserved use of the invite link. For an invite to
+    // a group, it stays reserved until the new user sends `invite.accept`.
+    if (invite && !(created && row.has_group()))
+      AWAIT_RESULT(steps.commit(shard_of_invite(row.code),
+                                settle_invite{row.code, use, bool{created}}));
+    if (created)
+      co_return user;
+  }
+  co_return error_with(
+    errc::forbidden,
+    "The account " + request.newcomer.ids.front().value()
+      + " uses a different login method, or is disabled or "
+        "deleted. Ask the operator to link the account if it is yours, or for "
+        "an activation link with a new username.");
+}
+
+/// Takes the username from an operator's account activation link instead of the
+/// identity provider's claims.
+task<user_id> admit_by_activation(account_steps& steps, sso_account request) {
+  const auto unchecked = auth::decode_jwt(request.activation, {});
+  const user_id user{unchecked ? auth::text_in(unchecked, "sub") : ""};
+  unix_ms invited_ms = 0;
+  if (steps.tokens().verify_activation(request.activation, user,
+                                       steps.services().now(), &invited_ms)
+      != errc::none)
+    co_return error_with(errc::forbidden,
+                         "This activation link is not valid, or has expired.");
+  request.newcomer = {.ids = {user}, .is_vouched = true};
+  co_return AWAIT(take_free_id(steps, request, {}, invited_ms));
+}
+
+task<user_id> admit_by_claims(account_steps& steps, sso_account request) {
+  const auto adopted = AWAIT(
+    adopt_jwt_account(steps.links(), request.identity, request.subject));
+  if (!adopted.value().empty())
+    co_return adopted;
+  const auto similar = AWAIT(find_similar_accounts(steps, request));
+  request.newcomer = auth::oidc::choose_account(request.newcomer, similar);
+  if (!request.newcomer.admission)
+    co_return error_with(errc::forbidden, request.newcomer.admission.error());
+  if (!request.newcomer.needs_invite)
+    co_return AWAIT(take_free_id(steps, request, {}));
+  if (request.invite.empty())
+    co_return error_with(
+      errc::forbidden,
+      "You have no account here yet. Ask for an invite link, and open it.");
+  const auto invite
+    = AWAIT(find_invite(steps, request.invite, {}, errc::forbidden));
+  if (invite.state == invite_state::revoked)
+    co_return error_with(errc::forbidden, describe(invite.state));
+  if (!steps.services().settings.get().invites.may_invite(invite.creator.role))
+    co_return error_with(errc::forbidden, invite_needs_account_text);
+  co_return AWAIT(take_free_id(steps, request, invite));
+}
+
+// -- steps common to all SSO logins -------------------------------------------
+
+/// Gives the SSO identity an account, in place of the deleted or unlinked
+/// account `replaced`, if any. If two first logins race, the first binding
+/// wins.
+task<user_id> bind_new_account(account_steps& steps, sso_account request,
+                               user_id replaced) {
+  const auto shard = shard_of_identity(request.identity);
+  const auto user
+    = AWAIT(request.activation.empty() ? admit_by_claims(steps, request)
+                                       : admit_by_activation(steps, request));
+  const auto linked = AWAIT(
+    steps.commit(shard, bind_identity{request.identity, user, replaced}));
+  co_return get<identity_result>(linked.content).user;
+}
+
+/// Returns the SSO user's account id, after updating the account's role from
+/// the provider's claims.
+task<user_id> enter_account(account_steps& steps, sso_account request,
+                            identity_link link) {
+  auto user = link.mapped;
+  if (!link.account
+      || (link.account->identity != link.identity
+          && !request.activation.empty()))
+    user = AWAIT(bind_new_account(steps, request, link.mapped));
+  const sso_login credentials{.user = user,
+                              .identity = request.identity,
+                              .role = request.role,
+                              .now_ms = steps.services().now()};
+  const auto result = AWAIT_RESULT(steps.commit(shard_of(user), credentials));
+  if (code_of(result) == errc::user_not_found)
+    co_return error_with(
+      errc::forbidden,
+      "Your account was deleted, and its username cannot be reused. Ask the "
+      "operator for an activation link with a new username.");
+  if (!result)
+    co_return result.error();
+  if (result->fresh && request.role)
+    steps.services().audit.add(
+      {.role = "oidc",
+       .action = "op=user.put user=" + user.value()
+                 + " new_role=" + std::string{to_string(*request.role)},
+       .address = net::address_text(request.from.address)},
+      errc::none);
+  co_return user;
+}
+
+} // namespace
+
+caf::error reject_sso(const node_services& services, std::string_view reason) {
+  services.events.add(log_level::warning, "oidc_refused", {}, reason);
+  return error_with(errc::forbidden, reason);
+}
+
+account_task open_sso_account(account_steps& steps, sso_account request) {
+  const auto link
+    = AWAIT(find_link(steps.links(), request.issuer, request.subject));
+  request.identity = link.identity;
+  const auto user = AWAIT_RESULT(enter_account(steps, request, link));
+  if (code_of(user) == errc::forbidden)
+    co_return reject_sso(steps.services(), text_of(user.error()));
+  if (!user)
+    co_return user.error();
+  const auto credentials = AWAIT(steps.recheck_connections(*user));
+  // An operator may have unlinked the account in the meantime.
+  if (credentials.tokens.disabled || credentials.identity != request.identity)
+    co_return account_rejection(errc::forbidden);
+  const auto check = AWAIT(
+    two_factor_check::of_code(steps, credentials, {}, first_factor::provider));
+  co_return AWAIT(steps.issue_token(credentials, check, request.from));
+}
+
+} // namespace caucus

@@ -1,0 +1,195 @@
+// Stores each object as a file with the same name. A file is written and synced
+// in the subdirectory `unfinished`, and then renamed into place.
+#include "storage/files/directory_store.hpp"
+
+#include "storage/files/digest.hpp"
+#include "storage/files/object_store.hpp"
+#include "support/file.hpp"
+#include "support/memory_guard.hpp"
+
+#include <algorithm>
+#include <fcntl.h>
+#include <filesystem>
+#include <functional>
+
+namespace caucus::files {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+result catch_errors(const std::string& directory,
+                    const std::function<void()>& work) {
+  try {
+    work();
+    return {};
+  } catch (const std::system_error& error) {
+    return failure(directory + ": " + error.code().message());
+  } catch (const memory_shortage& error) {
+    return failure(directory + ": " + error.what());
+  }
+}
+
+fd open_path(const fs::path& path, int flags = O_RDONLY) {
+  return fd{static_cast<int>(
+    checked(::open(path.c_str(), flags | O_CLOEXEC, 0666), "open"))};
+}
+
+void create_private_directory(const fs::path& directory) {
+  if (directory.empty() || fs::is_directory(directory))
+    return;
+  create_private_directory(directory.parent_path());
+  if (!fs::create_directory(directory))
+    return;
+  fs::permissions(directory, fs::perms::owner_all);
+  sync_path(directory / "..");
+}
+
+void link_or_copy(const fs::path& from, const fs::path& to) {
+  if (::link(from.c_str(), to.c_str()) != 0)
+    fs::copy_file(from, to);
+}
+
+bool is_object_name(std::string_view name) {
+  return name.size() >= sha256_digits
+         && name.find_first_not_of("0123456789abcdef") >= sha256_digits;
+}
+
+class directory_store final : public object_store {
+public:
+  using object_store::object_store;
+
+  result put(const std::string& name, const local_file& source) override {
+    return install(name, [&](const fs::path& temp_file) {
+      link_or_copy(source.path, temp_file);
+    });
+  }
+
+  result write(const std::string& name, const std::string& text) override {
+    if (auto made = catch_errors(
+          url(),
+          [&] { create_private_directory((root_ / name).parent_path()); });
+        !made.ok())
+      return made;
+    return install(name, [&](const fs::path& temp_file) {
+      const auto file = open_path(temp_file, O_WRONLY | O_CREAT | O_EXCL);
+      write_all(file, text);
+    });
+  }
+
+  result read(const std::string& name, std::uint64_t offset,
+              std::size_t length) override {
+    try {
+      // O_NONBLOCK prevents a hang if the path is a FIFO.
+      const auto file = open_path(root_ / name, O_RDONLY | O_NONBLOCK);
+      const auto size = checked(::lseek(file.raw(), 0, SEEK_END), "lseek");
+      length = std::min(length, static_cast<std::size_t>(size));
+      std::string bytes(length, '\0');
+      std::size_t filled = 0;
+      for (long count = 1; count > 0 && filled < length;) {
+        count = checked(::pread(file.raw(), &bytes[filled], length - filled,
+                                static_cast<off_t>(offset + filled)),
+                        "pread");
+        filled += static_cast<std::size_t>(count);
+      }
+      bytes.resize(filled);
+      return {.bytes = std::move(bytes)};
+    } catch (const std::system_error& error) {
+      return {error.code().value() == ENOENT ? outcome::missing
+                                             : outcome::failed,
+              url() + ": " + error.code().message()};
+    }
+  }
+
+  result remove(const std::string& name) override {
+    return catch_errors(url(), [&] {
+      if (fs::exists(
+            temp_files_)) // a crash during a put leaves a temporary file
+        for (const auto& temp_file : fs::directory_iterator{temp_files_})
+          if (temp_file.path().stem() == name && fs::remove(temp_file.path()))
+            sync_path(temp_files_);
+      fs::remove(root_ / name);
+      sync_path((root_ / name).parent_path());
+    });
+  }
+
+  result list(const std::string& directory, const std::string& prefix,
+              std::vector<std::string>& names) override {
+    return catch_errors(url(), [&] {
+      if (!fs::exists(root_ / directory))
+        return;
+      for (const auto& entry : fs::directory_iterator{root_ / directory})
+        if (auto name = entry.path().filename().string();
+            name.starts_with(prefix))
+          push_checked(names, std::move(name));
+    });
+  }
+
+private:
+  result install(const std::string& name,
+                 const std::function<void(const fs::path&)>& fill) {
+    const auto path = root_ / name;
+    const auto temp_file = path.parent_path() / unfinished_directory
+                           / (path.filename().string() + '.' + random_hex());
+    auto installed = catch_errors(url(), [&] {
+      fs::create_directory(temp_file.parent_path());
+      fill(temp_file);
+      sync_path(temp_file);
+      fs::rename(temp_file, path);
+      sync_path(path.parent_path());
+    });
+    // Unlink even after success: rename(2) does nothing if both paths are hard
+    // links to the same file.
+    ::unlink(temp_file.c_str());
+    return installed;
+  }
+
+  const fs::path root_{url()};
+  const fs::path temp_files_{root_ / unfinished_directory};
+};
+
+} // namespace
+
+object_store_ptr open_directory(std::string path) {
+  return std::make_shared<directory_store>(std::move(path));
+}
+
+result list_objects(const std::string& directory, std::size_t limit,
+                    std::vector<std::string>& names) {
+  return catch_errors(directory, [&] {
+    for (const auto& entry : fs::directory_iterator{directory}) {
+      if (names.size() >= limit)
+        return;
+      if (auto name = entry.path().filename().string(); is_object_name(name))
+        names.push_back(std::move(name));
+    }
+  });
+}
+
+void sync_path(const fs::path& path) {
+  checked(::fsync(open_path(path).raw()), "fsync");
+}
+
+result copy_objects(const std::string& from, const std::string& to,
+                    const object_filter& is_wanted) {
+  return catch_errors(from + " to " + to, [&] {
+    create_private_directory(to);
+    for (const auto& entry : fs::directory_iterator{from}) {
+      const auto name = entry.path().filename();
+      if (!is_object_name(name.string()) || fs::exists(to / name)
+          || (is_wanted && !is_wanted(name.string())))
+        continue;
+      try {
+        link_or_copy(entry.path(), to / name);
+        sync_path(to / name);
+      } catch (const std::system_error&) {
+        if (fs::exists(entry.path()))
+          throw;
+        fs::remove(to / name);
+      }
+    }
+    sync_path(to);
+  });
+}
+
+} // namespace caucus::files

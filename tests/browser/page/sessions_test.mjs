@@ -1,0 +1,154 @@
+// Tests the list of active sessions, in Chromium with a real node.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { login } from "../../../clients/javascript/caucus.js";
+import { backEnd } from "../../process/lib/back_end.mjs";
+import { aged } from "../../process/lib/token.mjs";
+import { until } from "../../process/lib/wait.mjs";
+import { PASSWORD, User } from "../support/user.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { LIMIT_MS, withNode } from "../support/with_node.mjs";
+
+const IPHONE =
+  "Mozilla/5.0 (iPhone; CPU iPhone OS 17_5 like Mac OS X) AppleWebKit/605.1.15 " +
+  "(KHTML, like Gecko) Version/17.5 Mobile/15E148 Safari/604.1";
+const PROGRAM = `<img src=x>${"w".repeat(100)}`;
+
+withNode("active sessions", scene => {
+  it("are listed, and can be revoked one by one or all together", { timeout: LIMIT_MS }, async () => {
+    const anna = await User.arrive(scene.browser, scene.node.url, "anna");
+    await anna.register();
+    const phone = await User.arrive(scene.browser, scene.node.url, "anna", { userAgent: IPHONE });
+    await phone.logIn();
+    await login(new URL(scene.node.url).origin, { user: "anna", password: PASSWORD }, (url, options) =>
+      fetch(url, { ...options, headers: { ...options.headers, "User-Agent": PROGRAM } }),
+    );
+
+    await anna.chooseSetting("Active sessions");
+    const dialog = anna.page.getByRole("dialog");
+    const rows = dialog.getByRole("listitem");
+    await rows.first().getByText("This device").waitFor();
+    assert.deepEqual(
+      await rows
+        .locator("strong")
+        .allTextContents()
+        .then(names => names.slice(1)),
+      [`${PROGRAM.slice(0, 50)}…`, "Safari on iPhone"],
+    );
+    assert.match(await rows.last().textContent(), /127\.0\.0\.1Logged in: /);
+    await checkScreen(anna.page, "logins");
+
+    await anna.page.route("**/api/v1/logins/*", route => route.abort(), { times: 1 });
+    await rows.last().getByRole("button").click();
+    await dialog.locator(".problem:not(:empty)").waitFor();
+    await rows.last().getByRole("button").click();
+    await phone.page.getByText("Your session has ended. Please log in again.").waitFor();
+    await rows.nth(2).waitFor({ state: "detached" });
+
+    const endOthers = dialog.getByRole("button", { name: "Log out all other sessions" });
+    await endOthers.click();
+    await endOthers.waitFor({ state: "hidden" });
+    assert.equal(await rows.count(), 1);
+    await anna.page.reload();
+    await anna.connected();
+    await scene.leave(anna, phone);
+  });
+
+  const listSessions = token =>
+    fetch(`${scene.node.url}api/v1/logins`, { headers: { Authorization: `Bearer ${token}` } });
+
+  it("are renewed by use, but admin actions then need the password", { timeout: LIMIT_MS }, async () => {
+    const olga = await User.arrive(scene.browser, await scene.node.setupLink(), "olga");
+    const { page } = olga;
+    await olga.createAccount("Olga");
+    await olga.connected();
+    const old = aged(scene.node, await olga.storedToken(), 92 * 3600);
+    async function returnTo(tab) {
+      await olga.storedToken(old);
+      await page.goto(`${scene.node.url}admin?${tab}#${tab}`);
+      await until("a renewal", async () => (await olga.storedToken()) !== old);
+    }
+    async function enterPassword(password) {
+      await page.getByLabel("Your password").fill(password);
+      await page.getByRole("button", { name: "Continue" }).click();
+    }
+
+    await returnTo("keys");
+    await page.getByLabel("Name").fill("billing");
+    await page.getByRole("button", { name: "Create key" }).click();
+    await enterPassword("a wrong guess");
+    await page.getByText("Incorrect password.").waitFor();
+    await checkScreen(page, "reauthenticate");
+    await enterPassword(PASSWORD);
+    await page.getByLabel("Secret").waitFor();
+
+    await returnTo("people");
+    await page.locator('li[data-user="anna"]').getByRole("button").click();
+    await page.getByRole("menuitem", { name: "Reset password" }).click();
+    await enterPassword(PASSWORD);
+    await page.getByText("Reset link for").waitFor();
+    assert.equal((await (await listSessions(old)).json()).logins.length, 1);
+
+    const api = backEnd({ http: new URL(scene.node.url).origin }, await olga.storedToken());
+    const run = async (op, fields) => (await api("POST", "commands", { op, ...fields })).ok;
+    const { conv } = await run("conv.create", { kind: "group", title: "Board", members: [] });
+    await run("invite.create", { conv });
+    const { path } = await run("hook.create", { conv, name: "Backdoor" });
+    await olga.storedToken(old);
+    await page.goto(scene.node.url);
+    await until("a renewal", async () => (await olga.storedToken()) !== old);
+    await olga.connected();
+    await olga.chooseSetting("Active sessions");
+    await page.getByRole("button", { name: "Review invite links and webhooks" }).click();
+    await page.getByRole("list", { name: "Invite links" }).getByText("Board").waitFor();
+    const show = page.getByRole("list", { name: "Incoming webhooks" }).getByRole("button", { name: "Show" });
+    await show.waitFor();
+    await checkScreen(page, "own_links");
+    await show.click();
+    await enterPassword(PASSWORD);
+    assert((await page.getByLabel("URL").inputValue()).endsWith(path));
+    await scene.leave(olga);
+  });
+
+  it("are revoked on reconnect after an offline logout", { timeout: LIMIT_MS }, async () => {
+    const ben = await User.arrive(scene.browser, scene.node.url, "ben");
+    const { page } = ben;
+    await ben.register();
+    const token = await ben.storedToken();
+    await page.route("**/api/v1/logout", route => route.abort());
+    await page.context().setOffline(true);
+    await ben.choose("Log out");
+    const notice = page.getByText("Your logout has not reached the server.");
+    await notice.waitFor();
+    await checkScreen(page, "pending_logout");
+    await page.context().setOffline(false);
+    await page.reload();
+    await notice.waitFor();
+    assert.equal((await listSessions(token)).status, 200);
+
+    await page.unroute("**/api/v1/logout");
+    await page.evaluate(() => dispatchEvent(new Event("online")));
+    await notice.waitFor({ state: "detached" });
+    assert.equal((await listSessions(token)).status, 401);
+    assert(!(await page.evaluate(() => JSON.stringify(localStorage))).includes(token));
+    await scene.leave(ben);
+  });
+
+  it("the login page loads the server's settings on reconnect", { timeout: LIMIT_MS }, async () => {
+    const cleo = await User.arrive(scene.browser, scene.node.url, "cleo");
+    const { page } = cleo;
+    await cleo.register();
+    await page.context().setOffline(true);
+    await cleo.choose("Log out");
+    await page.getByRole("tab", { name: "Register" }).waitFor();
+    await page.route("**/api/v1/register", route =>
+      route.fulfill({ json: { registration: "closed", oidc: { label: "Example" } } }),
+    );
+    await page.context().setOffline(false);
+    await page.getByRole("button", { name: "Continue with Example" }).waitFor();
+    assert.equal(await page.getByRole("tab", { name: "Register" }).count(), 0);
+    await scene.leave(cleo);
+  });
+});

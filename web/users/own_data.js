@@ -1,0 +1,163 @@
+// Exports the user's personal data as a zip file (docs/reference/export_format.md). This module is lazy-loaded.
+
+import { downloadZip } from "client-zip";
+
+import { baseOf } from "../client/account.js";
+import { logins } from "../client/sessions.js";
+import { t } from "../i18n/i18n.js";
+import { nodes } from "../nodes.js";
+
+const PAGE_MAX = 100;
+
+const linesFile = (name, rows) => ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
+
+/** Returns ".png" for "cat.png" or "image/png". No other part of an untrusted file name is used in a zip path. */
+const extensionOf = name => /[./][a-z0-9]{1,8}$/i.exec(name)?.[0].replace("/", ".") ?? "";
+
+/** Returns the button that `user` chose in a poll or an approval request. */
+const voteOf = ({ actions, chosen, decided }, user) =>
+  actions?.find(({ id }) => id === (decided?.by === user ? decided.action : chosen));
+
+class OwnData {
+  #client;
+  #options;
+  #paths = new Set();
+  missing = 0;
+
+  constructor(client, options) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  async *entries() {
+    const { user, onProgress } = this.#options;
+    const all = await this.#rows("conv.list", "conversations");
+    const rows = [];
+    for (const { conv, title, role, folder, draft, notify } of all) {
+      onProgress(rows.length, all.length);
+      const messages = `messages/${rows.length + 1}.jsonl`;
+      const votes = [];
+      yield linesFile(messages, yield* this.#messages(conv, votes));
+      const members = role && [{ user, role }];
+      rows.push({ conv, title: title || undefined, members, messages, folder, draft, notify, votes });
+    }
+    yield linesFile("conversations.jsonl", rows);
+    yield linesFile("users.jsonl", [yield* this.#account()]);
+    yield linesFile("export.json", [{ format: "caucus", version: 1, user }]);
+  }
+
+  #ask(op, fields) {
+    this.#options.signal.throwIfAborted();
+    return this.#client.persist(op, fields);
+  }
+
+  async #rows(op, list) {
+    const rows = [];
+    let after;
+    do {
+      const page = await this.#ask(op, after ? { after } : {});
+      rows.push(...page[list]);
+      after = page.next;
+    } while (after);
+    return rows;
+  }
+
+  async #sessions() {
+    try {
+      return (await logins(nodes, { token: this.#options.session.token })).logins;
+    } catch (error) {
+      if (error.code === "forbidden") return undefined; // a token from a backend or an external issuer
+      throw error;
+    }
+  }
+
+  // The next three generators yield zip entries for the files that they download, and return JSON records.
+
+  async *#account() {
+    const { user } = this.#options;
+    const {
+      profiles: [{ name, about, avatar }],
+    } = await this.#ask("profile.get", { users: [user] });
+    return {
+      user,
+      name,
+      about: about || undefined,
+      role: this.#client.hello.role,
+      avatar: avatar && (yield* this.#file({ id: avatar })),
+      contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
+      blocks: await this.#rows("block.list", "users"),
+      notifications: await this.#ask("notifications.get", {}),
+      sessions: await this.#sessions(),
+    };
+  }
+
+  async *#messages(conv, votes) {
+    const numbers = new Map(); // seq -> message number in the export
+    const rows = [];
+    for (let page = { more: true, to_seq: 0 }; page.more; ) {
+      page = await this.#ask("msg.history", { conv, after: page.to_seq, limit: PAGE_MAX });
+      for (const message of page.messages.filter(({ ev }) => !ev)) {
+        const { seq, cid, from, ts, body, stream, mentions, mentions_all, edited, deleted } = message;
+        numbers.set(seq, numbers.size + 1);
+        const vote = voteOf(message, this.#options.user);
+        if (vote) votes.push({ number: numbers.size, action: vote.id, label: vote.label });
+        if (from !== this.#options.user) continue;
+        const files = [];
+        for (const file of message.files ?? []) files.push(yield* this.#file(file));
+        rows.push({
+          number: numbers.size,
+          cid,
+          from,
+          ts,
+          body,
+          stream,
+          mentions,
+          edited,
+          deleted,
+          reply_to: numbers.get(message.reply_to),
+          thread_only: message.thread_only,
+          mentions_all,
+          actions: message.actions,
+          once: message.once,
+          for: message.for,
+          decided_body: message.decided?.body,
+          link_preview: message.link_preview && { ...message.link_preview, picture: undefined },
+          files: message.files && files.filter(Boolean),
+        });
+      }
+    }
+    return rows;
+  }
+
+  /** Adds one file to the export. Returns nothing if the server no longer has the file. */
+  async *#file({ id, sha256 = id, name, type, width, height, preview }) {
+    const {
+      links: [link],
+    } = await this.#ask("file.link", { ids: [id] });
+    const response =
+      link && (await fetch(baseOf(this.#client.url) + link.path, { signal: this.#options.signal, cache: "no-store" }));
+    if (!response || response.status === 404) {
+      this.missing += 1;
+      return undefined;
+    }
+    if (!response.ok) throw new Error(t("The server cannot read your files now. Try again later."));
+    type ??= response.headers.get("content-type");
+    const path = `files/${sha256}${extensionOf(name ?? type)}`;
+    if (this.#paths.has(path)) await response.body.cancel();
+    else yield { name: path, input: await response.blob() };
+    this.#paths.add(path);
+    return { path, type, name, width, height, preview };
+  }
+}
+
+/**
+ * `options` is {user, session, signal, onProgress(done, total)}, with progress counted in conversations. Returns {zip: Blob,
+ * missing}, where `missing` is the number of files that the server no longer has.
+ */
+export async function packOwnData(client, options) {
+  const data = new OwnData(client, options);
+  // Collect all zip entries first. Errors thrown while streaming into a Response would lose their message.
+  const entries = [];
+  for await (const entry of data.entries()) entries.push(entry);
+  return { zip: await downloadZip(entries).blob(), missing: data.missing };
+}
