@@ -25,7 +25,7 @@ PAUSE_S = 0.005  # between two messages of one writer
 PEERS = pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "caucus/peers/debian/usr")
 
 
-class Refused(Exception):
+class Rejected(Exception):
     """The server rejected the request, temporarily or permanently."""
 
 
@@ -40,7 +40,7 @@ class Server:
 
     def __init__(self, build, directory, redis_settings):
         self.port, self.redis_port = free_ports(2)
-        self.folder, self.processes = directory, []
+        self.directory, self.processes = directory, []
         listen = ["--listen", f"127.0.0.1:{self.port}"]
         if redis_settings is None:
             self.store = [
@@ -86,7 +86,7 @@ class Server:
 
     def run(self, command):
         libraries = ":".join(map(str, PEERS.glob("lib/*-linux-gnu")))
-        with open(self.folder / "log", "a", encoding="utf-8") as log:
+        with open(self.directory / "log", "a", encoding="utf-8") as log:
             process = subprocess.Popen(
                 list(map(str, command)), stdout=log, stderr=log, env={**os.environ, "LD_LIBRARY_PATH": libraries}
             )
@@ -102,7 +102,7 @@ class Server:
             ["bash", "-c", f"exec 3<>/dev/tcp/127.0.0.1/{port}"], stderr=subprocess.DEVNULL, check=False
         ).returncode:
             if time.monotonic() > end:
-                sys.exit((self.folder / "log").read_text())
+                sys.exit((self.directory / "log").read_text())
             time.sleep(0.1)
 
     def kill_store(self):
@@ -139,13 +139,13 @@ class User:
             self.link = None
             raise
         if response.status >= 400:
-            raise Refused(body)
+            raise Rejected(body)
         return body
 
     def ask(self, op, **fields):
         (response,) = self.post("commands", [{"op": op, **fields}])
         if "ok" not in response:
-            raise Refused(response)
+            raise Rejected(response)
         return response["ok"]
 
     @staticmethod
@@ -154,7 +154,7 @@ class User:
         while True:
             try:
                 return action()
-            except (OSError, ValueError, http.client.HTTPException, Refused):
+            except (OSError, ValueError, http.client.HTTPException, Rejected):
                 if time.monotonic() > end:
                     raise
                 time.sleep(0.1)
@@ -183,7 +183,7 @@ def write(user, conv, number, over, confirmed):
                 sent = user.ask("msg.send", conv=conv, cid=cid, body={"text": f"message {count} of {number}"})
                 confirmed.append((cid, sent["seq"]))
                 break
-            except (OSError, ValueError, http.client.HTTPException, Refused):
+            except (OSError, ValueError, http.client.HTTPException, Rejected):
                 time.sleep(0.1)
         time.sleep(PAUSE_S)
 
@@ -217,7 +217,7 @@ def measure(server):
             each.result()
     try:
         found = reader.read(conv, 0)
-    except Refused:  # the conversation itself is lost
+    except Rejected:  # the conversation itself is lost
         found = set()
     lost = sum(cid not in found for cid, _ in before)
     return (f"{got:,} of {len(missed):,}, in {took:.1f} s", f"{lost:,} of {len(before):,}")

@@ -1,28 +1,28 @@
 # Helpers that build a library from a source directory, and a binary from a main.cpp.
 
 # Source directories of the libraries whose name differs from their directory.
-set(caucus_folder_replication cluster/raft)
-set(caucus_folder_files storage/files)
-set(caucus_folder_backup storage/backup)
-set(caucus_folder_search storage/search)
-set(caucus_folder_outbound net/outbound)
-set(caucus_folder_node apps/caucusd)
-set(caucus_folder_cli apps/caucus)
-set(caucus_folder_redis apps/caucus-redis)
+set(caucus_directory_replication cluster/raft)
+set(caucus_directory_files storage/files)
+set(caucus_directory_backup storage/backup)
+set(caucus_directory_search storage/search)
+set(caucus_directory_outbound net/outbound)
+set(caucus_directory_node apps/caucusd)
+set(caucus_directory_cli apps/caucus)
+set(caucus_directory_redis apps/caucus-redis)
 
 # Sets OUT to the sources of library NAME under ROOT, excluding main.cpp and nested libraries. New
 # files are picked up on every build.
 function(caucus_sources out name root)
-  set(folder ${name})
-  if(DEFINED caucus_folder_${name})
-    set(folder ${caucus_folder_${name}})
+  set(directory ${name})
+  if(DEFINED caucus_directory_${name})
+    set(directory ${caucus_directory_${name}})
   endif()
   file(GLOB_RECURSE found CONFIGURE_DEPENDS RELATIVE "${root}"
-       "${root}/${folder}/*.cpp" "${root}/${folder}/*.c")
+       "${root}/${directory}/*.cpp" "${root}/${directory}/*.c")
   list(FILTER found EXCLUDE REGEX "/main\\.cpp$")
   get_directory_property(others VARIABLES)
-  list(FILTER others INCLUDE REGEX "^caucus_folder_")
-  list(REMOVE_ITEM others caucus_folder_${name})
+  list(FILTER others INCLUDE REGEX "^caucus_directory_")
+  list(REMOVE_ITEM others caucus_directory_${name})
   foreach(other ${others})
     list(FILTER found EXCLUDE REGEX "^${${other}}/")
   endforeach()

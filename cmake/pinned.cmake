@@ -55,15 +55,15 @@ endfunction()
 
 # Unpacks ARCHIVE into FOLDER, and sets OUT to whether the contents match the pinned hash of
 # LIBRARY. Timestamps, owners and modes are ignored. Symbolic links and devices change the hash.
-function(caucus_unpack out library archive folder)
+function(caucus_unpack out library archive directory)
   set(${out} FALSE PARENT_SCOPE)
   if(NOT EXISTS "${archive}")
     return()
   endif()
-  file(REMOVE_RECURSE "${folder}")
-  file(MAKE_DIRECTORY "${folder}")
+  file(REMOVE_RECURSE "${directory}")
+  file(MAKE_DIRECTORY "${directory}")
   # Avoid file(ARCHIVE_EXTRACT), which lets paths containing ".." escape FOLDER.
-  execute_process(WORKING_DIRECTORY "${folder}" OUTPUT_VARIABLE hash COMMAND sh -c [[
+  execute_process(WORKING_DIRECTORY "${directory}" OUTPUT_VARIABLE hash COMMAND sh -c [[
     tar -xf "$0" --strip-components=1 --no-same-owner --exclude=.git && {
       find . ! -type d ! -type f
       find . -type f -print0 | LC_ALL=C sort -z | xargs -0 -r sha256sum
@@ -72,17 +72,17 @@ function(caucus_unpack out library archive folder)
     set(${out} TRUE PARENT_SCOPE)
   else()
     message(STATUS "Ignoring ${archive}: its contents do not match the pinned hash")
-    file(REMOVE_RECURSE "${folder}")
+    file(REMOVE_RECURSE "${directory}")
   endif()
 endfunction()
 
 # Unpacks the source of LIBRARY (caf or craft) into FOLDER. Tries the cache, Debian and upstream in
 # turn, and caches the first archive that matches the pinned hash.
-function(caucus_fetch_source library folder)
+function(caucus_fetch_source library directory)
   set(name "${library}-${${library}_version}")
   set(archive "${caucus_cache}/archives/${name}.tar.gz")
   file(LOCK "${caucus_cache}/tmp/archives.lock" GUARD FUNCTION)
-  caucus_unpack(is_unpacked ${library} "${archive}" "${folder}")
+  caucus_unpack(is_unpacked ${library} "${archive}" "${directory}")
   if(is_unpacked)
     return()
   endif()
@@ -91,7 +91,7 @@ function(caucus_fetch_source library folder)
     message(STATUS "Looking for the source of ${name}: ${origin}")
     file(REMOVE "${archive}.new")
     cmake_language(CALL caucus_download_from_${origin} ${library} "${archive}.new")
-    caucus_unpack(is_unpacked ${library} "${archive}.new" "${folder}")
+    caucus_unpack(is_unpacked ${library} "${archive}.new" "${directory}")
     if(is_unpacked)
       file(RENAME "${archive}.new" "${archive}")
       return()

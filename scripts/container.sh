@@ -84,11 +84,11 @@ join_node_container() {
 # Usage: continue_in_container [INSTALL_SH_ARGUMENT]...
 continue_in_container() {
   case "$command" in run | test | caucus) ;; *) return 0 ;; esac
-  local engine name folder="$root" build="$root/build/container" options image
+  local engine name directory="$root" build="$root/build/container" options image
   engine=$(find_engine)
   image="localhost/caucus-dev:$(cksum <<<"${DEV_BASE_IMAGE:-} $*" | cut -d' ' -f1)"
-  case "$PWD" in "$root"/*) folder="$PWD" ;; esac
-  options=(--workdir "$folder")
+  case "$PWD" in "$root"/*) directory="$PWD" ;; esac
+  options=(--workdir "$directory")
   # Pass variables by name only, because other users can read command lines.
   for name in "${!CAUCUS_@}"; do options+=(--env "$name"); done
   [ "$command" != caucus ] || join_node_container

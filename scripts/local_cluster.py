@@ -59,7 +59,7 @@ class Node:
     """A node and its directory. Its ports are persistent, so that web clients can reconnect."""
 
     def __init__(self, directory):
-        self.folder = directory
+        self.directory = directory
         self.number = int(directory.name.removeprefix("node-"))
         self.port, self.link_port = map(int, (directory / "ports").read_text().split())
         self.url = f"http://127.0.0.1:{self.port}"
@@ -68,7 +68,7 @@ class Node:
         self.setup_links = []
 
     def start(self, programs, cluster_name):
-        data = self.folder / "data"
+        data = self.directory / "data"
         line = [
             programs / "caucusd",
             "--data",
@@ -76,7 +76,7 @@ class Node:
             "--cluster-name",
             cluster_name,
             "--files",
-            self.folder.parent / "files",
+            self.directory.parent / "files",
             "--listen",
             f"127.0.0.1:{self.port}",
             "--cluster-listen",
@@ -84,9 +84,9 @@ class Node:
             "--node",
             str(self.number),
             "--bootstrap-expect",
-            str(len(find_nodes(self.folder.parent))),
+            str(len(find_nodes(self.directory.parent))),
         ]
-        with open(self.folder / "log", "ab") as log:
+        with open(self.directory / "log", "ab") as log:
             self.log = open(log.name, errors="replace")
             self.log.seek(0, os.SEEK_END)
             # Use a new session, so that Ctrl-C reaches only this script. A second signal would
@@ -131,7 +131,7 @@ class Node:
                         "--url",
                         self.url,
                         "--data",
-                        self.folder / "data",
+                        self.directory / "data",
                     ],
                     capture_output=True,
                     check=False,
@@ -315,7 +315,7 @@ class Cluster:
             news.append(f"==> to create the operator account, open {links[0]}")
         removed = [row["client_url"] for row in (status or {}).get("nodes", []) if row["state"] == "removed"]
         for node in [node for node in self.nodes if node.url in removed and not node.process]:
-            (node.folder / "ports").unlink()  # a removed node cannot be restarted
+            (node.directory / "ports").unlink()  # a removed node cannot be restarted
             self.nodes.remove(node)
         verdict = assess(self.nodes, status)
         # Rebalancing a healthy cluster is safe: a replica is removed only after its replacement is
@@ -364,7 +364,7 @@ def request_start(data, number):
         fail(f"there is no node {number}; add a node with: ./dev cluster add")
     if node.answers("/healthz"):
         fail(f"node {number} is already running")
-    log = open(node.folder / "log", "a+", errors="replace")  # read only new lines
+    log = open(node.directory / "log", "a+", errors="replace")  # read only new lines
     os.write(requests, f"{node.number}\n".encode())
     deadline = time.monotonic() + START_TIMEOUT_S
     while not node.answers("/healthz"):
@@ -372,7 +372,7 @@ def request_start(data, number):
             if re.match("caucusd: (?!ignoring)", line):  # a fatal startup error
                 fail(f"node {node.number} failed to start: {line.rstrip()}")
         if time.monotonic() > deadline:
-            fail(f"node {node.number} is not responding; its log is {node.folder}/log")
+            fail(f"node {node.number} is not responding; its log is {node.directory}/log")
         time.sleep(START_POLL_S)
     print(f"==> node {node.number} is at {node.url}")
 

@@ -1,8 +1,6 @@
 // Actor messages for client traffic: commands, outgoing frames and account
 // operations. Some are sent to other nodes, so new fields must go at the end
 // and have a default (see support/codec.hpp).
-//
-// In the names below, `connection` means an authenticated WebSocket connection.
 #pragma once
 
 #include "actors/messages/id_lease.hpp"

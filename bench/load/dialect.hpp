@@ -11,7 +11,7 @@
 namespace caucus::bench {
 
 /// The callbacks through which a protocol adapter (`dialect`) sends data and
-/// reports events. Connections (`connection`) are numbered from 0.
+/// reports events. Connections are numbered from 0.
 class room_events {
 public:
   virtual ~room_events() = default;

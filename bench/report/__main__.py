@@ -48,9 +48,9 @@ def main(arguments):
         case ["begin", directory]:
             (pathlib.Path(directory) / "facts.json").write_text(json.dumps({**facts_of_here(), "whole": True}))
         case ["table", directory]:
-            return show(Run.of_folder(directory))
+            return show(Run.of_directory(directory))
         case ["write", directory, html_file, json_file]:
-            run = Run.of_folder(directory)
+            run = Run.of_directory(directory)
             run.save(json_file)
             pathlib.Path(html_file).write_text(page(run))
             return show(run)
@@ -59,7 +59,7 @@ def main(arguments):
             print(as_text(figure_changes(*runs)) + "\n")
             print(as_text(part_changes(*runs)))
         case ["document", directory]:
-            run = Run.of_folder(directory)
+            run = Run.of_directory(directory)
             if not run.measured:
                 sys.exit(f"{directory} has no results")
             if bad := list(bad_parts(run)):
@@ -68,7 +68,7 @@ def main(arguments):
                 path.write_text(text, "utf-8")
             run.save(ROOT / results_file(run))
         case ["readme", directory]:
-            run = Run.of_folder(directory)
+            run = Run.of_directory(directory)
             for path, text in readme_files(ROOT, run).items():
                 path.write_text(text, "utf-8")
             run.save(ROOT / "docs/speed/run.json")

@@ -97,7 +97,7 @@ class Report(unittest.TestCase):
             (path / "whole.json").write_text('{"good": false, "delivered": 1}')
             (path / "half.json").write_text('{"good": fal')
             (path / "actors.json").write_text('{"context": {"host_name": "x"}}')
-            run = Run.of_folder(directory)
+            run = Run.of_directory(directory)
         self.assertEqual(run.measured["actors"], {})
         self.assertNotIn("half", run.measured)
         self.assertEqual(len(list(bad_parts(run))), 1)

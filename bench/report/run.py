@@ -19,7 +19,7 @@ class Run:
         self.whole = facts.get("whole", False)
 
     @classmethod
-    def of_folder(cls, directory):
+    def of_directory(cls, directory):
         """Reads FOLDER/NAME.json for every benchmark; one that failed has no file. facts.json describes the machine
         when the run began."""
         measured = {}

@@ -98,8 +98,8 @@ struct declaration {
 };
 
 /// Every command struct defines its metadata (`declared`), its response type
-/// (`answer`), its JSON schema (`describe`, see model/contract/visitor.hpp) and
-/// `cost()`. Commands that regular users may send also list their required
+/// (`response`), its JSON schema (`describe`, see model/contract/visitor.hpp)
+/// and `cost()`. Commands that regular users may send also list their required
 /// permissions in `named_rights` (model/rights/needed_rights.cpp).
 template <class Command>
 concept declared_command = requires(const Command& command) {

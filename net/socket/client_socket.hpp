@@ -118,7 +118,7 @@ public:
 
   [[nodiscard]] int descriptor() { return socket_.native_handle(); }
 
-  /// Makes the socket update the buffer usage of its connection, `connection`,
+  /// Makes the socket update the buffer usage of `connection`
   /// as input arrives, because Beast may read many times before it invokes the
   /// session's handler.
   void report_input_to(monitored_connection& connection) noexcept {

@@ -63,8 +63,8 @@ start_nodes() {
 # cluster always has.
 # Usage: await_settled COUNT
 await_settled() {
-  local end=$((SECONDS + 180)) answer
-  until answer="$("$caucus" admin status --url "http://127.0.0.1:$port" \
+  local end=$((SECONDS + 180)) response
+  until response="$("$caucus" admin status --url "http://127.0.0.1:$port" \
     --data "$work/$1-0" --json 2>/dev/null || [ $? = 1 ])" && python3 -c '
 import json, sys
 all, count = json.loads(sys.argv[1]), int(sys.argv[2])
@@ -72,10 +72,10 @@ nodes = all["nodes"]
 placed = 65 * min(count, 3)
 sys.exit(all["unsettled"] != 0 or len(nodes) != count
          or sum(n["replicas"] for n in nodes) < placed
-         or min(n["leaders"] for n in nodes) < 45 // count)' "$answer" "$1"; do
+         or min(n["leaders"] for n in nodes) < 45 // count)' "$response" "$1"; do
     [ "$SECONDS" -lt "$end" ] || {
       cat "$work"/*.log >&2
-      fail "the cluster did not finish rebalancing within 180 s; the logs are above, the last status is: $answer"
+      fail "the cluster did not finish rebalancing within 180 s; the logs are above, the last status is: $response"
     }
     sleep 0.5
   done

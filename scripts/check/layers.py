@@ -38,13 +38,13 @@ MAY_INCLUDE = {
 
 # Layering within a library: each subdirectory may include only those listed here.
 SHARED = {"runtime", "messages", "services"}
-SUBFOLDERS = {
+SUBDIRECTORIES = {
     "net": {
         "markdown": {"slack"},
-        "session": {"protocol"},
-        "http": {"admission", "session", "protocol", "slack"},
+        "connection": {"protocol"},
+        "http": {"admission", "connection", "protocol", "slack"},
         "transfer": {"http", "admission", "protocol"},
-        "socket": {"transfer", "http", "admission", "session", "protocol"},
+        "socket": {"transfer", "http", "admission", "connection", "protocol"},
     },
     "storage": {
         "apply": {"format"},
@@ -159,9 +159,9 @@ def library_of(path):
 def may_include_within(home, path, target):
     """Whether PATH may include TARGET. Both are in the library HOME."""
     (_, *here, _), (_, *there, _) = path.parts, target.split("/")
-    if home not in SUBFOLDERS or not here or here[:1] == there[:1]:
+    if home not in SUBDIRECTORIES or not here or here[:1] == there[:1]:
         return True
-    return bool(there) and there[0] in SUBFOLDERS[home].get(here[0], ())
+    return bool(there) and there[0] in SUBDIRECTORIES[home].get(here[0], ())
 
 
 def problem(root, path, target):

@@ -19,7 +19,7 @@ def describe_rule(owner, rule):
     rule = re.sub(r"^by_(handler|command)", "by the state machine", rule).replace("by_sweep", "by the sweep")
     rule = re.sub(r'\.except\("(.*)"\)', r" (kept: \1)", rule)
     rule = re.sub(r'\("(.*)"\)', r" (\1)", rule)
-    return f"*{owner.replace('_', ' ').replace('person', 'user')}:* {rule}"
+    return f"*{owner.replace('_', ' ')}:* {rule}"
 
 
 def describe_tables(notes):

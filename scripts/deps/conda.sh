@@ -16,9 +16,9 @@ use_conda_packages() {
 import asyncio, os, sys
 from rattler import VirtualPackage, install, solve
 
-folder, *wanted = sys.argv[1:]
+directory, *wanted = sys.argv[1:]
 packages = asyncio.run(solve(["conda-forge"], wanted, virtual_packages=VirtualPackage.detect()))
-asyncio.run(install(packages, folder, show_progress=False))
+asyncio.run(install(packages, directory, show_progress=False))
 os._exit(0)  # skip interpreter shutdown, which a Rattler thread can crash
 PYTHON
   rm -r "$dir-installer"

@@ -154,7 +154,7 @@ resolve_packages() {
   for package in "$@"; do
     choose_package "$package" "$versions" || lacking+=("$package")
   done
-  [ ${#lacking[@]} = 0 ] || refuse_system "apt does not provide ${lacking[*]}"
+  [ ${#lacking[@]} = 0 ] || reject_system "apt does not provide ${lacking[*]}"
 }
 
 apt_get() {
@@ -176,7 +176,7 @@ missing_in_groups() {
   missing_packages $(for group in "$@"; do packages_of "$group"; done)
 }
 
-refuse_system() {
+reject_system() {
   say "this command cannot run natively on this system: $1. Only ./dev run, test and caucus can use a container instead" >&2
   exit "$unsuitable_system"
 }
@@ -185,7 +185,7 @@ refuse_system() {
 # unsupported system is left unchanged.
 check_system() {
   local missing
-  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || refuse_system "apt is not installed"
+  command -v apt-get >/dev/null && command -v dpkg-query >/dev/null || reject_system "apt is not installed"
   missing=$(missing_in_groups "$@")
   [ -n "$missing" ] || return 0
   need_package_lists

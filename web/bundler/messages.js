@@ -19,7 +19,7 @@ const DECLARATIONS = "../apps/caucusd/settings";
 const CPP_STRING = /"(?:[^"\\]|\\.)*"/g;
 const CPP_TRANSLATION = new RegExp(`\\btr\\(((?:\\s*${CPP_STRING.source})*)(\\s*\\))?`, "g");
 /** The scripts that are loaded only through admin/tabs.js. */
-const ADMIN_TABS = /^admin\/(activity|groups|keys|people|reports|settings|tabs|webhooks)\b/;
+const ADMIN_TABS = /^admin\/(activity|groups|keys|reports|settings|tabs|users|webhooks)\b/;
 
 export const isAdminOnly = ({ files }) =>
   [...files].every(file => file.startsWith(DECLARATIONS) || ADMIN_TABS.test(file));

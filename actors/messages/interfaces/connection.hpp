@@ -52,7 +52,7 @@ using accounts_actor = caf::typed_actor<
   caf::result<net::account_response>(open_reset_link),
   // Returns who created the invite, and what it grants access to.
   caf::result<net::account_response>(open_invite_link),
-  // These return the 2FA state in `second_factor`. A change may also return a
+  // These return the 2FA state in `two_factor`. A change may also return a
   // token.
   caf::result<net::account_response>(read_two_factor),
   caf::result<net::account_response>(change_two_factor),

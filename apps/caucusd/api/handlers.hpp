@@ -42,7 +42,7 @@ struct api_context {
   void audit(std::string action) const;
 };
 
-// Each handler returns its operation's `answer` type, or a base class of it.
+// Each handler returns its operation's `response` type, or a base class of it.
 // Handlers that return a task run in their own actor. The others run on the I/O
 // thread, so they respond even if the actors are stuck. They must be cheap and
 // must not use actor handles.

@@ -44,14 +44,14 @@ def rejection(status: int, code: str) -> httpx.Response:
 class Server(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self) -> None:
         self.asked: list[httpx.Request] = []
-        self.answers: list[Any] = []
+        self.responses: list[Any] = []
         self.caucus = CaucusServer("http://node", "ck_1", transport=httpx.MockTransport(self.answer))
         self.addAsyncCleanup(self.caucus.close)
         self.waits = self.enterContext(mock.patch("caucus_chat.server.asyncio.sleep", mock.AsyncMock()))
 
     def answer(self, request: httpx.Request) -> httpx.Response:
         self.asked.append(request)
-        answer = self.answers.pop(0)
+        answer = self.responses.pop(0)
         if answer is LOST:
             raise httpx.ReadError("lost")
         return answer if isinstance(answer, httpx.Response) else (httpx.Response(200, json=answer))
@@ -60,7 +60,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         def tus(name: str, value: str) -> httpx.Response:
             return httpx.Response(200, headers={name: value})
 
-        self.answers = [
+        self.responses = [
             tus("Location", "uploads/a"),
             LOST,
             httpx.Response(404),
@@ -73,13 +73,13 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([one.content for one in self.asked if one.method == "PATCH"], [b"tea", b"tea", b"ea"])
 
     async def test_a_gap_reports_the_length_of_the_stream(self) -> None:
-        self.answers = [httpx.Response(409, json={"code": "gap", "err": {"code": "gap", "length": 3}})]
+        self.responses = [httpx.Response(409, json={"code": "gap", "err": {"code": "gap", "length": 3}})]
         with self.assertRaises(CaucusError) as caught:
             await self.caucus.append("a:1", 1, 9, "x")
         self.assertEqual(caught.exception.length, 3)
 
     async def test_names_the_key_the_user_and_the_ids(self) -> None:
-        self.answers = [{"ok": {"seq": 1}}, {"ok": {"user": "a+b@c.d"}}]
+        self.responses = [{"ok": {"seq": 1}}, {"ok": {"user": "a+b@c.d"}}]
         await self.caucus.as_user("ann").send("a:order|1", {"text": "hi"}, cid="c")
         await self.caucus.put_user("a+b@c.d", name="A")
         send, put = self.asked
@@ -93,22 +93,22 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(json.loads(put.content), {"op": "user.put", "user": "a+b@c.d", "name": "A"})
 
     async def test_repeats_a_message_with_the_same_cid(self) -> None:
-        self.answers = [LOST, rejection(503, "unavailable"), {"ok": {"seq": 1}}]
+        self.responses = [LOST, rejection(503, "unavailable"), {"ok": {"seq": 1}}]
         self.assertEqual(await self.caucus.send("a:1", {}), {"seq": 1})
         self.assertEqual(len({json.loads(one.content)["cid"] for one in self.asked}), 1)
 
     async def test_repeats_an_invite_with_the_same_cid(self) -> None:
-        self.answers = [LOST, {"ok": {"code": "c"}}]
+        self.responses = [LOST, {"ok": {"code": "c"}}]
         await self.caucus.create_invite()
         self.assertEqual(len({json.loads(one.content)["cid"] for one in self.asked}), 1)
 
     async def test_a_list_goes_on_after_an_empty_page(self) -> None:
-        self.answers = [{"ok": {"groups": [], "next": "n"}}, {"ok": {"groups": [{}]}}]
+        self.responses = [{"ok": {"groups": [], "next": "n"}}, {"ok": {"groups": [{}]}}]
         self.assertEqual([group async for group in self.caucus.groups()], [{}])
         self.assertEqual(json.loads(self.asked[1].content)["after"], "n")
 
     async def test_gets_the_messages_that_did_not_fit_into_a_page(self) -> None:
-        self.answers = [
+        self.responses = [
             {"ok": {"messages": [{"seq": 4}], "more": True}},
             {"ok": {"messages": [{"seq": 2}], "more": False}},
         ]
@@ -116,26 +116,26 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(json.loads(self.asked[1].content)["seqs"], [2])
 
     async def test_imports_messages_until_there_is_an_answer(self) -> None:
-        self.answers = [LOST, {"ok": {"conv": "a:1", "added": 1}}]
+        self.responses = [LOST, {"ok": {"conv": "a:1", "added": 1}}]
         old = ImportedMessage({"from": "ann", "ts": 1, "cid": "c", "body": {}})
         self.assertEqual(await self.caucus.import_messages("a:1", [old]), 1)
         self.assertEqual(json.loads(self.asked[1].content), {"op": "msg.import", "conv": "a:1", "messages": [old]})
 
     async def test_reports_a_refusal_at_once(self) -> None:
         for status, code in ((403, "forbidden"), (429, "quota_exceeded")):
-            self.answers = [rejection(status, code)]
+            self.responses = [rejection(status, code)]
             with self.assertRaises(CaucusError) as raised:
                 await self.caucus.token("ann")
             self.assertEqual((raised.exception.code, raised.exception.text), (code, "no"))
 
     async def test_a_repeated_deletion_may_find_nothing(self) -> None:
-        self.answers = [LOST, rejection(404, "conv_not_found"), rejection(404, "conv_not_found")]
+        self.responses = [LOST, rejection(404, "conv_not_found"), rejection(404, "conv_not_found")]
         await self.caucus.delete_conversation("a:1")
         with self.assertRaises(CaucusError):
             await self.caucus.delete_conversation("a:1")
 
     async def test_a_superseded_cid_logs_a_warning(self) -> None:
-        self.answers = [{"ok": {"superseded": True}}]
+        self.responses = [{"ok": {"superseded": True}}]
         with self.assertLogs("caucus_chat"):
             self.assertEqual(await self.caucus.send("a:1", {"text": "no"}, cid="c"), {"superseded": True})
 
@@ -195,11 +195,11 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertFalse(raised.exception.retry)
 
     async def test_reads_all_pages_of_users(self) -> None:
-        self.answers = [{"ok": {"users": [{"user": "1"}], "next": "1"}}, {"ok": {"users": [{"user": "2"}]}}]
+        self.responses = [{"ok": {"users": [{"user": "1"}], "next": "1"}}, {"ok": {"users": [{"user": "2"}]}}]
         self.assertEqual([user["user"] async for user in self.caucus.users()], ["1", "2"])
 
     async def test_the_feed_saves_each_cursor_after_its_event(self) -> None:
-        self.answers = [
+        self.responses = [
             {"events": [], "next": "c0"},
             LOST,
             rejection(503, "shutting_down"),
@@ -215,7 +215,7 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([one.url.params.get("after") for one in self.asked], [None, "c0", "c0", "c0", "c3"])
 
     async def test_the_feed_reports_an_old_cursor(self) -> None:
-        self.answers = [rejection(410, "cursor_expired")]
+        self.responses = [rejection(410, "cursor_expired")]
         with self.assertRaises(CaucusError) as raised:
             async for _ in self.caucus.events(after="old"):
                 pass

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
 const ROOT = new URL("../../../", import.meta.url);
-const ERROR = String.raw`\b(e|err|error|refusal|failure|problem)`;
+const ERROR = String.raw`\b(e|err|error|refusal|rejection|failure|problem)`;
 const TEXT = String.raw`(${ERROR}("\])?(\??\.(message|text|what\(\))|\["text"\])|\bdetail("\])?|str\(${ERROR}\))(\.text\(\))?`;
 const MATCHES_WORDING = new RegExp(
   [

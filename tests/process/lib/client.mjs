@@ -87,7 +87,7 @@ export class Client {
     return this.session.user;
   }
 
-  /// Sends a command. Returns the `ok` part of the response, or throws Refused or Gone. If
+  /// Sends a command. Returns the `ok` part of the response, or throws Rejected or Gone. If
   /// asyncapi.yaml forbids the command, the node must reject it.
   ask(op, fields = {}, ms = longMs) {
     const command = { op, rid: this.#nextRid, ...fields };

@@ -118,7 +118,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._url = self._urls[0]  # the URL of the latest connection
         self._useless: set[str] = set()  # URLs that failed with a permanent error
         self._goaway_s = 0.0  # the reconnect delay from a `goaway` event
-        self._refusals = 0  # tokens rejected since the last successful `hello`
+        self._rejections = 0  # tokens rejected since the last successful `hello`
         self._problem = CaucusError("disconnected", "not connected yet", retry=True)  # why there is no connection
         self._retrying: dict[object, CaucusError] = {}  # the latest error of each command that is being retried
         self._token = token if callable(token) else checked_token(token)
@@ -363,8 +363,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             self._useless.add(url)
             return bool(self.me) or not self._useless.issuperset(self._urls)
         if error.code in ("bad_token", "token_expired") and callable(self._token):
-            self._refusals += error.code == "bad_token"
-            return self._refusals < _REJECTIONS_MAX
+            self._rejections += error.code == "bad_token"
+            return self._rejections < _REJECTIONS_MAX
         return error.retry
 
     async def _hold_session(self, url: str) -> None:
@@ -408,7 +408,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             "hello",
             {"token": await self._next_token(), "device": self._device, "agent": "caucus-python", **self._session},
         )
-        self._refusals = 0
+        self._rejections = 0
         self.me = hello["user"]
         self.hello = hello
         self.rights = hello.get("rights", [])
