@@ -115,7 +115,7 @@ private:
       for (const auto& file : store_.released_files(shard, 1))
         found.released_files.emplace_back(shard, file.released_by);
       if (schedule_.leads(shard) && found.file_problem.empty())
-        found.file_problem = context_.file_problems[i];
+        found.file_problem = context_.file_problems[i].value_or("");
       if (!store_.positions(shard, {storage::data_table::sweep}, {}, 1).empty())
         found.has_sweeps = true;
     }

@@ -15,7 +15,7 @@ struct task_context : maintenance_deps {
   maintenance_schedule schedule;
   retention_clock clock{};
   /// Per shard, the file store error from the last deletion step, if any.
-  std::array<std::string, limits::shard_count> file_problems{};
+  std::array<std::optional<std::string>, limits::shard_count> file_problems{};
 
   /// The current time for expiry decisions, protected against clock jumps.
   unix_ms trusted_now() {

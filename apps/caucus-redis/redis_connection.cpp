@@ -80,7 +80,10 @@ public:
     if (got.error != errc::none)
       context_.reset();
     pause_ = *this ? retry_min : std::min(2 * pause_, retry_max);
-    note(*this ? "" : got.text);
+    if (*this)
+      note_recovery();
+    else
+      note_problem(got.text);
     return got;
   }
 
@@ -117,17 +120,21 @@ public:
       append({"PING"});
     auto got = read();
     if (!context_)
-      note("the subscription connection was lost");
+      note_problem("the subscription connection was lost");
     return got;
   }
 
   void close() { context_.reset(); }
 
-  /// Logs a problem only when it changes. An empty string means recovery.
-  void note(const std::string& problem) {
+  /// Logs a problem only when it changes.
+  void note_problem(const std::string& problem) {
     if (std::exchange(problem_, problem) != problem)
-      spdlog::warn("msg=redis_{} reason=\"{}\"",
-                   problem.empty() ? "back" : "fails", problem);
+      spdlog::warn("msg=redis_fails reason=\"{}\"", problem);
+  }
+
+  void note_recovery() {
+    if (std::exchange(problem_, std::nullopt))
+      spdlog::warn("msg=redis_back reason=\"\"");
   }
 
 private:
@@ -135,7 +142,7 @@ private:
   std::unique_ptr<redisContext, decltype(&redisFree)> context_{nullptr,
                                                                redisFree};
   std::chrono::milliseconds pause_ = retry_min;
-  std::string problem_;
+  std::optional<std::string> problem_;
 };
 
 // -- the Redis connection for commands (step 3 in README.md) ------------------
@@ -231,7 +238,7 @@ private:
   response read() {
     auto got = wire_.read();
     if (got.error == errc::unavailable)
-      wire_.note(got.text);
+      wire_.note_problem(got.text);
     return got;
   }
 

@@ -63,7 +63,7 @@ public:
   void found(frame::event_page page, std::string id, mono_ms now,
              unix_ms wall) {
     busy_ = false;
-    read_error_.clear();
+    read_error_.reset();
     if (now >= shrunk_until_)
       bytes_max_ = limits::webhook_bytes_max;
     auto packed = pack(page);
@@ -107,7 +107,7 @@ public:
   struct outcome {
     std::size_t taken = 0;   // events accepted; 0 if the request failed
     std::string truncated{}; // identifies an event delivered truncated
-    std::string error{};     // the reason for backing off, if any
+    std::optional<std::string> error{}; // the reason for backing off, if any
   };
 
   outcome handle_response(const outbound::response& response, mono_ms now,
@@ -155,9 +155,9 @@ public:
   }
 
   [[nodiscard]] webhook_status status() const {
-    const auto& error = read_error_.empty() ? send_error_ : read_error_;
+    const auto& error = read_error_ ? read_error_ : send_error_;
     return {definition_, progress_.caught_up_ms,
-            error.empty() && has_lost_ ? events_lost : error};
+            error.value_or(has_lost_ ? events_lost : "")};
   }
 
 private:
@@ -222,7 +222,7 @@ private:
     progress_ = {after_, read_all_ms_};
     limit_ = limits::webhook_events_max;
     too_large_.clear();
-    send_error_.clear();
+    send_error_.reset();
     delay_.reset();
   }
 
@@ -274,8 +274,8 @@ private:
   std::size_t bytes_max_ = limits::webhook_bytes_max;
   mono_ms shrunk_until_ = 0;
   std::string too_large_; // truncated form of an event that got HTTP 413
-  std::string read_error_;
-  std::string send_error_;
+  std::optional<std::string> read_error_;
+  std::optional<std::string> send_error_;
   bool has_lost_ = false;
   bool busy_ = false;
   bool unsaved_ = false;

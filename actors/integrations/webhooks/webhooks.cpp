@@ -446,8 +446,8 @@ private:
       ++(done.response.status == 0 ? counts.pending : counts.rejected);
     else
       failures_.clear(found->first);
-    if (!outcome.error.empty())
-      failures_.record({found->first, outcome.error}, mono_now(self_));
+    if (outcome.error)
+      failures_.record({found->first, *outcome.error}, mono_now(self_));
     if (!outcome.truncated.empty())
       warn(job, "webhook_event_truncated",
            outcome.truncated + " was too large for the endpoint");

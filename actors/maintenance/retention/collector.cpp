@@ -17,10 +17,10 @@ public:
   task<pause> step(shard_id shard) override {
     auto& problem = context_.file_problems[shard.value()];
     const auto files = store_.released_files(shard, limits::file_step_max);
-    if (problem.empty()) // a retry is not charged to the budget again
+    if (!problem) // a retry is not charged to the budget again
       charge({files.size(), 2 * files.size()});
     if (files.empty()) {
-      problem.clear();
+      problem.reset();
       co_return limits::job_poll;
     }
     std::vector<task<>> parts;
@@ -28,7 +28,7 @@ public:
       parts.push_back(collect(shard, file));
     AWAIT(when_all_ended(std::move(parts)));
     // A purge must still see the last error while a slow retry is in flight.
-    context_.file_problems[shard.value()].clear();
+    context_.file_problems[shard.value()].reset();
     co_return limits::job_step_pause;
   }
 

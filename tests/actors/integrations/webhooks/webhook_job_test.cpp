@@ -128,7 +128,7 @@ TEST_CASE_FIXTURE(fixture, "a retry ends if its conversation was deleted") {
 TEST_CASE_FIXTURE(fixture, "a request has a limited size, and 413 halves it") {
   const std::vector events(12, message(1, std::string(15'000, 'x')));
   CHECK(attempt(events).body.size() / 15'000 == 4);
-  CHECK(respond(413).error.empty());
+  CHECK_FALSE(respond(413).error.has_value());
   CHECK(job.next(now) == step::read); // retried without a delay
   job.found(page(events, "end"), "msg_smaller", now, wall);
   REQUIRE(job.next(now) == step::send);
@@ -152,7 +152,7 @@ TEST_CASE_FIXTURE(fixture, "an event that is too large alone is truncated") {
     CHECK(attempt({message(1, "long")}).body == truncated);
     // HTTP 413 for the truncated event counts as a failure, because the size
     // cannot have been the cause.
-    CHECK_FALSE(respond(413).error.empty());
+    CHECK(respond(413).error.has_value());
     CHECK(job.due() > now);
     CHECK(attempt({message(1, "long")}).body == whole);
     respond(413);
