@@ -7,6 +7,8 @@
 //   5. respond    Send the calls, and pass the result to the client.
 //
 // Steps 1 to 3 run when the frame arrives, and `dispatch` drives steps 4 and 5.
+// `command_order` keeps the commands in order. `call_scheduler` and
+// `admission_queue` share the node fairly between connections, in step 5.
 // Code for individual commands belongs in commands/handlers.hpp.
 #include "actors/connection/connection.hpp"
 
@@ -139,7 +141,7 @@ private:
       return reject(command, std::move(why));
     if (auto why = authorise(command); why.code != errc::none)
       return reject(command, std::move(why));
-    if (!client_.is_authenticated()) { // `authorise` allows nothing else yet
+    if (!client_.is_authenticated()) { // `authorise` allows only `hello`
       authenticator_.authenticate(command);
       return true;
     }
@@ -182,6 +184,7 @@ private:
   // -- 3. admit ---------------------------------------------------------------
 
   /// Counts the command as in flight, if the node and the client have room.
+  /// Under overload, its calls may still wait in the `admission_queue`.
   frame::failure admit(const frame::op& op, std::size_t bytes) {
     if (visit([this](const auto& one) { return is_backlogged(one); }, op)) {
       ++client_.node().metrics.frames.sends_rejected;
@@ -234,7 +237,7 @@ private:
                     "a command must not start with outdated permissions");
     auto& command = queued.command;
     auto& by = queued.by;
-    if (queued.looks_up_for != 0)
+    if (queued.looks_up_for != 0) // a lookup for a command with `as`
       return look_up_acting_user(client_, commands_, calls_, id, queued);
     const auto& declared = frame::declaration_of(command.op);
     const command_ref ref{command.rid, id, declared.is_paged,
@@ -318,7 +321,7 @@ private:
       else
         client_.services->route(client_.self, client_.node(), message)
           .then(handler<caf::expected<frame::reply>>(
-            [this, id](auto& result) { respond(id, result); }));
+            [this, id](auto& result) { respond_or_retry(id, result); }));
     }
     return !due.empty();
   }
@@ -326,9 +329,12 @@ private:
   /// `client_calls` retries a temporary failure. A final result goes to the
   /// handler that awaits it, or else to `client_commands`, which writes the
   /// response and lets the next command start.
-  void respond(client_calls::ticket id,
-               const caf::expected<frame::reply>& result) {
-    result ? calls_.on_reply(id, *result) : calls_.failed(id, result.error());
+  void respond_or_retry(client_calls::ticket id,
+                        const caf::expected<frame::reply>& result) {
+    if (result)
+      calls_.on_reply(id, *result);
+    else
+      calls_.failed(id, result.error());
   }
 
   /// Raft commands that the connection proposes directly bypass the actors that
