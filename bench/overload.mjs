@@ -13,13 +13,13 @@ import { parallel, rest, until } from "../tests/process/lib/wait.mjs";
 import { Generator, UNLIMITED } from "./generator.mjs";
 import { isSmokeTest, sized } from "./smoke.mjs";
 
-const [SESSIONS, ROOM] = sized([2000, 3000], [64, 8]);
+const [CONNECTIONS, ROOM] = sized([2000, 3000], [64, 8]);
 /// Workloads that keep sending despite `rate_limited` errors. A first run with `window` messages in flight measures the
 /// capacity.
 const SHAPES = {
-  pairs: { window: 1024, options: ["--connections", SESSIONS, "--users", 64] },
+  pairs: { window: 1024, options: ["--connections", CONNECTIONS, "--users", 64] },
   room: { window: 128, options: ["--scenario", "fanout", "--connections", ROOM, "--members", ROOM] },
-  commands: { window: 1024, options: ["--connections", SESSIONS, "--users", SESSIONS] },
+  commands: { window: 1024, options: ["--connections", CONNECTIONS, "--users", CONNECTIONS] },
 };
 const TIMES_CAPACITY = 3;
 const PEAK_SECONDS = sized(15, 1);

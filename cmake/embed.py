@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Embeds the files in a directory as a table in a C++ source file.
 
-Usage: embed.py FOLDER OUTPUT.cpp. The table implements web/web_assets.hpp.
+Usage: embed.py DIRECTORY OUTPUT.cpp. The table implements web/web_assets.hpp.
 """
 
 import gzip

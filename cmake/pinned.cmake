@@ -53,7 +53,7 @@ function(caucus_download_from_upstream library file)
   endif()
 endfunction()
 
-# Unpacks ARCHIVE into FOLDER, and sets OUT to whether the contents match the pinned hash of
+# Unpacks ARCHIVE into DIRECTORY, and sets OUT to whether the contents match the pinned hash of
 # LIBRARY. Timestamps, owners and modes are ignored. Symbolic links and devices change the hash.
 function(caucus_unpack out library archive directory)
   set(${out} FALSE PARENT_SCOPE)
@@ -62,7 +62,7 @@ function(caucus_unpack out library archive directory)
   endif()
   file(REMOVE_RECURSE "${directory}")
   file(MAKE_DIRECTORY "${directory}")
-  # Avoid file(ARCHIVE_EXTRACT), which lets paths containing ".." escape FOLDER.
+  # Avoid file(ARCHIVE_EXTRACT), which lets paths containing ".." escape DIRECTORY.
   execute_process(WORKING_DIRECTORY "${directory}" OUTPUT_VARIABLE hash COMMAND sh -c [[
     tar -xf "$0" --strip-components=1 --no-same-owner --exclude=.git && {
       find . ! -type d ! -type f
@@ -76,7 +76,7 @@ function(caucus_unpack out library archive directory)
   endif()
 endfunction()
 
-# Unpacks the source of LIBRARY (caf or craft) into FOLDER. Tries the cache, Debian and upstream in
+# Unpacks the source of LIBRARY (caf or craft) into DIRECTORY. Tries the cache, Debian and upstream in
 # turn, and caches the first archive that matches the pinned hash.
 function(caucus_fetch_source library directory)
   set(name "${library}-${${library}_version}")

@@ -108,7 +108,7 @@ class Node:
             self.log.close()
         return news
 
-    def answers(self, path):
+    def responds(self, path):
         connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=RESPONSE_TIMEOUT_S)
         try:
             connection.request("GET", path)
@@ -182,7 +182,7 @@ def assess(nodes, status):
         row["replicas"] != row["placed"] or (row["state"] == "active" and not row["placed"]) for row in rows
     ):
         return MOVING
-    if not all(node.answers("/readyz") for node in nodes):
+    if not all(node.responds("/readyz") for node in nodes):
         return MOVING
     return SAFE
 
@@ -246,7 +246,7 @@ class Cluster:
         requests = os.open(pipe, os.O_RDWR)  # O_RDWR prevents EOF when a writer closes
         try:
             for node in find_nodes(self.data):
-                if node.answers("/healthz"):
+                if node.responds("/healthz"):
                     fail(f"node {node.number} from an earlier run is still up at {node.url}; stop it first")
             for node in find_nodes(self.data):
                 self.start_node(node.number)
@@ -277,8 +277,10 @@ class Cluster:
         return [line for node in self.nodes for line in node.read_news()]
 
     def ask_status(self):
-        answers = (node.ask_status(self.programs) for node in self.nodes if node.process and node.answers("/healthz"))
-        return next(filter(None, answers), None)
+        responses = (
+            node.ask_status(self.programs) for node in self.nodes if node.process and node.responds("/healthz")
+        )
+        return next(filter(None, responses), None)
 
     def await_safety(self):
         self.screen.show([f"==> starting {len(self.nodes)} nodes; data and logs are in {self.data}"])
@@ -362,12 +364,12 @@ def request_start(data, number):
     )
     if not node:
         fail(f"there is no node {number}; add a node with: ./dev cluster add")
-    if node.answers("/healthz"):
+    if node.responds("/healthz"):
         fail(f"node {number} is already running")
     log = open(node.directory / "log", "a+", errors="replace")  # read only new lines
     os.write(requests, f"{node.number}\n".encode())
     deadline = time.monotonic() + START_TIMEOUT_S
-    while not node.answers("/healthz"):
+    while not node.responds("/healthz"):
         for line in log.readlines():
             if re.match("caucusd: (?!ignoring)", line):  # a fatal startup error
                 fail(f"node {node.number} failed to start: {line.rstrip()}")

@@ -13,7 +13,7 @@ import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
 /** The server's limit on sessions per user. */
-const LOGINS_MAX = 100;
+const SESSIONS_MAX = 100;
 /** Timeout for the requests that delay the login form. */
 const REQUEST_TIMEOUT_MS = 10_000;
 
@@ -119,7 +119,7 @@ export async function finishSignOn(fields) {
   // Re-authenticating with SSO creates a new session. Keep the earlier tokens, so that "Log out" revokes them too.
   const before = rememberedSession();
   const earlierTokens =
-    before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, LOGINS_MAX) : [];
+    before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, SESSIONS_MAX) : [];
   return remember({ ...session, usesSso: true, earlierTokens });
 }
 

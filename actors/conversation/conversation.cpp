@@ -277,7 +277,7 @@ private:
         // The rate-limit cost grows with the member count. It is capped,
         // because a throttled background job cleans up larger groups.
         const auto units = std::min<std::size_t>(
-          context_.cached->row().member_count, limits::user_list_max);
+          context_.cached->row().member_count, limits::users_per_command_max);
         context_.finish(promise, frame::with_units(frame::done{}, units));
         context_.abandon_state();
       });

@@ -36,7 +36,7 @@ void conversation_creation::on(const conv_call& call,
     .topic = request.topic};
   if (direct && members != participants_of(context_.conv))
     return context_.reject(promise, errc::bad_request);
-  if (members.size() > limits::user_list_max)
+  if (members.size() > limits::users_per_command_max)
     return context_.reject(promise, errc::too_many_members);
   if (context_.cached && (named || context_.cached->member(creator) != nullptr))
     return finish_create(command, false, promise);

@@ -302,8 +302,9 @@ void entry_pipeline::finish_entry(const pending_entry& made,
   // The rate-limit cost of push notifications is capped, because pushes to
   // larger groups are throttled in the background.
   auto reply = frame::with_units(
-    reply_of(made, entry), std::min<std::size_t>(units, limits::user_list_max)
-                             + fan_out_units(row.member_count));
+    reply_of(made, entry),
+    std::min<std::size_t>(units, limits::users_per_command_max)
+      + fan_out_units(row.member_count));
   if (const auto* adds = get_if<add_group_members>(&made.command))
     respond_to_change(made, newcomers, membership_of(row, *adds),
                       std::move(reply));

@@ -155,7 +155,7 @@ struct read_members {
   std::vector<user_id> among{}; // optional filter, sorted
 
   [[nodiscard]] static std::size_t limit() noexcept {
-    return limits::user_list_max;
+    return limits::users_per_command_max;
   }
 };
 

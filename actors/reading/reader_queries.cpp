@@ -140,8 +140,9 @@ std::vector<user_id> load_members(storage::state_store& store,
           found.insert(user);
       continue;
     }
-    members += std::min<std::size_t>(row->member_count, limits::user_list_max);
-    for (auto& one : store.members(conv, "", limits::user_list_max))
+    members += std::min<std::size_t>(row->member_count,
+                                     limits::users_per_command_max);
+    for (auto& one : store.members(conv, "", limits::users_per_command_max))
       if (found.size() < query.limit()
           && (among.empty() || std::ranges::binary_search(among, one.user)))
         found.insert(std::move(one.user));

@@ -16,7 +16,7 @@ struct webhook_counts {
   std::atomic<std::uint64_t> events{0}; // accepted by endpoints
   /// Failed requests: the endpoint rejected them, or did not respond.
   std::atomic<std::uint64_t> rejected{0};
-  std::atomic<std::uint64_t> pending{0};
+  std::atomic<std::uint64_t> no_response{0};
   /// How often events expired before they could be delivered.
   std::atomic<std::uint64_t> expired{0};
   /// The last time that no webhook had a backlog. 0 if this node delivers no

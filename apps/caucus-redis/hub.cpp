@@ -139,8 +139,8 @@ void hub::on_message(field_reader& in, const std::string& text) {
 void hub::on_room(field_reader& in) {
   const auto room = in.text("room", limits::conv_bytes_max);
   frame::conv_added_event event;
-  event.members
-    = in.users("users", limits::user_list_max, field_reader::need::required);
+  event.members = in.users("users", limits::users_per_command_max,
+                           field_reader::need::required);
   event.conv.title
     = in.opaque("title", limits::title_bytes_max, field_reader::need::optional);
   event.conv.creator = in.user("owner");

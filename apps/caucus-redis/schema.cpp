@@ -195,10 +195,10 @@ return {rows, result}
 // A Lua function that publishes an event to a room. The script's rate-limit
 // cost grows with the number of members.
 const std::string tell
-  = constant("people_per_row", limits::redis_users_per_row) + R"lua(
+  = constant("users_per_row", limits::redis_users_per_row) + R"lua(
 local function tell(room, topic, text)
   redis.call('PUBLISH', topic, text)
-  rows = rows + math.floor(call('SCARD', room .. ':members') / people_per_row)
+  rows = rows + math.floor(call('SCARD', room .. ':members') / users_per_row)
 end
 )lua";
 

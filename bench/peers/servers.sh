@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Starts and stops the other chat servers. Source lib.sh and scripts/bench/common.sh first. start_NAME FOLDER starts a
-# server that keeps its files in FOLDER, adds its processes to `pids`, and sets `port` and `dialect`. It fails if the
+# Starts and stops the other chat servers. Source lib.sh and scripts/bench/common.sh first. start_NAME DIRECTORY starts a
+# server that keeps its files in DIRECTORY, adds its processes to `pids`, and sets `port` and `dialect`. It fails if the
 # server is not installed. bench/peers/README.md lists the features that each server lacks.
 # shellcheck disable=SC2034 # dialect is for those that source this file
 

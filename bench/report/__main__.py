@@ -4,12 +4,12 @@ Exit code 1: a node lost messages or reported errors, or a full run lacks a
 figure.
 
 Usage: python3 bench/report actors PROGRAM   runs caucus_bench, and prints one table
-       python3 bench/report begin FOLDER     records the state of the machine
-       python3 bench/report table FOLDER     prints the tables
-       python3 bench/report write FOLDER PAGE.html NUMBERS.json
+       python3 bench/report begin DIRECTORY     records the state of the machine
+       python3 bench/report table DIRECTORY     prints the tables
+       python3 bench/report write DIRECTORY PAGE.html NUMBERS.json
        python3 bench/report compare BEFORE.json AFTER.json
-       python3 bench/report document FOLDER  publishes the results in build/day or build/goals
-       python3 bench/report readme FOLDER    updates docs/speed
+       python3 bench/report document DIRECTORY  publishes the results in build/day or build/goals
+       python3 bench/report readme DIRECTORY    updates docs/speed
 """
 
 import json

@@ -20,7 +20,7 @@ class Run:
 
     @classmethod
     def of_directory(cls, directory):
-        """Reads FOLDER/NAME.json for every benchmark; one that failed has no file. facts.json describes the machine
+        """Reads DIRECTORY/NAME.json for every benchmark; one that failed has no file. facts.json describes the machine
         when the run began."""
         measured = {}
         for path in sorted(pathlib.Path(directory).glob("*.json")):

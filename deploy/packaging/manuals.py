@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Generates man pages and bash completion from the binaries' --help output.
 
-Usage: manuals.py FOLDER PROGRAM... Writes FOLDER/man1/NAME.1.gz and
-FOLDER/completions/NAME. help2man is not used because it does not support subcommands.
+Usage: manuals.py DIRECTORY PROGRAM... Writes DIRECTORY/man1/NAME.1.gz and
+DIRECTORY/completions/NAME. help2man is not used because it does not support subcommands.
 """
 
 import dataclasses

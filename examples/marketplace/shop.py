@@ -24,7 +24,7 @@ CHECK_SECRET = web.AppKey("check_secret", str)
 caucus = CaucusServer(os.environ["CAUCUS_URL"], os.environ["CAUCUS_KEY"])
 
 
-async def create_people() -> None:
+async def create_users() -> None:
     await caucus.put_user("shop", name="Marketplace")  # the user that the API key posts as
     await caucus.put_user("assistant", name="Assistant")  # the user of ASSISTANT_KEY, a member key
     for user, name in PEOPLE.items():
@@ -92,7 +92,7 @@ async def main() -> None:
         app[CHECK_SECRET] = await caucus.put_webhook(
             "marketplace", f"http://127.0.0.1:{PORT}/check", check={"timeout_ms": 5000, "on_failure": "refuse"}
         )
-        await create_people()
+        await create_users()
         for order in ORDERS:
             await open_order(*order)
         runner = web.AppRunner(app)

@@ -160,8 +160,8 @@ inline constexpr schema open{
 inline constexpr auto role
   = by_type.named("MemberRole", "A member's role in a group.");
 inline constexpr auto members
-  = list(0, limits::user_list_max, errc::too_many_members);
-inline constexpr auto user_change = list(1, limits::user_change_max);
+  = list(0, limits::users_per_command_max, errc::too_many_members);
+inline constexpr auto member_change = list(1, limits::member_change_max);
 inline constexpr auto data
   = json_object(limits::data_bytes_max)
       .named("Data",

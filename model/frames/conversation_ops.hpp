@@ -96,7 +96,7 @@ struct conv_add {
     d.route("PUT", "/api/v1/conversations/{conv}/members/{user:members}",
             "addMember");
     d.required("conv", conv);
-    d.required("members", members, api::user_change);
+    d.required("members", members, api::member_change);
     d.error(errc::user_not_found, "A user in `members` does not exist.");
     d.error(errc::too_many_members, "The group would exceed the member limit.");
     d.error(errc::too_large, "A user in `members` already belongs to the "
@@ -140,7 +140,7 @@ struct conv_remove {
     d.route("DELETE", "/api/v1/conversations/{conv}/members/{user:members}",
             "removeMember");
     d.required("conv", conv);
-    d.required("members", members, api::user_change);
+    d.required("members", members, api::member_change);
     d.error(errc::conflict, "The group would be left without an owner.");
     d.error(errc::not_member,
             "None of the users in `members` is a current or "
@@ -320,7 +320,7 @@ struct conv_roles {
     d.about("Assigns a role to group members.");
     d.method("setRole(conv, members, role)");
     d.required("conv", conv);
-    d.required("members", members, api::user_change);
+    d.required("members", members, api::member_change);
     d.required("role", role, api::role);
     d.present_if("role", {"owner", "admin", "member"}, {"members"});
     d.error(errc::not_member, "A user in `members` is not in the group.");

@@ -27,7 +27,7 @@ inline constexpr std::size_t mentions_max = 50;
 /// Fits any emoji: the longest sequence (a kissing couple) takes 35 bytes.
 inline constexpr std::size_t reaction_bytes_max = 48;
 /// Maximum users that one command adds to a group, removes, or assigns a role.
-inline constexpr std::size_t user_change_max = 100;
+inline constexpr std::size_t member_change_max = 100;
 /// Maximum contacts per user. Exceeding the limit returns `too_large`.
 inline constexpr std::size_t contacts_max = 1000;
 /// Maximum presence subscriptions to users and to groups, per connection.
@@ -47,7 +47,7 @@ inline constexpr std::size_t pins_max = 50;
 inline constexpr changed_limit members_max{5000, 3, 100'000};
 /// Maximum users listed in one command or query. Exceeding the limit returns
 /// `too_many_members`.
-inline constexpr std::size_t user_list_max = 5000;
+inline constexpr std::size_t users_per_command_max = 5000;
 /// Maximum group size at which events are addressed to individual members.
 /// Larger groups get their own pub/sub channel.
 inline constexpr changed_limit named_members_max{0, 3, 100};

@@ -42,9 +42,9 @@ inline constexpr std::size_t shared_conversations_max = 2000;
 /// shared`), each node reads at most this many members per search, and skips
 /// the remaining conversations.
 inline constexpr std::size_t shared_members_max = 16'000;
-/// To search the members of a group larger than limits::user_list_max, the
-/// server searches all users and filters at most this many pages of results by
-/// membership. Finding other members takes a more specific query.
+/// To search the members of a group larger than limits::users_per_command_max,
+/// the server searches all users and filters at most this many pages of results
+/// by membership. Finding other members takes a more specific query.
 inline constexpr std::size_t member_search_pages_max = 10;
 /// Without the `find` permission, `profile.get` returns only users who share a
 /// conversation with the caller. It checks the connection's most recently used

@@ -116,13 +116,13 @@ private:
       return {timer_action::none, now + interval_};
     }
     if (heard_ >= pinged_)
-      pending_ = 0;
+      missed_pings_ = 0;
     const auto due = std::max(heard_, pinged_) + interval_;
     if (now < due)
       return {timer_action::none, due};
-    if (pending_ == misses_max)
+    if (missed_pings_ == misses_max)
       return {timer_action::ping_timeout, now + close_ms};
-    ++pending_;
+    ++missed_pings_;
     pinged_ = now;
     return {timer_action::ping, now + interval_};
   }
@@ -135,7 +135,7 @@ private:
   mono_ms expires_ = 0; // 0: no `hello` yet
   std::uint64_t taken_ = 0;
   std::uint32_t interval_;
-  std::uint8_t pending_ = 0;
+  std::uint8_t missed_pings_ = 0;
   bool writing_ = false;
   bool sampled_ = false; // whether `taken_` was sampled during this write
   bool paused_ = false;

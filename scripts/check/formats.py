@@ -359,7 +359,7 @@ RENAMED = {
     "logins_row": "sessions_row",
     "lookup_answer": "lookup_response",
     "note_hook_refusal": "note_hook_rejection",
-    "people_change_max": "user_change_max",
+    "people_change_max": "member_change_max",
     "people_query": "user_search_query",
     "read_user_logins": "read_user_sessions",
     "record_login": "record_session",

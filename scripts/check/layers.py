@@ -25,7 +25,7 @@ BELOW_ACTORS = {
 NODE, CLI, REDIS = "apps/caucusd", "apps/caucus", "apps/caucus-redis"
 MAY_INCLUDE = {
     "support": set(),
-    **{folder: {"model"} for folder in sorted(BELOW_ACTORS)},
+    **{directory: {"model"} for directory in sorted(BELOW_ACTORS)},
     "storage/search": {"storage", "model"},
     "storage/backup": {"storage", "storage/files", "model"},
     "actors": BELOW_ACTORS,
@@ -153,7 +153,7 @@ def heavy_below(root, target, seen):
 def library_of(path):
     """The innermost directory in MAY_INCLUDE that contains PATH, or None."""
     directories = map(str, pathlib.PurePath(path).parents)
-    return next((folder for folder in directories if folder in MAY_INCLUDE), None)
+    return next((directory for directory in directories if directory in MAY_INCLUDE), None)
 
 
 def may_include_within(home, path, target):

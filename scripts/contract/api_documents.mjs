@@ -61,7 +61,7 @@ export function asyncapi(contract, document) {
     add(schemas, reply, {
       type: "object",
       required: ["re", "ok"],
-      properties: { re: ref("Rid"), ok: ref(command.answer) },
+      properties: { re: ref("Rid"), ok: ref(command.response) },
     });
     document.operations[command.name] = {
       action: "receive",
@@ -148,7 +148,7 @@ function describeRoute(contract, operation, route, schemas) {
     parameters,
     requestBody,
     responses: {
-      [route.status]: { description: "Success.", ...jsonOf(ref(operation.answer)) },
+      [route.status]: { description: "Success.", ...jsonOf(ref(operation.response)) },
       ...rejections(security.length > 0),
     },
   };

@@ -188,7 +188,7 @@ json operation_json(const operation& one) {
   add(result, "summary", quote(one.request.summary));
   add(result, "description", quote(one.request.details));
   add(result, "request", quote(one.request.name));
-  add(result, "answer", quote(one.response.name));
+  add(result, "response", quote(one.response.name));
   add(result, "methods", array_of(one.methods));
   add(result, "routes", array_of(one.request.routes));
   add(result, "errors", array_of(one.request.errors));

@@ -110,14 +110,14 @@ function signature(contract, { name, command, docstring, positional, options }) 
   const tags = positional.map(field => field.description && `@param ${field.name} ${field.description}`);
   return `${comment(joinGiven([docstring, ...tags], "\n"), "  ")}  ${name}(${parameters.join(
     ", ",
-  )}): Promise<${typeOf(contract, ref(command.answer))}>;\n`;
+  )}): Promise<${typeOf(contract, ref(command.response))}>;\n`;
 }
 
 export function typescriptTypes(contract) {
   const type = name => typeOf(contract, ref(name));
   const names = contract.typesFor([
     "Event",
-    ...contract.operations.flatMap(({ request, answer }) => [request, answer]),
+    ...contract.operations.flatMap(({ request, response }) => [request, response]),
   ]);
   return `\
 // The objects and commands of the protocol. Newer servers may add fields to all objects.
@@ -134,10 +134,10 @@ export type EventOfFeed<B = Body> = ${contract.events
     .map(({ schema }) => type(schema))
     .join(" | ")};
 
-/** name -> [fields, answer] */
+/** name -> [fields, response] */
 export interface Commands<B = Body> {
 ${contract.commands
-  .map(({ name, request, answer }) => `  ${quote(name)}: [${type(request)}, ${type(answer)}];\n`)
+  .map(({ name, request, response }) => `  ${quote(name)}: [${type(request)}, ${type(response)}];\n`)
   .join("")}}
 
 /** name -> event */

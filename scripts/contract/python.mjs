@@ -49,7 +49,7 @@ export function pythonTypes(contract) {
   // Requests need no types, because methods take their fields as separate arguments.
   const requests = contract.operations.map(({ request }) => request);
   const names = contract
-    .typesFor(["Event", ...requests, ...contract.operations.map(({ answer }) => answer)])
+    .typesFor(["Event", ...requests, ...contract.operations.map(({ response }) => response)])
     .filter(name => !requests.includes(name));
   return `"""Protocol types. Newer servers may add fields to any of them."""
 
@@ -81,7 +81,7 @@ function argumentOf(contract, { name: key, schema, isRequired, description }) {
 
 /// Returns the array field of a paginated response that can be iterated automatically, or false.
 function rowsOf(contract, { command, options }) {
-  const fields = contract.fieldsOf(command.answer);
+  const fields = contract.fieldsOf(command.response);
   // `rights` describes the caller, so an iterator over the rows may omit it.
   const lists = fields.filter(({ name, schema }) => name !== "rights" && contract.resolve(schema).type === "array");
   return (
@@ -102,7 +102,7 @@ function methodCode(contract, method) {
   if (method.hasCid && !all.some(({ name }) => name === "cid")) items.push('"cid": cid_or_new()');
   const parameters = ["self", ...all.map(({ parameter }) => parameter)];
   if (options.length > 0) parameters.splice(1 + positional.length, 0, "*");
-  const type = typeOf(contract, rows ? contract.resolve(rows.schema).items : ref(method.command.answer), "types.");
+  const type = typeOf(contract, rows ? contract.resolve(rows.schema).items : ref(method.command.response), "types.");
   const fields = `**{\n${items.map(item => `            ${item},\n`).join("")}        }`;
   const text = joinGiven(
     [method.docstring, rows && "Paginates automatically, and yields each item.", describeFields(all)],

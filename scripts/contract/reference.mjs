@@ -54,7 +54,7 @@ const fieldTable = (contract, objectName) =>
 
 function operationSection(contract, operation) {
   const facts = [
-    `Response: ${typeOf(ref(operation.answer))}`,
+    `Response: ${typeOf(ref(operation.response))}`,
     ...operation.routes.map(({ method, path }) => `HTTP: ${code(`${method} ${path}`)}`),
     ...(operation.transport === "http" ? [`Caller: ${CALLERS[operation.sender]}`] : []),
     ...operation.methods.map(({ name }) => `SDK method: ${code(name)}`),
@@ -90,7 +90,7 @@ export function operationsPage(contract) {
   const types = usedSchemas(
     [
       events.map(({ schema }) => schemas[schema]),
-      operations.map(({ request, answer }) => [schemas[request], ref(answer)]),
+      operations.map(({ request, response }) => [schemas[request], ref(response)]),
     ],
     schemas,
   )

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Unpacks the Debian arm64 packages of our dependencies into FOLDER, unless already present.
+# Unpacks the Debian arm64 packages of our dependencies into DIRECTORY, unless already present.
 # Installing them would replace some of the host's packages.
-# Usage: arm64_sysroot.sh FOLDER
+# Usage: arm64_sysroot.sh DIRECTORY
 set -euo pipefail
 root="$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)"
 . "$root/scripts/lib.sh"

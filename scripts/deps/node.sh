@@ -17,7 +17,7 @@ use_node() {
 }
 
 # Installs the packages of package-lock.json; a second run needs no network.
-# Usage: install_npm_packages FOLDER
+# Usage: install_npm_packages DIRECTORY
 install_npm_packages() {
   local dir="$1" want
   want="$(sha256sum <"$dir/package-lock.json")"

@@ -28,7 +28,7 @@ bool well_formed(const std::vector<user_id>& users) {
 
 /// Validates the user list of a command that changes members or roles.
 bool well_formed_change(const std::vector<user_id>& users) {
-  return users.size() <= limits::user_change_max && well_formed(users);
+  return users.size() <= limits::member_change_max && well_formed(users);
 }
 
 bool well_formed(const create_conversation& command) {

@@ -32,7 +32,7 @@ export class Alerts {
   #signal;
   #waiting = new Map(); // conv -> the message waiting to trigger a notification
   #shown = new Map(); // tag -> notification created by the page rather than the service worker
-  #settings = null; // the cached notification settings, as {answer, until, status}
+  #settings = null; // the cached notification settings, as {response, until, status}
   #closeTimer = null;
   #checkedHeads = new Map(); // conv -> the latest seq when `#isDeleted` last fetched a message
   /** conv -> latest seq at the end of the initial sync. Null until then. */
@@ -143,9 +143,9 @@ export class Alerts {
         until: now + SETTINGS_LIFE_MS,
         // On a temporary error, hide message text to be safe. A permanent error means that the server does not support
         // these settings.
-        answer: this.#store.client.persist("notifications.get", {}).catch(error => ({ hide_text: error.retry })),
+        response: this.#store.client.persist("notifications.get", {}).catch(error => ({ hide_text: error.retry })),
       };
-    return this.#settings.answer;
+    return this.#settings.response;
   }
 
   #notifies(one, message) {

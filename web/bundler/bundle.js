@@ -1,6 +1,6 @@
 // Builds the static files that the server serves, from the sources in web/ (decision 0059).
 //
-// Usage: node bundle.js FOLDER. Replaces FOLDER, and writes the depfile FOLDER.d for the build system.
+// Usage: node bundle.js DIRECTORY. Replaces DIRECTORY, and writes the depfile DIRECTORY.d for the build system.
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -78,18 +78,18 @@ export function searchTexts(rest) {
 }
 
 /**
- * `users` maps user id -> display name. Returns a function that finds the longest id, display name or first name at
+ * `displayNames` maps user id -> display name. Returns a function that finds the longest id, display name or first name at
  * the start of a string, as {length, users} or null.
  */
-export function nameFinder(users) {
+export function nameFinder(displayNames) {
   const holders = new Map();
-  for (const [user, name] of users) {
+  for (const [user, name] of displayNames) {
     const words = foldName(name).split(" ");
     for (const form of new Set([words.join(" "), words.join(""), words[0]]))
       holders.set(form, (holders.get(form) ?? new Set()).add(user));
   }
   return rest => {
-    const [first] = mentionParts(`@${rest}`, id => users.has(id) || MENTION_SCOPES.has(id));
+    const [first] = mentionParts(`@${rest}`, id => displayNames.has(id) || MENTION_SCOPES.has(id));
     const byId = first.user ? { length: first.user.length, users: [first.user] } : null;
     // An exact id wins. Otherwise a user with the display name "ann please" could hijack mentions of @ann.
     if (byId && (rest.startsWith(first.user) || MENTION_SCOPES.has(first.user))) return byId;

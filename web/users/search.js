@@ -13,7 +13,7 @@ export class UserSearch {
   #redraw;
   #guard = new StaleGuard();
   #timer = null;
-  /** The latest query: {text, conv, at, answer?}. */
+  /** The latest query: {text, conv, at, response?}. */
   #query = null;
   /** The user ids from the latest response. They are reused until the next response arrives. */
   #found = [];
@@ -26,7 +26,7 @@ export class UserSearch {
 
   /** Whether the results of the last `find` cover every matching user on the server. */
   get isComplete() {
-    return this.#query?.answer?.more === false && this.#store.client.hello.directory === "all";
+    return this.#query?.response?.more === false && this.#store.client.hello.directory === "all";
   }
 
   /**
@@ -41,7 +41,7 @@ export class UserSearch {
     const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownUsers();
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
     const matching = users => suggestions(text, [...users].filter(isWanted), user => store.profiles.get(user).name);
-    const found = this.#query.answer ? this.#found.filter(isWanted) : matching(this.#found);
+    const found = this.#query.response ? this.#found.filter(isWanted) : matching(this.#found);
     const familiar = matching(known).filter(user => !this.isComplete || found.includes(user));
     return [...new Set([...found.filter(user => user === text), ...familiar, ...found])].slice(0, limit);
   }
@@ -73,7 +73,7 @@ export class UserSearch {
     const request = () => this.#store.profiles.search(fields).catch(() => null);
     this.#guard.run(request, response => {
       if (!response) return;
-      query.answer = response;
+      query.response = response;
       this.#found = response.profiles.map(({ user }) => user);
       this.#redraw();
     });

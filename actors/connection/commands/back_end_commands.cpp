@@ -13,7 +13,7 @@ namespace caucus {
 namespace {
 
 /// Updates a conversation, then adds the members in batches of
-/// `limits::user_change_max`.
+/// `limits::member_change_max`.
 task<> update_and_add(command_context context, frame::conv_put request) {
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
@@ -23,7 +23,7 @@ task<> update_and_add(command_context context, frame::conv_put request) {
   for (auto& rest = request.members; !rest.empty();) {
     const auto first = rest.end()
                        - static_cast<std::ptrdiff_t>(
-                         std::min(rest.size(), limits::user_change_max));
+                         std::min(rest.size(), limits::member_change_max));
     frame::conv_add addition{request.conv, {first, rest.end()}};
     rest.erase(first, rest.end());
     AWAIT(context.call_conversation(context.by, request.conv, addition));

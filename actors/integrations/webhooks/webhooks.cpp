@@ -443,7 +443,7 @@ private:
       = job->job.handle_response(done.response, mono_now(self_), rng_);
     counts.events += outcome.taken;
     if (outcome.taken == 0)
-      ++(done.response.status == 0 ? counts.pending : counts.rejected);
+      ++(done.response.status == 0 ? counts.no_response : counts.rejected);
     else
       failures_.clear(found->first);
     if (outcome.error)

@@ -443,7 +443,7 @@ private:
 
   static std::span<const std::string>
   first_members(std::span<const std::string> users) {
-    return users.first(std::min(users.size(), limits::user_change_max));
+    return users.first(std::min(users.size(), limits::member_change_max));
   }
 
   /// Rejects an ID that belongs to an unrelated group. Merging the two groups

@@ -85,7 +85,7 @@ std::size_t choose_owners(const old_room& room, source_user_list& members) {
       = move_to_front([](const source_user* user) { return user->is_admin; });
   if (count == 0 && is_private && !members.empty())
     count = 1;
-  return std::min(count, limits::user_change_max);
+  return std::min(count, limits::member_change_max);
 }
 
 } // namespace

@@ -353,8 +353,8 @@ private:
   const net::slack_names names_{
     .user =
       [this](const std::string& id) {
-        const auto* user = users.find(id);
-        return user == nullptr ? "" : user->user;
+        const auto* found = users.find(id);
+        return found == nullptr ? "" : found->user;
       },
     // Slack shows the name of a private channel only to its members.
     .channel =

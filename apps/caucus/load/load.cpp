@@ -64,7 +64,7 @@ expected<void> complete_talk(load_options& options) {
   if (options.members < 2)
     return unexpected{"--members must be at least 2"};
   options.members = std::min(options.members, options.connections);
-  if (options.users > limits::user_list_max)
+  if (options.users > limits::users_per_command_max)
     return unexpected{"--users exceeds the member limit of a group"};
   return {};
 }

@@ -249,15 +249,15 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
   constexpr std::string_view help = "Webhook failures, by reason.";
   const unix_ms since = counts.caught_up_ms;
   const auto lag_ms = since == 0 ? 0 : std::max<unix_ms>(now - since, 0);
-  append_numbers(out,
-                 {{"caucus_webhook_events_total",
-                   "Events that webhooks have accepted.", counts.events},
-                  {failures, help, counts.rejected, "{reason=\"refused\"}"},
-                  {failures, help, counts.pending, "{reason=\"no_answer\"}"},
-                  {failures, help, counts.expired, "{reason=\"events_lost\"}"},
-                  {"caucus_webhook_lag_seconds",
-                   "Time since the slowest webhook was last up to date.",
-                   static_cast<std::uint64_t>(lag_ms / 1000)}});
+  append_numbers(
+    out, {{"caucus_webhook_events_total", "Events that webhooks have accepted.",
+           counts.events},
+          {failures, help, counts.rejected, "{reason=\"refused\"}"},
+          {failures, help, counts.no_response, "{reason=\"no_answer\"}"},
+          {failures, help, counts.expired, "{reason=\"events_lost\"}"},
+          {"caucus_webhook_lag_seconds",
+           "Time since the slowest webhook was last up to date.",
+           static_cast<std::uint64_t>(lag_ms / 1000)}});
 }
 
 void append_check_metrics(std::string& out, const check_counts& counts) {

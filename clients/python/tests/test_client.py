@@ -27,10 +27,10 @@ class FakeNode:
 
     async def serve(self, socket: ServerConnection) -> None:
         with contextlib.suppress(ConnectionClosedError):
-            await self.answer_all(socket)
+            await self.respond_to_all(socket)
         self.close_code = socket.close_code
 
-    async def answer_all(self, socket: ServerConnection) -> None:
+    async def respond_to_all(self, socket: ServerConnection) -> None:
         self.socket = socket
         async for text in socket:
             command = json.loads(text)
@@ -44,9 +44,9 @@ class FakeNode:
             elif self.throttled:
                 await self.say(re=command["rid"], err={"code": "rate_limited", "retry": True, "retry_after_ms": 1})
             else:
-                await self.say(re=command["rid"], ok=self.answer(command["op"]))
+                await self.say(re=command["rid"], ok=self.respond(command["op"]))
 
-    def answer(self, op: str) -> dict[str, Any]:
+    def respond(self, op: str) -> dict[str, Any]:
         return {
             "hello": {"user": "ann"},
             "conv.list": {"conversations": [{"conv": "g", "head": 5}]},
@@ -108,7 +108,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
         self.assertEqual([call.args[0] for call in backoff.mock_calls], [1, 2, 3, 4])
 
     @mock.patch("caucus_chat.client.backoff", return_value=0)
-    async def test_ends_if_each_new_token_is_refused(self, _: mock.Mock) -> None:
+    async def test_ends_if_each_new_token_is_rejected(self, _: mock.Mock) -> None:
         with self.assertRaisesRegex(CaucusError, "bad_token"):
             async with CaucusClient(self.url, mock.AsyncMock(return_value="old")):
                 pass

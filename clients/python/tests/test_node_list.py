@@ -15,11 +15,11 @@ class SeveralNodes(unittest.IsolatedAsyncioTestCase):
         self.asked: list[str] = []
         self.probes = asyncio.Semaphore(0)
         self.enterContext(mock.patch("caucus_chat.node_list._PROBE_INTERVAL_S", 0.001))
-        server = CaucusServer([f"http://{host}" for host in hosts], "ck_1", transport=httpx.MockTransport(self.answer))
+        server = CaucusServer([f"http://{host}" for host in hosts], "ck_1", transport=httpx.MockTransport(self.respond))
         self.addAsyncCleanup(server.close)
         return server
 
-    async def answer(self, request: httpx.Request) -> httpx.Response:
+    async def respond(self, request: httpx.Request) -> httpx.Response:
         host, is_probe = request.url.host, request.url.path == "/readyz"
         if is_probe:
             self.probes.release()
@@ -50,5 +50,5 @@ class SeveralNodes(unittest.IsolatedAsyncioTestCase):
         await self.server_at("slow", "works").put_user("bob")
         self.assertEqual(self.asked, ["slow"])
 
-    async def test_an_empty_list_is_refused(self) -> None:
+    async def test_an_empty_list_is_rejected(self) -> None:
         self.assertRaises(ValueError, self.server_at)

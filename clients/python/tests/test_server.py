@@ -45,16 +45,16 @@ class Server(unittest.IsolatedAsyncioTestCase):
     async def asyncSetUp(self) -> None:
         self.asked: list[httpx.Request] = []
         self.responses: list[Any] = []
-        self.caucus = CaucusServer("http://node", "ck_1", transport=httpx.MockTransport(self.answer))
+        self.caucus = CaucusServer("http://node", "ck_1", transport=httpx.MockTransport(self.respond))
         self.addAsyncCleanup(self.caucus.close)
         self.waits = self.enterContext(mock.patch("caucus_chat.server.asyncio.sleep", mock.AsyncMock()))
 
-    def answer(self, request: httpx.Request) -> httpx.Response:
+    def respond(self, request: httpx.Request) -> httpx.Response:
         self.asked.append(request)
-        answer = self.responses.pop(0)
-        if answer is LOST:
+        response = self.responses.pop(0)
+        if response is LOST:
             raise httpx.ReadError("lost")
-        return answer if isinstance(answer, httpx.Response) else (httpx.Response(200, json=answer))
+        return response if isinstance(response, httpx.Response) else (httpx.Response(200, json=response))
 
     async def test_an_upload_continues_or_begins_again(self) -> None:
         def tus(name: str, value: str) -> httpx.Response:
@@ -115,13 +115,13 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(len(await self.caucus.get_messages("a:1", [9, 4, 2])), 2)
         self.assertEqual(json.loads(self.asked[1].content)["seqs"], [2])
 
-    async def test_imports_messages_until_there_is_an_answer(self) -> None:
+    async def test_imports_messages_until_there_is_a_response(self) -> None:
         self.responses = [LOST, {"ok": {"conv": "a:1", "added": 1}}]
         old = ImportedMessage({"from": "ann", "ts": 1, "cid": "c", "body": {}})
         self.assertEqual(await self.caucus.import_messages("a:1", [old]), 1)
         self.assertEqual(json.loads(self.asked[1].content), {"op": "msg.import", "conv": "a:1", "messages": [old]})
 
-    async def test_reports_a_refusal_at_once(self) -> None:
+    async def test_reports_a_rejection_at_once(self) -> None:
         for status, code in ((403, "forbidden"), (429, "quota_exceeded")):
             self.responses = [rejection(status, code)]
             with self.assertRaises(CaucusError) as raised:
@@ -254,7 +254,7 @@ class Webhook(unittest.TestCase):
                     now=self.AT,
                 )
 
-    def test_is_refused_if_anything_is_wrong_with_it(self) -> None:
+    def test_is_rejected_if_anything_is_wrong_with_it(self) -> None:
         for wrong in (
             {"body": "{}"},
             {"now": self.AT + 301},

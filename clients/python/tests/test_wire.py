@@ -47,7 +47,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
     async def asyncTearDown(self) -> None:
         self.reader.cancel()
 
-    async def answer(self, op: str, fields: Any, reply: str) -> tuple[Any, Any]:
+    async def respond(self, op: str, fields: Any, reply: str) -> tuple[Any, Any]:
         """Sends a command and responds with `reply`. Returns the sent frame and the outcome."""
         asking = asyncio.create_task(self.connection.request(op, fields))
         sent = json.loads(await self.socket.sent.get())
@@ -76,7 +76,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
             fields = json.loads(one["json"])
             op = fields.pop("op")
             fields.pop("rid", None)
-            sent, _ = await self.answer(op, fields, '{"re":?,"ok":{}}')
+            sent, _ = await self.respond(op, fields, '{"re":?,"ok":{}}')
             self.assertEqual(sent, {"op": op, "rid": sent["rid"], **fields}, one["name"])
 
     async def test_events(self) -> None:
@@ -88,7 +88,7 @@ class Vectors(unittest.IsolatedAsyncioTestCase):
         for one in vectors("replies"):
             re = one["value"].pop("re")
             one["value"].get("err", {}).pop("status", None)  # CaucusError omits it; `close_message` returns it
-            _, outcome = await self.answer("conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
+            _, outcome = await self.respond("conv.info", {}, one["json"].replace(f'"re":{re}', '"re":?', 1))
             self.assertEqual(outcome, one["value"], one["name"])
 
 
@@ -177,7 +177,7 @@ class Order(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.seqs(1), [4])
         self.assertEqual(self.inbox.since, {"g": 4})
 
-    async def test_a_refused_cursor_brings_entries_that_reuse_a_seq(self) -> None:
+    async def test_a_rejected_cursor_brings_entries_that_reuse_a_seq(self) -> None:
         old, new = ({"conv": "g", "seq": seq, "id": id} for seq, id in ((2, "50"), (3, "70")))
         row = {"conv": "g", "head": 3, "first_seq": 1, "messages": [new]}
         ask = mock.AsyncMock(

@@ -8,7 +8,7 @@ list_suites() {
   (. /etc/os-release && printf '%s\n' "$VERSION_CODENAME" trixie | uniq)
 }
 
-# Usage: make_bare_root SUITE FOLDER
+# Usage: make_bare_root SUITE DIRECTORY
 make_bare_root() {
   local mirror
   mirror=$(find_apt_mirror)
@@ -23,7 +23,7 @@ make_bare_root() {
 }
 
 # Downloads packages into a root file system's apt cache, using the host's apt and its mirror
-# configuration. Usage: download_into FOLDER PACKAGE...
+# configuration. Usage: download_into DIRECTORY PACKAGE...
 download_into() {
   local apt=(apt-get -qq -o "Dir=$1" -o "Dir::State::status=$1/var/lib/dpkg/status"
     -o APT::Sandbox::User=root -c "$work/no-hooks.conf")
@@ -35,7 +35,7 @@ download_into() {
 }
 
 # Creates a minimal root file system in which the PACKAGEs can be installed offline.
-# Usage: copy_bare_root SUITE FOLDER PACKAGE...
+# Usage: copy_bare_root SUITE DIRECTORY PACKAGE...
 copy_bare_root() {
   local bare="$caucus_cache/roots/$1"
   mkdir -p "${bare%/*}"

@@ -443,7 +443,7 @@ TEST_CASE_FIXTURE(with_groups,
                   "conv.put changes a group, and adds members in batches") {
   fresh = false;
   auto conn = enter_as(user_role::service);
-  const auto count = limits::user_change_max + 1;
+  const auto count = limits::member_change_max + 1;
   CHECK(has(response_to(conn, put("a:order-1", count)), R"("created":false)"));
   REQUIRE(script.conv_calls.size() == 4);
   CHECK(get<frame::conv_update>(script.conv_calls[1].op).title == "t");
@@ -451,7 +451,7 @@ TEST_CASE_FIXTURE(with_groups,
   for (const auto at : {2, 3}) {
     const auto& addition
       = get<frame::conv_add>(script.conv_calls[std::size_t(at)].op);
-    CHECK(addition.members.size() <= limits::user_change_max);
+    CHECK(addition.members.size() <= limits::member_change_max);
     added += addition.members.size();
   }
   CHECK(added == count);

@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(with_users, "the size of a group is limited") {
   std::vector<std::string> many;
-  for (std::size_t i = 0; i < limits::user_list_max; ++i)
+  for (std::size_t i = 0; i < limits::users_per_command_max; ++i)
     many.push_back("u" + std::to_string(i));
   CHECK(error_of(ask_conv("ann", group, of(conv_kind::group, many)))
         == errc::too_many_members);

@@ -82,7 +82,7 @@ TEST_CASE("the lag of webhooks is that of the slowest one") {
   CHECK(has(text_at(90'000), "caucus_webhook_lag_seconds 0"));
   counts.caught_up_ms = 60'000;
   counts.events = 7;
-  counts.pending = 2;
+  counts.no_response = 2;
   const auto text = text_at(90'500);
   CHECK(has(text, "caucus_webhook_lag_seconds 30"));
   CHECK(has(text, "caucus_webhook_events_total 7"));

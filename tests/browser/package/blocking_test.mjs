@@ -22,11 +22,11 @@ const textsOf = (node, conv = "c") => node.conversations.get(conv).log.map(({ bo
  * whole frame, without a `rid`. */
 function rejectFramesWith(node, text) {
   const { WebSocket } = node;
-  node.refused = 0;
+  node.rejected = 0;
   node.WebSocket = class extends WebSocket {
     send(frame) {
       if (!frame.includes(text)) return super.send(frame);
-      ++node.refused;
+      ++node.rejected;
       queueMicrotask(() => this.say({ ev: "error", ...BAD }));
     }
   };
@@ -74,7 +74,7 @@ describe("a frame that the node cannot parse", () => {
     await assert.rejects(client.send("c", { text: "poison" }), { code: "bad_request", message: "not JSON" });
     await client.send("c", { text: "next" });
     await reconnect(node, timers);
-    assert.equal(node.refused, 1);
+    assert.equal(node.rejected, 1);
     assert.deepEqual(
       client.outbox.all().map(({ state }) => state),
       ["failed"],
@@ -107,7 +107,7 @@ describe("a frame that the node cannot parse", () => {
     const { client, timers } = await connected(node);
     await reconnect(node, timers);
     assert.deepEqual(
-      [client.state, node.refused],
+      [client.state, node.rejected],
       ["online", 2],
       "once with the rollback check in its frame, and once alone",
     );

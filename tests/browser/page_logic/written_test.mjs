@@ -189,7 +189,7 @@ describe("drafts", () => {
 });
 
 describe("drafts on the node", () => {
-  /** Opens a tab while the server holds `draft`. `answer()` completes the oldest in-flight request
+  /** Opens a tab while the server holds `draft`. `respond()` completes the oldest in-flight request
    * to save a draft. */
   function openTab(draft, storage = new Storage()) {
     const one = { conv: "c", unknown: false, draft };
@@ -211,23 +211,23 @@ describe("drafts on the node", () => {
       await settled();
       drafts.upload();
     };
-    return { client, one, drafts, storage, write, answer: respond };
+    return { client, one, drafts, storage, write, respond };
   }
 
   it("do not come back if the message was sent while the draft was in flight", async () => {
-    const { one, drafts, storage, write, answer } = openTab(null);
+    const { one, drafts, storage, write, respond } = openTab(null);
     write("c", "hello");
     write("c", "");
-    await answer();
+    await respond();
     assert.equal(drafts.get("c").text, "");
-    await answer();
+    await respond();
     assert.deepEqual([one.draft, storage.length], [undefined, 0]);
   });
 
   it("of a thread do not affect the draft of the main conversation", async () => {
-    const { drafts, write, answer } = openTab({ text: "room", threads: { 3: null } });
+    const { drafts, write, respond } = openTab({ text: "room", threads: { 3: null } });
     write("c/7", "thread");
-    await answer();
+    await respond();
     assert.deepEqual(
       ["c", "c/7", "c/3"].map(key => drafts.get(key).text),
       ["room", "thread", ""],
@@ -235,10 +235,10 @@ describe("drafts on the node", () => {
   });
 
   it("that are too long stay local, and do not block clearing another draft", async () => {
-    const { one, drafts, write, answer } = openTab({ text: "room" });
+    const { one, drafts, write, respond } = openTab({ text: "room" });
     write("c/7", "x".repeat(9000));
     write("c", "");
-    await answer();
+    await respond();
     assert.deepEqual([one.draft, drafts.get("c/7").text.length], [undefined, 9000]);
   });
 

@@ -103,7 +103,7 @@ TEST_CASE("users can join, leave, be added and be removed") {
         == errc::bad_request);
   CHECK(bad(R"({"op":"conv.remove","conv":"g:1"})") == errc::bad_request);
   std::string many;
-  for (std::size_t i = 0; i <= limits::user_change_max; ++i)
+  for (std::size_t i = 0; i <= limits::member_change_max; ++i)
     many += (i == 0 ? "\"u" : ",\"u") + std::to_string(i) + '"';
   CHECK(bad(R"({"op":"conv.add","conv":"g:1","members":[)" + many + "]}")
         == errc::bad_request);

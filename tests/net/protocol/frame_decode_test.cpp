@@ -315,7 +315,7 @@ TEST_CASE("every limit of a command is checked") {
   CHECK(rejected(send("c", body + "b", "")).code == errc::too_large);
   CHECK(rejected(send("c", "", max + ",\"u\"")).code == errc::bad_request);
 
-  auto members = repeated("\"u\"", limits::user_list_max + 1);
+  auto members = repeated("\"u\"", limits::users_per_command_max + 1);
   CHECK(rejected(R"({"op":"conv.create","kind":"group","members":[)" + members
                  + "]}")
           .code

@@ -222,8 +222,8 @@ test("the assistant, with its approvals", async t => {
 
 test("the marketplace", async t => {
   const shop = await install(t, "examples/marketplace/shop.py");
-  mkdirSync(join(shop.folder, "dist"));
-  symlinkSync(inRepository("examples/marketplace/assistant.py"), join(shop.folder, "assistant.py"));
+  mkdirSync(join(shop.directory, "dist"));
+  symlinkSync(inRepository("examples/marketplace/assistant.py"), join(shop.directory, "assistant.py"));
   shop.start({ PORT: shop.port, ASSISTANT_KEY: await addKey(node, "assistant", "member") });
   await until("the marketplace", () => shop.output);
   await checkReplies(

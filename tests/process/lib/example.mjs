@@ -14,7 +14,7 @@ const python = execFileSync(inRepository("scripts/deps/python.sh"), { encoding: 
 /// Runs an example in its own directory. `source` is the example's file, or the document that
 /// contains the listing `name`.
 export class Example {
-  folder = tempDir();
+  directory = tempDir();
   output = "";
   #child;
 
@@ -24,24 +24,24 @@ export class Example {
       env: { CAUCUS_URL: node.http, ...env },
       port: await freePort(),
     });
-    const { folder, port } = example;
+    const { directory, port } = example;
     let code = readFileSync(inRepository(source), "utf8");
     if (source.endsWith(".md")) [code] = new RegExp(`^(//|#) ${name}\n.*?(?=\`\`\`)`, "ms").exec(code);
     example.lines = code.trimEnd().split("\n").length;
     writeFileSync(
-      join(folder, name),
+      join(directory, name),
       code.replace(/\b(8080|300\d)\b/g, old => (old === "8080" ? node.port : port)),
     );
-    mkdirSync(join(folder, "node_modules"));
-    symlinkSync(inRepository("clients/javascript"), join(folder, "node_modules/caucus-chat"));
-    symlinkSync(inRepository("tests/process/node_modules/ws"), join(folder, "node_modules/ws"));
-    t.after(() => example.kill().finally(() => rmSync(folder, { recursive: true })));
+    mkdirSync(join(directory, "node_modules"));
+    symlinkSync(inRepository("clients/javascript"), join(directory, "node_modules/caucus-chat"));
+    symlinkSync(inRepository("tests/process/node_modules/ws"), join(directory, "node_modules/ws"));
+    t.after(() => example.kill().finally(() => rmSync(directory, { recursive: true })));
     return example;
   }
 
   start(env) {
     this.#child = spawn(this.name.endsWith(".py") ? python : process.execPath, [this.name], {
-      cwd: this.folder,
+      cwd: this.directory,
       stdio: ["ignore", "pipe", "inherit"],
       env: { ...process.env, ...Object.assign(this.env, env) },
     });
@@ -57,7 +57,7 @@ export class Example {
   }
 
   creates(file) {
-    return until(file, () => existsSync(join(this.folder, file)));
+    return until(file, () => existsSync(join(this.directory, file)));
   }
 
   /// Waits until the program ends by itself, and returns its exit code.

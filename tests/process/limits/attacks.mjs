@@ -257,7 +257,7 @@ export const attacks = {
       async probe() {
         const requests = await times(5, async () => stallUpload(bystander, await begin(bystander)));
         assert(requests.every(Boolean), "an upload was refused");
-        await each(requests, request => expect(204, request.end("x").answer()));
+        await each(requests, request => expect(204, request.end("x").response()));
       },
     };
   },

@@ -8,7 +8,7 @@ import { Crowd } from "../lib/traffic/crowd.mjs";
 import { Node } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const SIZE = 4999; // with the creator, the longest allowed member list (`limits::user_list_max`)
+const SIZE = 4999; // with the creator, the longest allowed member list (`limits::users_per_command_max`)
 const SECONDS = 4; // how long each attack lasts
 // The maximum chat latency during an attack, in ms. About 500 ms is normal on an idle machine. Without rate limiting,
 // the first test's groups would take over a minute to create.
@@ -56,7 +56,7 @@ async function talkBeside(what, attack) {
   waits.sort((a, b) => a - b);
   const worst = waits.at(-1);
   console.log(
-    `${what}: ${tried.done} done, ${tried.refused} refused; another ` +
+    `${what}: ${tried.done} done, ${tried.rejected} refused; another ` +
       `user's messages took ${waits[waits.length >> 1].toFixed(0)} ms, at most ${worst.toFixed(0)} ms`,
   );
   for (const c of [ann, bob, attacker]) c.terminate();
@@ -65,7 +65,7 @@ async function talkBeside(what, attack) {
 
 /// Sends commands without a pause, `width` at a time. Ignores the node's retry delay after a rejection.
 async function flood(client, goOn, width, op, fields) {
-  const tried = { done: 0, refused: 0 };
+  const tried = { done: 0, rejected: 0 };
   await Promise.all(
     Array.from({ length: width }, async () => {
       while (goOn()) {
@@ -76,7 +76,7 @@ async function flood(client, goOn, width, op, fields) {
           if (!(error instanceof Rejected)) throw error;
           assert.match(error.code, /^(rate_limited|too_many_in_flight|unavailable|timeout)$/);
           if (error.code === "rate_limited") assert(error.retryAfterMs > 0);
-          ++tried.refused;
+          ++tried.rejected;
           await sleep(5);
         }
       }
@@ -97,12 +97,12 @@ async function create(client, goOn) {
   const responses = client.events.filter(e => e.re >= 1000);
   const rejected = responses.filter(e => e.err?.code === "rate_limited");
   assert(rejected.every(({ err }) => err.retry_after_ms > 0));
-  return { done: responses.filter(e => e.ok).length, refused: rejected.length };
+  return { done: responses.filter(e => e.ok).length, rejected: rejected.length };
 }
 
 test("creating groups of thousands does not delay others", async () => {
-  const { worst, seconds, done, refused } = await talkBeside(`groups of ${SIZE}`, create);
-  assert(refused > 0);
+  const { worst, seconds, done, rejected } = await talkBeside(`groups of ${SIZE}`, create);
+  assert(rejected > 0);
   // The rate limit is 4,000 cost units per second, plus a burst of 8,000, plus one command that may
   // overdraw the budget.
   assert(done <= ((seconds + 2) * 4000) / SIZE + 1, `${done} in ${seconds} s`);

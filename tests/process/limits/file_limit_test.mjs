@@ -28,7 +28,7 @@ async function idle(node, localAddress) {
   const socket = connect({ port: node.port, host: "127.0.0.1", localAddress });
   socket.on("error", () => {});
   socket.on("close", () => {
-    socket.refused = true;
+    socket.rejected = true;
   });
   socket.resume();
   await within(longMs, "a TCP connection", once(socket, "connect"));
@@ -57,7 +57,7 @@ describe("a node that may open 700 files", () => {
   test("rejects sockets that would use the reserved files", async () => {
     const count = 1000;
     sockets.push(...(await parallel(Array.from({ length: count }), 50, () => idle(node))));
-    const open = () => sockets.filter(s => !s.refused).length;
+    const open = () => sockets.filter(s => !s.rejected).length;
     // Fewer than SOCKETS stay open, because the test's WebSocket and HTTP connections count towards the
     // limit too.
     await until(

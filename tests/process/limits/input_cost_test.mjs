@@ -75,7 +75,7 @@ test("large commands and chunked bodies are not charged to the IP prefix", async
       cookie: "x".repeat(6000),
       ...(i % 2 && { "transfer-encoding": "chunked" }),
     });
-    assert.equal((await request.end(JSON.stringify({ cid: `h${i}`, body: { text } })).answer()).status, 200);
+    assert.equal((await request.end(JSON.stringify({ cid: `h${i}`, body: { text } })).response()).status, 200);
   }
 });
 

@@ -327,7 +327,7 @@ async function play(list, { together }) {
   });
   assert.equal(status, 200, text);
   const idCount = new Set(responses.flatMap(({ id }) => id ?? [])).size;
-  return comparable({ answers: responses, idCount, state: JSON.parse(text) }, scene);
+  return comparable({ responses, idCount, state: JSON.parse(text) }, scene);
 }
 
 const forgetEvents = () =>
@@ -419,7 +419,7 @@ test("invariant 5: sending a command twice stores the same as sending it once", 
       assert.equal(twice.idCount, once.idCount, command.name);
       if (command.op !== "conv.leave")
         // A second `conv.leave` fails, because the user is no longer a member.
-        assert.equal(typeof twice.answers[1], "object", command.name);
+        assert.equal(typeof twice.responses[1], "object", command.name);
     },
   );
 });

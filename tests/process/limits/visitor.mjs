@@ -32,7 +32,7 @@ export class Visitor {
     this.#agent = new http.Agent({ keepAlive: true, localAddress: isProxied ? "127.0.0.1" : address });
   }
 
-  /// Starts a request without ending it. The request's `answer()` resolves to { status, headers,
+  /// Starts a request without ending it. The request's `response()` resolves to { status, headers,
   /// text }, with status 0 if the node closed the connection.
   begin(method, path, headers = {}) {
     const request = http.request(this.#node.http + path, {
@@ -47,7 +47,7 @@ export class Visitor {
       ([reply]) => reply,
       () => null,
     );
-    request.answer = async () => {
+    request.response = async () => {
       const reply = await request.head;
       return {
         status: reply?.statusCode ?? 0,
@@ -61,7 +61,7 @@ export class Visitor {
   ask(method, path, body, headers) {
     return this.begin(method, path, headers)
       .end(body && JSON.stringify(body))
-      .answer();
+      .response();
   }
 
   /// Sends headers that announce `length` bytes, then only one byte after 100 Continue. Resolves to

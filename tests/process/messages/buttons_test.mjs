@@ -75,9 +75,9 @@ test("a decision names its credential, and keeps its text through later edits", 
   const [account] = await node.accounts("cat");
   const conv = await newGroup({ members: ["ann", "cat"] });
   const reader = await connect(t, "ann");
-  const user = new CaucusServer({ url: node.http, key: account.token });
+  const withSession = new CaucusServer({ url: node.http, key: account.token });
   for (const [clicker, credential] of [
-    [user, { by: "cat", credential: "login" }],
+    [withSession, { by: "cat", credential: "login" }],
     [reader, { credential: "token", key: "shop" }],
     [shop.asUser("ann"), { credential: "key", key: "shop" }],
   ]) {

@@ -11,7 +11,7 @@ import { parallel, rest } from "../lib/wait.mjs";
 const SIZE = 5000;
 const CREATED = 2500; // members in conv.create; the others come later
 const JOINING = 200; // members who join by themselves; the others are added
-const ADDED = 100; // members in one conv.add: limits::user_change_max
+const ADDED = 100; // members in one conv.add: limits::member_change_max
 const ONLINE = 300; // connected members
 const MESSAGES = 50;
 const BATCH = 1000; // ms, limits::presence_batch_time

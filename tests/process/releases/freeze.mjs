@@ -1,5 +1,5 @@
 // ./dev freeze: writes the archives of a release (tests/releases/README.md).
-// Usage: freeze.mjs FOLDER
+// Usage: freeze.mjs DIRECTORY
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { rmSync } from "node:fs";

@@ -18,7 +18,7 @@ import { Chatters } from "../lib/traffic/chatters.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const LISTENERS = 2000; // connections that only read
-const HEAVY_SESSIONS = 8; // connections of the sender whose rejections are checked
+const HEAVY_CONNECTIONS = 8; // connections of the sender whose rejections are checked
 const FRAME_COMMANDS = 64; // the protocol's maximum number of commands per frame
 const LOAD_MS = 4000;
 const QUIET_MS = 1000; // latency limit for the two low-traffic users
@@ -149,7 +149,7 @@ async function overload(from, to, { users, senders }) {
       { ms: 120000 },
     );
     const [listener, ...sessions] = await Promise.all(
-      [to, ...Array(HEAVY_SESSIONS).fill(from)].map(node => Client.open(node, mint(node, `${prefix}-0`))),
+      [to, ...Array(HEAVY_CONNECTIONS).fill(from)].map(node => Client.open(node, mint(node, `${prefix}-0`))),
     );
     const pair = await Chatters.begin(to, ...quiet);
     parts.push(startLoad(from, ...accounts, ...senders));

@@ -282,11 +282,11 @@ TEST_CASE_FIXTURE(club, "invalid or too long lists of users are refused") {
   CHECK(add(ann, {dan, bob}).error == errc::bad_request);
   CHECK(add(ann, {user_id{"No Name"}}).error == errc::bad_request);
   user_ids many;
-  for (std::size_t i = 0; i <= limits::user_change_max; ++i)
+  for (std::size_t i = 0; i <= limits::member_change_max; ++i)
     many.emplace_back("u" + std::to_string(1000 + i));
   CHECK(add(ann, many).error == errc::bad_request);
   many.pop_back();
-  CHECK(test::members_in(add(ann, many)).size() == limits::user_change_max);
+  CHECK(test::members_in(add(ann, many)).size() == limits::member_change_max);
 }
 
 TEST_CASE("an older membership does not replace a newer one in a user's list") {

@@ -123,7 +123,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._retrying: dict[object, CaucusError] = {}  # the latest error of each command that is being retried
         self._token = token if callable(token) else checked_token(token)
         self._device = device
-        self._session: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
+        self._connection_state: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
         self._preconditions = Preconditions()
@@ -179,7 +179,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
-        self._refuse_commands(CaucusError("closed", "the client is closed"))
+        self._reject_commands(CaucusError("closed", "the client is closed"))
         self._typists.close()
         self._inbox.end(StopAsyncIteration())
 
@@ -221,9 +221,9 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
         The value survives reconnects. Bots do not need to call this.
         """
-        self._session["active"] = bool(checked_type(active, int | None, "active", "a bool"))
+        self._connection_state["active"] = bool(checked_type(active, int | None, "active", "a bool"))
         if self._tasks:  # the dict is passed by reference, so a retry sends the latest value
-            await self._ask("session.set", self._session, True, _RETRY_TIMEOUT_S)
+            await self._ask("session.set", self._connection_state, True, _RETRY_TIMEOUT_S)
 
     async def watch_group(self, conv: str) -> None:
         """Subscribes to a group's `typing` and `presence.batch` events.
@@ -327,7 +327,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             raise CaucusError("disconnected", "call connect() first")
         return await asyncio.shield(self._online)
 
-    def _refuse_commands(self, error: Exception) -> None:
+    def _reject_commands(self, error: Exception) -> None:
         if self._online is None or self._online.done():
             self._online = asyncio.get_running_loop().create_future()
         self._online.set_exception(error)
@@ -338,7 +338,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         for url in itertools.cycle(self._urls):
             begin = time.monotonic()
             try:
-                await self._hold_session(url)
+                await self._hold_connection(url)
                 self._problem = CaucusError.disconnected()
                 if time.monotonic() - begin <= _STEADY_S:  # a later close is routine, for example at token expiry
                     report_retry(self._problem)
@@ -346,7 +346,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 if isinstance(error, (OSError, WebSocketException)):
                     error = CaucusError.from_network(error, url)
                 if not (isinstance(error, CaucusError) and self._may_pass(error, url)):
-                    self._refuse_commands(error)
+                    self._reject_commands(error)
                     self._inbox.end(error)
                     return
                 self._problem = error
@@ -367,7 +367,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             return self._rejections < _REJECTIONS_MAX
         return error.retry
 
-    async def _hold_session(self, url: str) -> None:
+    async def _hold_connection(self, url: str) -> None:
         """Connects, and returns when the connection has ended."""
         async with await _open_socket(url) as socket:
             connection = Connection(socket, self._take)
@@ -406,7 +406,12 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._inbox.plan_rollback_check()
         hello = await connection.request(
             "hello",
-            {"token": await self._next_token(), "device": self._device, "agent": "caucus-python", **self._session},
+            {
+                "token": await self._next_token(),
+                "device": self._device,
+                "agent": "caucus-python",
+                **self._connection_state,
+            },
         )
         self._rejections = 0
         self.me = hello["user"]

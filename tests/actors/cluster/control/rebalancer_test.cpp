@@ -243,7 +243,7 @@ TEST_CASE_FIXTURE(
   rebalancer_node,
   "leadership is transferred even if a membership change hangs") {
   place({here, there});
-  ours->pending = caf::type_id_v<change_members>;
+  ours->ignored = caf::type_id_v<change_members>;
   place({here});
   place({here, there});
   tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
@@ -255,7 +255,7 @@ TEST_CASE_FIXTURE(
   rebalancer_node,
   "an unresponsive node does not block other rebalancing steps") {
   led.members.push_back({make_replica_id(there, 77), false, {}});
-  theirs->pending = caf::type_id_v<open_replica>;
+  theirs->ignored = caf::type_id_v<open_replica>;
   place({here, there});
   CHECK(theirs->all<open_replica>().size() == 1);
   place({here});

@@ -39,7 +39,7 @@ export class Follower {
   #sent = 0;
 
   /// Counts of events, for the test's report.
-  counts = { connections: 0, synced: 0, late: 0, jumps: 0, heads: 0, resyncs: 0, retries: 0, refused: 0 };
+  counts = { connections: 0, synced: 0, late: 0, jumps: 0, heads: 0, resyncs: 0, retries: 0, rejected: 0 };
   /// Called with the ms that each `hello` and sync took.
   syncTook = () => {};
   /// This client's acknowledged messages: [{ conv, cid, seq }].
@@ -74,7 +74,7 @@ export class Follower {
       await life;
     } catch (error) {
       client?.terminate();
-      if (error instanceof Rejected && error.retry) ++this.counts.refused;
+      if (error instanceof Rejected && error.retry) ++this.counts.rejected;
       else if (!(error instanceof Gone)) throw error;
     }
   }

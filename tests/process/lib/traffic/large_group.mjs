@@ -13,7 +13,7 @@ import { Listener } from "./listener.mjs";
 const LARGE = "a:large";
 const SIX = oneOfEachShard("a:six").find(conv => shardOf(conv) === shardOf(LARGE));
 const PAIR = "a:pair";
-const ADDED = 100; // the most members that one command can add (`limits::user_change_max`)
+const ADDED = 100; // the most members that one command can add (`limits::member_change_max`)
 const COUNTED = 200; // the number of messages sent while network traffic is measured
 const MESSAGES = 10; // sent to all members, both before and during the failover
 const UNLIMITED = [
