@@ -38,11 +38,14 @@ run_node_tests() {
 # Process tests often wait, so the unit tests compile meanwhile. The compiler has the lowest
 # priority, because some tests assert on timing. The pipe holds its output until they have ended.
 run_node_tests_while_compiling() {
-  exec 5< <(renice -n 19 -p "$BASHPID" >/dev/null && compile "$preset" "${unit_label}_tests" 2>&1)
+  exec 5< <(
+    renice -n 19 -p "$BASHPID" >/dev/null || true
+    compile "$preset" "${unit_label}_tests" 2>&1
+  )
   local compiler=$!
   run_node_tests 5<&-
   cat <&5
-  wait "$compiler"
+  wait "$compiler" || failed=$((failed + 1)) unit_label=
 }
 
 # Prints the path of a test file relative to tests/. Usage: path_in_tests FILE
