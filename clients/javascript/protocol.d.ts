@@ -671,11 +671,10 @@ export interface UserChangedEvent {
   disabled: boolean;
   /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
-   * from 1.0 is finished. */
+  /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
   /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+   * `sub`. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
@@ -1171,8 +1170,7 @@ export interface SyncRow<B = Body> {
   check?: string;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
-  /** True if the conversation has pinned messages. Before cluster version 4, a node may omit
-   * this field even then. */
+  /** True if the conversation has pinned messages. */
   has_pins?: true;
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
@@ -1330,7 +1328,7 @@ export interface MsgSendFields<B = Body> {
   /** The seq of the message to reply to. */
   reply_to?: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   reply_to_id?: string;
   /** If true, the reply appears only in its thread, and counts as unread only for the thread's
    * followers. */
@@ -1379,7 +1377,7 @@ export interface MsgEditFields<B = Body> {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   /** The message content: any JSON object of at most 16 KiB, or 64 KiB if streamed or imported.
    * The server stores it byte for byte. */
@@ -1419,7 +1417,7 @@ export interface MsgDeleteFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
 }
 
@@ -1431,7 +1429,7 @@ export interface MsgReactFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   /** A reaction, usually an emoji. Strings without visible characters are rejected. */
   reaction: string;
@@ -1448,7 +1446,7 @@ export interface MsgPinFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   on?: boolean;
 }
@@ -1560,7 +1558,7 @@ export interface MsgAppendFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   offset: number;
   /** The text to append, at most 16 KiB. */
@@ -1584,7 +1582,7 @@ export interface MsgCloseFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   /** The final status of a streamed message. */
   status?: ClosedStatus;
@@ -1611,7 +1609,7 @@ export interface MsgActFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   /** The `id` of a button. An empty string retracts the caller's vote in a poll. */
   action: string;
@@ -1805,8 +1803,7 @@ export interface ConversationRow<B = Body> {
   check?: string;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
-  /** True if the conversation has pinned messages. Before cluster version 4, a node may omit
-   * this field even then. */
+  /** True if the conversation has pinned messages. */
   has_pins?: true;
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
@@ -1889,8 +1886,7 @@ export interface MemberPage {
   members: Member[];
   /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
-  /** The caller's current permissions in this conversation, as in `conv.info`. Present from
-   * cluster version 4. */
+  /** The caller's current permissions in this conversation, as in `conv.info`. */
   rights?: Right[];
 }
 
@@ -1954,8 +1950,7 @@ export interface PresenceWatchFields {
   users?: string[];
   /** A conversation id. Clients must treat it as opaque. */
   conv?: string;
-  /** A group to unsubscribe from first, which saves a `presence.unwatch`. Requires cluster
-   * version 4. */
+  /** A group to unsubscribe from first, which saves a `presence.unwatch`. */
   replaces?: string;
 }
 
@@ -2585,7 +2580,7 @@ export interface MsgReportFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   reason?: string;
 }
@@ -2643,7 +2638,7 @@ export interface ReportCloseFields {
    * its conversation. */
   seq: number;
   /** The expected `id` of the referenced message. If the id differs, the command fails with
-   * `message_not_found`. Requires cluster version 4. */
+   * `message_not_found`. */
   id?: string;
   /** If true, also deletes the message, provided that it has an open report. */
   delete_message?: boolean;
@@ -2678,11 +2673,10 @@ export interface UserInfo {
   disabled: boolean;
   /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
-   * from 1.0 is finished. */
+  /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
   /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+   * `sub`. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
@@ -2782,11 +2776,10 @@ export interface User {
   disabled: boolean;
   /** True once a login method has been set up for the account. */
   claimed: boolean;
-  /** True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade
-   * from 1.0 is finished. */
+  /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
   /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. Omitted until an upgrade from 1.0 is finished. */
+   * `sub`. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
@@ -3376,7 +3369,7 @@ export interface Cluster {
   /** `critical` means that some users cannot send messages, or may be connected to a second
    * cluster with the same name. */
   health: "ok" | "warning" | "critical";
-  /** Whether `health` accounts for stalled disks. Absent if the responding node runs 1.0.0. */
+  /** Whether `health` accounts for stalled disks. */
   detects_stalls?: true;
   /** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every
    * shard keeps an up-to-date quorum. */
@@ -3434,8 +3427,7 @@ export interface StopCheck {
   may_stop: boolean;
   /** Human-readable reasons why stopping the node is unsafe. */
   obstacles: string[];
-  /** Whether the check counted only replicas that synced a test write to disk. Absent if the
-   * node runs 1.0.0. */
+  /** Whether the check counted only replicas that synced a test write to disk. */
   probed?: true;
 }
 
@@ -3516,7 +3508,7 @@ export interface Setting {
   options: NodeOption[];
   /** Why this node cannot use the setting's value. */
   problem?: string;
-  /** Absent if the node runs 1.0.0. */
+  /** How a form presents a setting, in English. */
   form?: SettingForm;
   /** True if the setting cannot be changed until the cluster upgrade is finished. */
   upgrade_pending?: true;
@@ -4137,7 +4129,7 @@ export interface SsoUnlinkFields {
 /** The events that can appear in the event feed. */
 export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 
-/** name -> [fields, answer] */
+/** name -> [fields, response] */
 export interface Commands<B = Body> {
   "hello": [HelloFields, Hello];
   "session.set": [SessionSetFields, Empty];
@@ -4366,7 +4358,7 @@ export interface Methods<B = Body> {
     /** The seq of the message to reply to. */
     reply_to?: number;
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     reply_to_id?: string;
     /** If true, the reply appears only in its thread, and counts as unread only for the thread's
      * followers. */
@@ -4403,7 +4395,7 @@ export interface Methods<B = Body> {
    * or imported. The server stores it byte for byte. */
   edit(conv: string, seq: number, body: B, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
@@ -4423,7 +4415,7 @@ export interface Methods<B = Body> {
    * edit, in its conversation. */
   deleteMessage(conv: string, seq: number, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
   }): Promise<Entered>;
   /** Adds or removes a reaction.
@@ -4439,7 +4431,7 @@ export interface Methods<B = Body> {
    * rejected. */
   react(conv: string, seq: number, reaction: string, on?: boolean, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
@@ -4456,7 +4448,7 @@ export interface Methods<B = Body> {
    * edit, in its conversation. */
   pin(conv: string, seq: number, on?: boolean, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
   }): Promise<Entered>;
   /** Retrieves a page of message history.
@@ -4535,7 +4527,7 @@ export interface Methods<B = Body> {
    * @param text The text to append, at most 16 KiB. */
   append(conv: string, seq: number, offset: number, text: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** The user to record as the author, who does not have to be a member. Only services may set
      * this field. */
@@ -4555,7 +4547,7 @@ export interface Methods<B = Body> {
    * @param status The final status of a streamed message. */
   closeMessage(conv: string, seq: number, status?: ClosedStatus, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** The expected text length in bytes. The message is closed only if the length matches. */
     length?: number;
@@ -4580,7 +4572,7 @@ export interface Methods<B = Body> {
    * @param action The `id` of a button. An empty string retracts the caller's vote in a poll. */
   act(conv: string, seq: number, action: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** A client-generated idempotency key for a message. */
     cid?: string;
@@ -5008,7 +5000,7 @@ export interface Methods<B = Body> {
    * edit, in its conversation. */
   report(conv: string, seq: number, reason?: string, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
   }): Promise<Empty>;
   /** Lists open message reports. */
@@ -5029,7 +5021,7 @@ export interface Methods<B = Body> {
    * edit, in its conversation. */
   closeReport(conv: string, seq: number, options?: {
     /** The expected `id` of the referenced message. If the id differs, the command fails with
-     * `message_not_found`. Requires cluster version 4. */
+     * `message_not_found`. */
     id?: string;
     /** If true, also deletes the message, provided that it has an open report. */
     delete_message?: boolean;

@@ -4828,7 +4828,7 @@ components:
         has_pins:
           type: boolean
           const: true
-          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
+          description: True if the conversation has pinned messages.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -6924,7 +6924,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Right"
-          description: The caller's current permissions in this conversation, as in `conv.info`. Present from cluster version 4.
+          description: The caller's current permissions in this conversation, as in `conv.info`.
     MemberRole:
       type: string
       enum:
@@ -7644,7 +7644,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         action:
           $ref: "#/components/schemas/ActionId"
         cid:
@@ -7685,7 +7685,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         offset:
           type: integer
           minimum: 0
@@ -7751,7 +7751,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         status:
           $ref: "#/components/schemas/ClosedStatus"
         length:
@@ -7791,7 +7791,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
     MsgDeleteReply:
       type: object
       required:
@@ -7824,7 +7824,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         body:
           $ref: "#/components/schemas/Body"
         cid:
@@ -7990,7 +7990,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         "on":
           type: boolean
           default: true
@@ -8026,7 +8026,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         reaction:
           type: string
           minLength: 1
@@ -8069,7 +8069,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         reason:
           type: string
           maxLength: 1024
@@ -8170,7 +8170,7 @@ components:
           description: The seq of the message to reply to.
         reply_to_id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         thread_only:
           type: boolean
           default: false
@@ -8640,7 +8640,7 @@ components:
           $ref: "#/components/schemas/ConvId"
         replaces:
           $ref: "#/components/schemas/ConvId"
-          description: A group to unsubscribe from first, which saves a `presence.unwatch`. Requires cluster version 4.
+          description: A group to unsubscribe from first, which saves a `presence.unwatch`.
       required:
         - op
       allOf:
@@ -9233,7 +9233,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         delete_message:
           type: boolean
           default: false
@@ -9694,7 +9694,7 @@ components:
         has_pins:
           type: boolean
           const: true
-          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
+          description: True if the conversation has pinned messages.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -10252,11 +10252,11 @@ components:
         second_factor:
           type: boolean
           const: true
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           const: true
@@ -10318,11 +10318,11 @@ components:
         second_factor:
           type: boolean
           const: true
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           const: true
@@ -10384,11 +10384,11 @@ components:
         second_factor:
           type: boolean
           const: true
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           const: true

@@ -2839,7 +2839,6 @@ paths:
       description: |-
         - `conflict`: An API key with this name already exists.
         - `user_exists`: A user with this name already exists.
-        - `upgrade_pending`: The role is `member`, and the upgrade from 1.0 is not finished.
       security:
         - operator: []
       x-caucus:
@@ -3974,7 +3973,6 @@ paths:
 
         - `user_not_found`: The user does not exist, or was deleted.
         - `forbidden`: The user is an operator or a bot.
-        - `upgrade_pending`: The upgrade to 1.1 is not finished.
         - `conflict`: The user or the identity is already linked, `from` has no identity, or `issuer` is missing while SSO is not configured.
       security:
         - operator: []
@@ -4036,7 +4034,6 @@ paths:
 
         - `user_not_found`: The user does not exist, or was deleted.
         - `forbidden`: The user is an operator or a bot.
-        - `upgrade_pending`: The upgrade to 1.1 is not finished.
         - `conflict`: The user has a password, and `remove_password` is not set.
       security:
         - operator: []
@@ -4585,7 +4582,7 @@ components:
           description: "`critical` means that some users cannot send messages, or may be connected to a second cluster with the same name."
         detects_stalls:
           type: boolean
-          description: Whether `health` accounts for stalled disks. Absent if the responding node runs 1.0.0.
+          description: Whether `health` accounts for stalled disks.
         survives:
           $ref: "#/components/schemas/Survives"
         summary:
@@ -5747,7 +5744,7 @@ components:
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
         has_pins:
           type: boolean
-          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
+          description: True if the conversation has pinned messages.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -8038,7 +8035,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         action:
           $ref: "#/components/schemas/ActionId"
         cid:
@@ -8069,7 +8066,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         offset:
           type: integer
           minimum: 0
@@ -8127,7 +8124,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         status:
           $ref: "#/components/schemas/ClosedStatus"
         length:
@@ -8158,7 +8155,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
     MsgEditCommand:
       type: object
       description: Edits a message by replacing its body.
@@ -8181,7 +8178,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         body:
           $ref: "#/components/schemas/Body"
         cid:
@@ -8306,7 +8303,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         "on":
           type: boolean
           default: true
@@ -8332,7 +8329,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         reaction:
           type: string
           minLength: 1
@@ -8365,7 +8362,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         reason:
           type: string
           maxLength: 1024
@@ -8449,7 +8446,7 @@ components:
           description: The seq of the message to reply to.
         reply_to_id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         thread_only:
           type: boolean
           default: false
@@ -9504,7 +9501,7 @@ components:
           $ref: "#/components/schemas/Seq"
         id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         delete_message:
           type: boolean
           default: false
@@ -9772,7 +9769,7 @@ components:
           description: The seq of the message to reply to.
         reply_to_id:
           $ref: "#/components/schemas/Id"
-          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`. Requires cluster version 4.
+          description: The expected `id` of the referenced message. If the id differs, the command fails with `message_not_found`.
         thread_only:
           type: boolean
           default: false
@@ -9915,7 +9912,6 @@ components:
           description: Why this node cannot use the setting's value.
         form:
           $ref: "#/components/schemas/SettingForm"
-          description: Absent if the node runs 1.0.0.
         upgrade_pending:
           type: boolean
           description: True if the setting cannot be changed until the cluster upgrade is finished.
@@ -10144,7 +10140,7 @@ components:
           description: Human-readable reasons why stopping the node is unsafe.
         probed:
           type: boolean
-          description: Whether the check counted only replicas that synced a test write to disk. Absent if the node runs 1.0.0.
+          description: Whether the check counted only replicas that synced a test write to disk.
     StreamStatus:
       type: string
       enum:
@@ -10356,7 +10352,7 @@ components:
           description: The caller's current permissions in this conversation. Returned only by `conv.info`.
         has_pins:
           type: boolean
-          description: True if the conversation has pinned messages. Before cluster version 4, a node may omit this field even then.
+          description: True if the conversation has pinned messages.
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -10731,10 +10727,10 @@ components:
           description: True once a login method has been set up for the account.
         second_factor:
           type: boolean
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10792,10 +10788,10 @@ components:
           description: True once a login method has been set up for the account.
         second_factor:
           type: boolean
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10853,10 +10849,10 @@ components:
           description: True once a login method has been set up for the account.
         second_factor:
           type: boolean
-          description: True if the user has enabled two-factor authentication (2FA). Omitted until an upgrade from 1.0 is finished.
+          description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
         bot:
           type: boolean
           description: True for a bot with a member key.

@@ -191,7 +191,7 @@ class Commands(Sender):
         services may set this field.
         `reply_to`: The seq of the message to reply to.
         `reply_to_id`: The expected `id` of the referenced message. If the id differs, the
-        command fails with `message_not_found`. Requires cluster version 4.
+        command fails with `message_not_found`.
         `thread_only`: If true, the reply appears only in its thread, and counts as unread
         only for the thread's followers.
         `in_thread`: If true, the reply addresses the thread's followers, and does not
@@ -250,7 +250,7 @@ class Commands(Sender):
         `body`: The message content: any JSON object of at most 16 KiB, or 64 KiB if
         streamed or imported. The server stores it byte for byte.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `cid`: An idempotency key. A retry with the same key returns the original response.
         `mentions`: The mentioned users. If omitted, the server updates the mentions
         according to the changes in `body.text`.
@@ -282,7 +282,7 @@ class Commands(Sender):
         `seq`: A sequence number: the position of a message or other stored event, such as
         an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4."""
+        fails with `message_not_found`."""
         return cast(types.Entered, await self._persist("msg.delete", **{
             "conv": conv,
             "seq": seq,
@@ -312,7 +312,7 @@ class Commands(Sender):
         `reaction`: A reaction, usually an emoji. Strings without visible characters are
         rejected.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `cid`: An idempotency key. A retry with the same key returns the original response."""
         return cast(types.Entered, await self._persist("msg.react", **{
             "conv": conv,
@@ -343,7 +343,7 @@ class Commands(Sender):
         `seq`: A sequence number: the position of a message or other stored event, such as
         an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4."""
+        fails with `message_not_found`."""
         return cast(types.Entered, await self._persist("msg.pin", **{
             "conv": conv,
             "seq": seq,
@@ -466,7 +466,7 @@ class Commands(Sender):
         an edit, in its conversation.
         `text`: The text to append, at most 16 KiB.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `author`: The user to record as the author, who does not have to be a member. Only
         services may set this field."""
         return cast(types.StreamLength, await self._persist("msg.append", **{
@@ -502,7 +502,7 @@ class Commands(Sender):
         an edit, in its conversation.
         `status`: The final status of a streamed message.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `length`: The expected text length in bytes. The message is closed only if the
         length matches.
         `author`: The user to record as the author, who does not have to be a member. Only
@@ -544,7 +544,7 @@ class Commands(Sender):
         `action`: The `id` of a button. An empty string retracts the caller's vote in a
         poll.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `cid`: A client-generated idempotency key for a message.
         `edited`: The `edited` timestamp of the message version that the caller saw. Omit it
         if that version was unedited."""
@@ -1369,7 +1369,7 @@ class Commands(Sender):
         `seq`: A sequence number: the position of a message or other stored event, such as
         an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4."""
+        fails with `message_not_found`."""
         return cast(types.Empty, await self._persist("msg.report", **{
             "conv": conv,
             "seq": seq,
@@ -1409,7 +1409,7 @@ class Commands(Sender):
         `seq`: A sequence number: the position of a message or other stored event, such as
         an edit, in its conversation.
         `id`: The expected `id` of the referenced message. If the id differs, the command
-        fails with `message_not_found`. Requires cluster version 4.
+        fails with `message_not_found`.
         `delete_message`: If true, also deletes the message, provided that it has an open
         report."""
         return cast(types.Empty, await self._persist("report.close", **{

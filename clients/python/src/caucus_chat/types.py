@@ -777,9 +777,8 @@ webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
-Omitted until an upgrade from 1.0 is finished.
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+not linked to a `sub`.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -1403,8 +1402,7 @@ write.
 the webhook from the conversation.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
-`has_pins`: True if the conversation has pinned messages. Before cluster version 4,
-a node may omit this field even then.
+`has_pins`: True if the conversation has pinned messages.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB.
@@ -1657,8 +1655,7 @@ write.
 the webhook from the conversation.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
-`has_pins`: True if the conversation has pinned messages. Before cluster version 4,
-a node may omit this field even then.
+`has_pins`: True if the conversation has pinned messages.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB.
@@ -1710,8 +1707,7 @@ MemberPage = TypedDict("MemberPage", {
 
 `conv`: A conversation id. Clients must treat it as opaque.
 `next`: The cursor for the next page, to pass as `after`. Omitted on the last page.
-`rights`: The caller's current permissions in this conversation, as in `conv.info`.
-Present from cluster version 4."""
+`rights`: The caller's current permissions in this conversation, as in `conv.info`."""
 
 Ban = TypedDict("Ban", {
     "user": str,
@@ -2195,9 +2191,8 @@ webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
-Omitted until an upgrade from 1.0 is finished.
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+not linked to a `sub`.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -2246,9 +2241,8 @@ webhooks and the cluster.
 `disabled`: If true, the user cannot log in.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
-Omitted until an upgrade from 1.0 is finished.
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`. Omitted until an upgrade from 1.0 is finished.
+not linked to a `sub`.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -2569,8 +2563,7 @@ Cluster = TypedDict("Cluster", {
 
 `health`: `critical` means that some users cannot send messages, or may be connected
 to a second cluster with the same name.
-`detects_stalls`: Whether `health` accounts for stalled disks. Absent if the
-responding node runs 1.0.0.
+`detects_stalls`: Whether `health` accounts for stalled disks.
 `survives`: Fault tolerance: how many more nodes or zones can fail, in the worst
 case, while every shard keeps an up-to-date quorum.
 `summary`: A human-readable summary of the cluster's fault tolerance.
@@ -2596,8 +2589,7 @@ StopCheck = TypedDict("StopCheck", {
 replicas.
 
 `obstacles`: Human-readable reasons why stopping the node is unsafe.
-`probed`: Whether the check counted only replicas that synced a test write to disk.
-Absent if the node runs 1.0.0."""
+`probed`: Whether the check counted only replicas that synced a test write to disk."""
 
 NodeOption = TypedDict("NodeOption", {
     "node": int,
@@ -2676,7 +2668,7 @@ Setting = TypedDict("Setting", {
 `options`: The nodes whose startup option differs from the setting and is ignored.
 Lists all nodes if the setting is `undecided`.
 `problem`: Why this node cannot use the setting's value.
-`form`: Absent if the node runs 1.0.0.
+`form`: How a form presents a setting, in English.
 `upgrade_pending`: True if the setting cannot be changed until the cluster upgrade
 is finished."""
 
