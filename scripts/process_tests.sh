@@ -15,9 +15,9 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 # Tests that start first. The contract test fills the schema cache for all others. The rest are the
 # slowest tests, which would otherwise leave cores idle at the end.
 first=(process/protocol/contract process/conformance/conformance
-  browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,copy}
+  browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,snapshot_transfer}
   process/'*'/{failover,drain,backup,purge,stuck_readers,feed_cluster,presence}
-  process/'*'/{bystander,reconnect,entry_points,settings}
+  process/'*'/{push,clients,bystander,reconnect,entry_points,settings}
   browser/page/{page_written,own_account,page,friends})
 
 core=(
@@ -28,8 +28,8 @@ core=(
 )
 # The case study links each of its steps to a test.
 mapfile -t -O ${#core[@]} core < <(grep -oP '/tests/\K[\w/]+(?=_test\.mjs)' "$root/docs/case_study.md")
-for name in "${core[@]}"; do
-  [ -f "$root/tests/${name}_test.mjs" ] || fail "the core test tests/${name}_test.mjs does not exist"
+for name in "${first[@]}" "${core[@]}"; do
+  compgen -G "$root/tests/${name}_test.mjs" >/dev/null || fail "tests/${name}_test.mjs is listed in $0, but does not exist"
 done
 
 # Usage: is_chosen KIND/DIRECTORY/NAME CHOICE...

@@ -107,7 +107,7 @@ fi
 if [ "${node_tests[*]}" = core ]; then
   echo "Left out: these process and browser test files. ./dev test rest runs them, and ./dev test all runs everything."
   "$root/scripts/process_tests.sh" --list rest | cut -d/ -f2,3 | sort | uniq -c \
-    | awk '{ printf "%s%s in %s", (NR > 1 ? ", " : ""), $1, $2 } END { print "" }' | fold -s -w 100
+    | awk '{ printf "%5d %-20s%s", $1, $2, (NR % 4 ? "" : "\n") } END { if (NR % 4) print "" }'
 fi
 echo "$passed passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" = 0 ]
