@@ -145,11 +145,12 @@ std::vector<command> one_of_each() {
   return all;
 }
 
-std::string batch_of(const std::vector<command>& commands) {
+std::string batch_of(const std::vector<command>& commands,
+                     version_number version = newest_version) {
   std::vector<std::string> encoded;
   for (const auto& one : commands)
     encoded.push_back(encode_command(one));
-  return encode_batch(encoded);
+  return encode_batch(encoded, version);
 }
 
 } // namespace
@@ -176,7 +177,8 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // The hash pins the encoding, so it also changes if a struct's fields are
   // reordered. After appending a field, update the hash.
-  CHECK(stable_hash(batch_of(one_of_each())) == 0x881fd8bbdc6bfd22);
+  CHECK(stable_hash(batch_of(one_of_each(), version_1_1))
+        == 0x881fd8bbdc6bfd22);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {
