@@ -120,7 +120,8 @@ export async function finishSignOn(fields) {
   const before = rememberedSession();
   const earlierTokens =
     before?.user === session.user ? [before.token, ...(before.earlierTokens ?? [])].slice(0, SESSIONS_MAX) : [];
-  return remember({ ...session, usesSso: true, earlierTokens });
+  // Browsers keep this object across releases, so its field names must not change.
+  return remember({ ...session, usesSignOn: true, earlierTokens });
 }
 
 /** Tests a token. Resolves with the CaucusError if the server rejects it, and otherwise with null. */

@@ -33,7 +33,7 @@ export class Session {
   }
 
   get hasPassword() {
-    return !this.#session.usesSso;
+    return !this.#session.usesSignOn;
   }
 
   /** Saves a renewed token. Each tab renews its own token, and `localStorage` keeps the most recent one. */

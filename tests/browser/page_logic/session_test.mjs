@@ -33,6 +33,11 @@ function openTab() {
   return { session, ended, renew: token => client.emit("token", sessionOf("anna", token)) };
 }
 
+it("an SSO session that release 1.1 stored has no password", () => {
+  remember(JSON.parse('{"user":"anna","token":"t","expires_ms":9e12,"usesSignOn":true}'));
+  assert.equal(new Session(rememberedSession(), new Emitter(), {}).hasPassword, false);
+});
+
 describe("a logout", () => {
   beforeEach(() => {
     items.clear();
