@@ -54,6 +54,8 @@ backup_listing describe_backups(const files::object_store_ptr& store,
              + " bytes excluding uploaded files"
              + (backup.is_complete() ? "" : ", incomplete")
              + (listed.precedes_rollback ? ", the last before a rollback" : "");
+        if (backup.format.version < oldest_served_version)
+          out.append(", needs ").append(previous_release);
       }
     } catch (const std::runtime_error& why) { // perhaps another encryption key
       out.append("\n  ").append(why.what());

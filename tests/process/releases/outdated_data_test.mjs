@@ -8,7 +8,7 @@ import { after, test } from "node:test";
 import { caucus } from "../lib/caucus.mjs";
 import { freePort, run, tempDir } from "../lib/node.mjs";
 import { unpack } from "./archives.mjs";
-import { previousVersion, releases } from "./releases.mjs";
+import { isCandidate, previousVersion, releases } from "./releases.mjs";
 
 const work = tempDir();
 after(() => rmSync(work, { recursive: true }));
@@ -51,4 +51,11 @@ for (const { version, dir, clusterVersion } of releases.filter(one => one.cluste
     assert.deepEqual(contentsOf(backup), before);
     assert(!existsSync(restored));
   });
+
+  // rc.1 wrote plain database copies, which have no list.
+  if (!isCandidate(version))
+    test(`the backup list says which release restores the backup of ${version}`, async () => {
+      const { text } = await caucus("admin", "backup", "list", "--from", data.path("backup"));
+      assert.match(text, /, needs Caucus 1\.1$/m);
+    });
 }
