@@ -52,8 +52,9 @@ run_node_tests_while_compiling() {
 path_in_tests() {
   local path tests
   tests="$(cd "$root/tests" && pwd -P)"
-  [ ! -f "$1" ] || path="$(cd "$(dirname "$1")" && pwd -P)/${1##*/}"
-  case "${path:-}" in
+  [ -e "$1" ] || fail "the test file '$1' does not exist"
+  path="$(cd "$(dirname "$1")" && pwd -P)/${1##*/}"
+  case "$path" in
     "$tests"/*_test.cpp | "$tests"/*_test.mjs) echo "${path#"$tests"/}" ;;
     *) fail "'$1' is not a test file; name one such as tests/actors/presence/presence_test.cpp or tests/process/messages/talk_test.mjs" ;;
   esac
@@ -74,6 +75,7 @@ select_tests() {
       --sanitize) preset=dev ;;
       --plain) preset=plain ;;
       -h | --help) usage && exit ;;
+      -*) fail "unknown option '$choice'; use --sanitize or --plain" ;;
       all) select_tests unit process browser ;;
       unit) unit_label=unit ;;
       *.cpp) unit_label="${unit_label:-selected}" unit_files+=("tests/$choice") ;;
