@@ -453,6 +453,7 @@ void client_authenticator::retry_with_new_keys(
 
 /// Schedules the connection to close at `expires_ms`. Returns the seconds left.
 std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
+  client_.expires_ms = expires_ms;
   const auto left = std::max<unix_ms>(expires_ms - client_.node().now(), 1);
   if (client_.out)
     client_.out->identified(std::chrono::milliseconds{left});

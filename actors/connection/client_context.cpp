@@ -19,11 +19,15 @@ void client_context::arm_tick(mono_ms due) {
 }
 
 void client_context::push(std::string text) {
-  if (out)
-    out->push({std::make_shared<const std::string>(std::move(text)),
-               net::traffic::control,
-               {},
-               {}});
+  write({std::make_shared<const std::string>(std::move(text)),
+         net::traffic::control,
+         {},
+         {}});
+}
+
+void client_context::write(const net::outgoing& frame) {
+  if (out && !close_if_expired())
+    out->push(frame);
 }
 
 void client_context::note_recent(const conv_id& conv) {
@@ -39,6 +43,13 @@ void client_context::close(net::close_code code) {
   closing = true;
   if (out)
     out->close(code);
+}
+
+bool client_context::close_if_expired() {
+  const bool has_expired = is_authenticated() && expires_ms <= node().now();
+  if (has_expired && !closing)
+    close(net::close_code::unauthorized);
+  return has_expired;
 }
 
 frame::failure client_context::charge_command(const quota_cost& cost) {

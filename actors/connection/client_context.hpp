@@ -80,7 +80,15 @@ struct client_context {
   /// Sends a response or a connection-level event to the client.
   void push(std::string text);
 
+  /// All output passes through here, so none follows the credential's expiry.
+  void write(const net::outgoing& frame);
+
   void close(net::close_code code);
+
+  /// Closes the connection and returns true if its credential has expired. The
+  /// socket's timer is not enough: a long poll has none, and the timer stands
+  /// still while the machine is suspended.
+  bool close_if_expired();
 
   /// Records `conv` as a recently used conversation.
   void note_recent(const conv_id& conv);
@@ -106,6 +114,7 @@ struct client_context {
   std::shared_ptr<net::frame_sink> out; // null after the socket has closed
   user_id user{};                       // empty before hello
   connection_id connection{};
+  unix_ms expires_ms = 0; // of the token or API key
   token_facts token{};
   unix_ms login_ms = 0;            // from `auth::claims`
   std::optional<unix_ms> key_id{}; // from `auth::claims`

@@ -90,6 +90,8 @@ private:
   // -- 1. decode --------------------------------------------------------------
 
   void decode(const frame_in& input) {
+    if (client_.close_if_expired())
+      return;
     authenticator_.reload_rights_if_stale();
     auto items = net::decode_frame(input.text);
     if (items.empty())
@@ -423,8 +425,7 @@ private:
       client_.author.reset();
     if (client_.rights)
       client_.note_recent(delivery.outgoing.conv);
-    if (client_.out)
-      client_.out->push(delivery.outgoing);
+    client_.write(delivery.outgoing);
   }
 
   void on_go_away(const go_away& request) {
