@@ -24,7 +24,9 @@ struct webhook {
   /// The request signing secret, `whsec_...`. After a rotation, the previous
   /// secrets follow, separated by spaces.
   std::string secret{};
-  key_list provenance{}; // the API keys that set `url` or `secret`
+  /// The API keys that set `url` or `secret`. The last one owns the webhook. If
+  /// there is none, or its name is empty, the cluster owns the webhook.
+  key_list provenance{};
   // Set for moderation webhooks, which receive no feed events.
   std::optional<check_policy> check{};
   bool is_encrypted = false; // `secret` is encrypted with `token.key`

@@ -2,6 +2,7 @@
 // stored.
 #include "actors/integrations/checks/checker.hpp"
 
+#include "actors/integrations/webhooks/webhooks.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/failure_monitor.hpp"
@@ -153,6 +154,8 @@ private:
     started.on_failure = definition.check->on_failure;
     if (definition.secret.empty())
       return fail_job(take_job(number), unreadable_secret_text);
+    if (const auto owned = check_webhook_owner(*services_, definition); !owned)
+      return fail_job(take_job(number), owned.error());
     auto headers
       = outbound::webhook_headers(definition.secret, outbound::new_webhook_id(),
                                   services_->now(), started.call.request);

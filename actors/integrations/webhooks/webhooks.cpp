@@ -37,6 +37,19 @@ std::uint32_t count_old_secrets(const std::string& secrets) {
   return static_cast<std::uint32_t>(std::ranges::count(secrets, ' '));
 }
 
+key_ref webhook_owner(const webhook& definition) {
+  return definition.provenance.empty() ? key_ref{}
+                                       : definition.provenance.back();
+}
+
+/// Earlier owners stay in the list, so that `key revoke` finds the webhook.
+void set_webhook_owner(webhook& definition, const key_ref& owner) {
+  if (webhook_owner(definition) == owner)
+    return;
+  std::erase(definition.provenance, owner);
+  definition.provenance.push_back(owner);
+}
+
 constexpr const char* not_here
   = "webhook management is temporarily unavailable";
 
@@ -217,13 +230,13 @@ private:
     return {};
   }
 
-  static void redefine(webhook& stored, const webhook& given) {
+  void redefine(webhook& stored, const webhook& given) const {
     const auto old = std::exchange(stored, given);
     stored.secret = old.secret;
     stored.is_encrypted = old.is_encrypted;
     stored.provenance = old.provenance;
-    if (stored.url != old.url)
-      merge_keys(stored.provenance, given.provenance);
+    if (stored.url != old.url || !check_webhook_owner(*deps_.services, old))
+      set_webhook_owner(stored, webhook_owner(given));
   }
 
   /// Rotates a webhook's signing secret, or retires its previous secrets.
@@ -241,7 +254,9 @@ private:
           "too many old secrets: retire the webhook's old secrets first");
       secrets = outbound::new_webhook_secret() + (secrets.empty() ? "" : " ")
                 + secrets;
+      const auto owner = webhook_owner(stored);
       merge_keys(stored.provenance, call.definition.provenance);
+      set_webhook_owner(stored, owner);
     }
     stored.secret = deps_.tokens->encrypt(secrets);
     stored.is_encrypted = true;
@@ -423,7 +438,13 @@ private:
         });
   }
 
+  /// A missing API key counts as a failed request, so the events stay in the
+  /// feed until the webhook has an owner again.
   void send(const job_ptr& job) {
+    if (const auto owned
+        = check_webhook_owner(*deps_.services, job->job.definition());
+        !owned)
+      return handle_response({job->number, {.text = owned.error()}});
     deps_.sender->send(job->job.request(deps_.services->now()),
                        [number = job->number,
                         me = webhooks_actor{self_}](outbound::response got) {
@@ -492,6 +513,21 @@ private:
 };
 
 } // namespace
+
+expected<void> check_webhook_owner(const node_services& services,
+                                   const webhook& definition) {
+  const auto owner = webhook_owner(definition).name;
+  const auto is_valid = [&](const service_key& key) {
+    return key.name == owner && key.role == user_role::service
+           && (key.expires_ms == 0 || key.expires_ms > services.now());
+  };
+  const auto map = services.settings.map.get();
+  if (owner.empty() || (map && std::ranges::any_of(map->keys, is_valid)))
+    return {};
+  return unexpected{
+    "its API key " + owner
+    + " was removed or has expired; add the key or the webhook again"};
+}
 
 webhooks_actor spawn_webhooks(caf::actor_system& system, webhooks_deps deps) {
   return system.spawn<webhooks_actor::stateful_impl<webhooks_state>>(
