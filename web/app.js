@@ -180,6 +180,7 @@ function showConversations(remembered) {
   const operate = withReauthentication(session, (...request) => operatorRequest(session.token, ...request));
   store.withRecentLogin = withReauthentication(session, action => action());
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
+  session.followExpiry(ended.signal);
   followEntryLinks(ended.signal);
   client.on("ready", () => showResetNotice(client.hello.password_reset));
   followDevice(store, written, ended.signal, alerts);

@@ -9,7 +9,10 @@ import {
   remember,
   rememberedSession,
 } from "./api.js";
+import { claimsOf } from "./client/claims.js";
 import { logOut } from "./sessions/pending_logouts.js";
+
+const EXPIRY_CHECK_MS = 10_000;
 
 export class Session {
   #session;
@@ -34,6 +37,23 @@ export class Session {
 
   get hasPassword() {
     return !this.#session.usesSignOn;
+  }
+
+  /**
+   * Ends the session when its token expires while the server is unreachable, until `signal` aborts. Otherwise a browser
+   * that stays offline would show its cached messages for ever.
+   */
+  followExpiry(signal) {
+    const client = this.#client;
+    const check = () => {
+      // Without a cached `hello` response, there is nothing to erase, and the error of this device's clock is unknown.
+      if (client.state !== "online" && client.hello.user && claimsOf(this.token).exp * 1000 <= client.nodeTime())
+        this.#onUnauthorized();
+    };
+    client.cache.loaded.then(check);
+    // Poll, because a long timeout stands still while the device sleeps.
+    const timer = setInterval(check, EXPIRY_CHECK_MS);
+    signal.addEventListener("abort", () => clearInterval(timer));
   }
 
   /** Saves a renewed token. Each tab renews its own token, and `localStorage` keeps the most recent one. */

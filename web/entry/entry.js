@@ -13,6 +13,7 @@ import { BASE } from "../base_url.js";
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
+import { eraseCache } from "../state/storage.js";
 import { h } from "../ui/dom.js";
 import { linkOf } from "../ui/names.js";
 import { loginView } from "../views/login.js";
@@ -104,7 +105,10 @@ class Entry {
   async #view() {
     const link = entryLinkIn(location.hash);
     // The saved session may have expired or been revoked, so verify it first.
-    if (this.#session && (link || this.#ssoProblem) && (await whySessionEnded(this.#session))) this.#session = null;
+    if (this.#session && (link || this.#ssoProblem) && (await whySessionEnded(this.#session))) {
+      this.#session = null;
+      eraseCache();
+    }
     switch (link?.kind) {
       case "setup":
         return this.#setup(link.code);

@@ -24,6 +24,11 @@ function emptyStorage(storage) {
   return storage.update(() => new Map()).catch(() => {}); // IndexedDB may be unavailable
 }
 
+/** Erases the offline cache while no client is running. */
+export function eraseCache() {
+  return emptyStorage(cacheStorage);
+}
+
 /** Deletes a user's pending uploads at logout. */
 export async function forgetFilesOf(user) {
   deviceStorage.setItem(LOGGED_OUT_KEY, user);
@@ -35,5 +40,5 @@ export async function forgetFilesOf(user) {
 export function finishLogout() {
   const user = deviceStorage.getItem(LOGGED_OUT_KEY);
   if (user) forgetFilesOf(user);
-  if (!rememberedSession()) emptyStorage(cacheStorage);
+  if (!rememberedSession()) eraseCache();
 }
