@@ -113,9 +113,13 @@ export function startSignOn(redirect_uri) {
   return ask(sso.startSignOn, { redirect_uri }, ssoWords());
 }
 
-/** Completes an SSO login. Saves and returns the new session. */
-export async function finishSignOn(fields) {
+/** Completes an SSO login, which must be that of `user` if given. Saves and returns the new session. */
+export async function finishSignOn(fields, user) {
   const session = await ask(sso.finishSignOn, fields, ssoWords());
+  if (user && session.user !== user) {
+    revokeToken(session.token);
+    throw new Error(t("You logged in with another account. Log in as {name}.", { name: user }));
+  }
   // Re-authenticating with SSO creates a new session. Keep the earlier tokens, so that "Log out" revokes them too.
   const before = rememberedSession();
   const earlierTokens =

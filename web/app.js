@@ -15,13 +15,14 @@ import { enter, followEntryLinks } from "./entry/entry.js";
 import { deletionNotice } from "./entry/deletion_notice.js";
 import { entryLinkIn } from "./entry/links.js";
 import { showResetNotice } from "./entry/reset_notice.js";
+import { passResponseToOpener } from "./entry/sso.js";
 import { WaitingFiles } from "./files/waiting_files.js";
 import { hideUseless } from "./hidden.js";
 import { isolate, numberText, t } from "./i18n/i18n.js";
 import { applyLanguage } from "./i18n/page.js";
 import { shareLanguage } from "./i18n/worker.js";
 import { welcomeNewcomer } from "./invites/first_steps.js";
-import { withReauthentication } from "./sessions/reauthenticate.js";
+import { reauthenticating } from "./sessions/reauthenticate.js";
 import { findNodes, nodes, socketUrls } from "./nodes.js";
 import { Notifications } from "./notifications.js";
 import { installWorker, showOfflineNotice } from "./offline.js";
@@ -176,9 +177,13 @@ function showConversations(remembered) {
       else showEntry({ expired: expired ? remembered : null });
     },
   });
-  client.persist = withReauthentication(session, client.persist.bind(client));
-  const operate = withReauthentication(session, (...request) => operatorRequest(session.token, ...request));
-  store.withRecentLogin = withReauthentication(session, action => action());
+  store.withRecentLogin = reauthenticating(session);
+  // The SDK's command methods all call one of these.
+  for (const method of ["request", "persist", "upload"]) {
+    const send = client[method].bind(client);
+    client[method] = (...request) => store.withRecentLogin(() => send(...request));
+  }
+  const operate = (...request) => store.withRecentLogin(() => operatorRequest(session.token, ...request));
   followSession({ onLogOut: () => session.followOut() }, ended.signal);
   session.followExpiry(ended.signal);
   followEntryLinks(ended.signal);
@@ -231,6 +236,7 @@ function showConversations(remembered) {
 }
 
 async function start() {
+  if (passResponseToOpener()) return close();
   followTheme();
   finishLogout();
   // Do not fetch the list of failover nodes for invite, setup and reset links. Those links need a request of their own,

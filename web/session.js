@@ -3,6 +3,7 @@
 import {
   changePassword,
   confirmPassword,
+  finishSignOn,
   forgetSession,
   forgetUser,
   logOutEverywhere,
@@ -70,7 +71,16 @@ export class Session {
 
   /** Gets a token that counts as a recent login, which sensitive actions require. Throws if the password is wrong. */
   async reauthenticate(password) {
-    this.#renewed(await confirmPassword(this.#session, password));
+    await this.#useRecentLogin(await confirmPassword(this.#session, password));
+  }
+
+  /** Like `reauthenticate`, with the identity provider's response from `signOnInPopup`. */
+  async reauthenticateBySignOn(response) {
+    await this.#useRecentLogin(await finishSignOn(response, this.#session.user));
+  }
+
+  async #useRecentLogin(session) {
+    this.#renewed(session);
     this.#client.setToken(this.token);
     await this.#client.request("token.renew", { token: this.token });
   }

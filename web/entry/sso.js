@@ -3,15 +3,49 @@
 
 import { finishSignOn, startSignOn } from "../api.js";
 import { BASE, keyOf } from "../base_url.js";
-import { storeForNextPage, tabStorage } from "../browser/storage.js";
+import { deviceStorage, storeForNextPage, tabStorage } from "../browser/storage.js";
 import { entryLinkIn, activationOf } from "./links.js";
 
 const ATTEMPT_KEY = keyOf("sign-on");
+const popupKeyOf = state => keyOf(`sign-on-popup:${state}`);
 
 export async function goToProvider() {
   const { url, attempt } = await startSignOn(`${BASE}/`);
   storeForNextPage(tabStorage, ATTEMPT_KEY, JSON.stringify({ attempt, from: location.href }));
   location.assign(url);
+}
+
+/**
+ * Logs in again in a popup, so that this page keeps its pending actions. Resolves with the fields for `finishSignOn`.
+ * The response arrives through `localStorage`, because many providers cut the link between a popup and its opener. For
+ * the same reason, a closed popup cannot be detected: the wait lasts until `signal` aborts.
+ */
+export async function signOnInPopup(signal) {
+  const popup = open("", "_blank", "popup,width=520,height=680"); // browsers allow this only directly after a click
+  if (!popup) return new Promise((_, reject) => goToProvider().catch(reject)); // leaves this page
+  popup.opener = null; // the provider's pages must not navigate this one
+  signal.addEventListener("abort", () => popup.close());
+  try {
+    const { url, attempt } = await startSignOn(`${BASE}/`);
+    const key = popupKeyOf(attempt.state);
+    storeForNextPage(deviceStorage, key, "");
+    signal.addEventListener("abort", () => deviceStorage.removeItem(key));
+    popup.location = url;
+    return await new Promise(resolve =>
+      addEventListener("storage", event => event.key === key && resolve({ attempt, url: event.newValue }), { signal }),
+    );
+  } catch (error) {
+    popup.close();
+    throw error;
+  }
+}
+
+/** If this page is the popup of `signOnInPopup`, passes on the provider's response and returns true. */
+export function passResponseToOpener() {
+  const key = popupKeyOf(new URLSearchParams(location.search).get("state"));
+  if (deviceStorage.getItem(key) === null) return false;
+  deviceStorage.setItem(key, location.href);
+  return true;
 }
 
 export function isBackFromProvider() {

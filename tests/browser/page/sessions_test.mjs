@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { login } from "../../../clients/javascript/caucus.js";
+import { codeOf, enroll } from "../../process/lib/authenticator.mjs";
 import { backEnd } from "../../process/lib/back_end.mjs";
 import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
@@ -84,16 +85,30 @@ withNode("active sessions", scene => {
     await enterPassword(PASSWORD);
     await page.getByLabel("Secret").waitFor();
 
+    // An HTTP request and a WebSocket command share one prompt.
     await returnTo("people");
+    const held = [];
+    const isKeyCreation = request => request.method() === "POST" && request.url().endsWith("admin/keys");
+    await page.getByRole("link", { name: "API keys" }).click();
+    await page.getByText("billing").waitFor();
+    await page.route("**/admin/keys", route => held.push(route), { times: 1 });
+    await page.getByLabel("Name", { exact: true }).fill("second");
+    await page.getByRole("button", { name: "Create key" }).click();
+    await page.getByRole("link", { name: "People" }).click();
     await page.locator('li[data-user="anna"]').getByRole("button").click();
     await page.getByRole("menuitem", { name: "Reset password" }).click();
+    await page.getByLabel("Your password").waitFor();
+    await Promise.all([page.waitForEvent("requestfinished", isKeyCreation), held[0].continue()]);
     await enterPassword(PASSWORD);
     await page.getByText("Reset link for").waitFor();
+    await page.getByLabel("Secret").waitFor();
+    assert.equal(await page.getByLabel("Your password").count(), 0);
     assert.equal((await (await listSessions(old)).json()).logins.length, 1);
 
     const api = backEnd({ http: new URL(scene.node.url).origin }, await olga.storedToken());
     const run = async (op, fields) => (await api("POST", "commands", { op, ...fields })).ok;
     const { conv } = await run("conv.create", { kind: "group", title: "Board", members: [] });
+    await run("conv.put", { conv, rights: { invite: false } }); // so that the links need the admin role
     await run("invite.create", { conv });
     const { path } = await run("hook.create", { conv, name: "Backdoor" });
     await olga.storedToken(old);
@@ -109,6 +124,25 @@ withNode("active sessions", scene => {
     await show.click();
     await enterPassword(PASSWORD);
     assert((await page.getByLabel("URL").inputValue()).endsWith(path));
+
+    // A write in the chat, with 2FA.
+    await run("conv.put", { conv: "a:staff", title: "Staff", members: ["olga", "anna"] });
+    const { token, secret } = await enroll(
+      { http: new URL(scene.node.url).origin },
+      { user: "olga", password: PASSWORD },
+    );
+    await page.getByText("Your session has ended.").waitFor();
+    await olga.storedToken(aged(scene.node, token, 301));
+    await page.goto(`${scene.node.url}?again#/c/a:staff`);
+    await olga.connected();
+    await olga.write("Minutes");
+    await olga.seesExactly(["Minutes"]);
+    await olga.openGroup();
+    await olga.manageMember("anna", "Make admin");
+    await enterPassword(PASSWORD);
+    await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, 1));
+    await page.keyboard.press("Enter");
+    await olga.member("anna").getByText("admin", { exact: true }).waitFor();
     await scene.leave(olga);
   });
 
