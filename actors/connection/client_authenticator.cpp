@@ -226,6 +226,9 @@ void client_authenticator::apply_user_row(const frame::reply& reply) {
     if (!hello_ && before != client_.rights)
       client_.push(
         net::encode_event(frame::rights_event{own_rights(client_.rights)}));
+    auto as_member = own->row;
+    as_member.role = user_role::member;
+    client_.member_rights = rights_of_user(as_member, *denied_);
     const auto level = own->row.group_level();
     if (std::exchange(group_level_, level) != level && !hello_)
       client_.push(net::encode_event(frame::group_level_event{level}));

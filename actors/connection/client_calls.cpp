@@ -98,8 +98,7 @@ conv_call client_calls::make_conv_call(const acting_user& by, conv_id conv,
 
 void client_calls::begin_conv_call(command_ref ref, const acting_user& by,
                                    conv_call&& call, continuation then) {
-  const bool may_escalate
-    = by.role == user_role::admin && !by.needs_role && !is_direct(call.conv);
+  const auto on_denial = escalation_of(by, call.conv, call.op);
   if (by.rights)
     client_.note_recent(call.conv);
   auto key = call.conv.value();
@@ -113,7 +112,7 @@ void client_calls::begin_conv_call(command_ref ref, const acting_user& by,
   const auto needs = needs_of(call.op);
   schedule(
     std::move(key), needs,
-    {caf::make_message(std::move(call)), ref, std::move(then), may_escalate});
+    {caf::make_message(std::move(call)), ref, std::move(then), on_denial});
 }
 
 /// Backends and REST API clients usually await each response.
@@ -281,16 +280,21 @@ const caf::message& client_calls::message_to_send(ticket id) {
 /// Resends an admin's rejected request with admin permissions, like `sudo`.
 /// Only this second attempt is audited, so an admin's ordinary chat activity
 /// stays out of the audit log. Returns false if the caller must report `why` to
-/// the client.
-bool client_calls::escalate(ticket id, errc why) {
+/// the client. Changes `why` if the second attempt needs a recent login.
+bool client_calls::escalate(ticket id, errc& why) {
   auto& own = scheduler_.at(id);
-  if ((why != errc::conv_not_found && without_reason(why) != errc::forbidden)
-      || !std::exchange(own.may_escalate, false))
+  const auto step = own.on_denial.after(why);
+  if (step == escalation::none)
     return false;
+  own.on_denial = {};
   auto& call = own.message.get_mutable_as<conv_call>(0);
-  call.privileged = true;
   commands_.audit(own.ref, call.op,
                   call.user == client_.user ? user_id{} : call.user);
+  if (step == escalation::needs_login) {
+    why = errc::login_too_old;
+    return false;
+  }
+  call.privileged = true;
   scheduler_.resend(id);
   return true;
 }

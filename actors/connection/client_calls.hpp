@@ -25,9 +25,7 @@ public:
     caf::message message; // shared with the actors that handle it
     command_ref ref;
     continuation then{}; // if null, the result goes to the client
-    /// Set for an admin's request to a chat group. If member permissions are
-    /// not enough, the request is resent with admin permissions.
-    bool may_escalate = false;
+    escalation_rule on_denial{};
     caf::error held_error{}; // see `call_scheduler::hold`
   };
 
@@ -111,7 +109,7 @@ public:
 private:
   void schedule(std::string key, call_needs needs, call&& call);
   [[nodiscard]] bool may_defer_receipts(const acting_user& by) const;
-  bool escalate(ticket id, errc why);
+  bool escalate(ticket id, errc& why);
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why);
 

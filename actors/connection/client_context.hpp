@@ -48,8 +48,8 @@ struct client_context {
     return is_api_client() && !is_bot();
   }
 
-  /// Whether the client is an admin who must re-authenticate before a sensitive
-  /// operation.
+  /// Whether the client is an admin who must re-authenticate before using that
+  /// role for a write.
   [[nodiscard]] bool is_admin_with_old_login() const {
     return role == user_role::admin && !has_key
            && !auth::is_recent_login(login_ms, token, node().now());
@@ -132,6 +132,7 @@ struct client_context {
   std::optional<mono_ms> tick_at{};
   std::minstd_rand rng{fresh_seed()};
   std::optional<user_rights> rights{};
+  std::optional<user_rights> member_rights{}; // `rights` without the admin role
   /// Recently used conversations, tracked only for users without the `find`
   /// (user search) permission. Such users may look up only users who share a
   /// conversation with them, and a new conversation can reach the client before

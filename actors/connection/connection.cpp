@@ -249,6 +249,8 @@ private:
       by.role = client_.role;
       by.rights = client_.rights;
     }
+    if (client_.is_admin_with_old_login())
+      limit_old_login(by, command.op, client_.member_rights);
     if (by.user == client_.user)
       by.hidden = client_.status == presence_status::invisible;
     by.needs_role = declared.sender != user_role::member;
@@ -275,13 +277,13 @@ private:
       return {errc::rate_limited,
               {},
               static_cast<std::uint32_t>(commands_.throttled_until() - now)};
-    if (auto why = rejection_by_rights(queued.by, queued.command.op);
-        why.code != errc::none)
-      return why;
-    if (needs_recent_login(queued.command.op)
-        && client_.is_admin_with_old_login())
+    auto why = rejection_by_rights(queued.by, queued.command.op);
+    if (why.code == errc::none)
+      why = rejection_by_role(queued.by.role, queued.command.op);
+    // `authorise` has accepted the admin role, so a new login is enough.
+    if (why.code != errc::none && queued.by.has_old_login)
       return {errc::login_too_old, {}};
-    return rejection_by_role(queued.by.role, queued.command.op);
+    return why;
   }
 
   /// Runs the command's handler, if it has one. Otherwise queues one call to

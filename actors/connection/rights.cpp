@@ -41,6 +41,32 @@ bool names_direct_conversation(const frame::op& op) {
     op);
 }
 
+bool is_read(const frame::op& op) {
+  return frame::declaration_of(op).does == effect::reads;
+}
+
+/// The writes that are exempt from the recent login in one's own conversations.
+/// Even with admin permissions, they must affect only the caller's own content.
+bool is_ordinary_chat(const frame::op& op) {
+  if (const auto* upload = get_if<frame::file_begin>(&op))
+    return !upload->conv.value().empty();
+  return holds_alternative<frame::msg_send>(op)
+         || holds_alternative<frame::msg_append>(op)
+         || holds_alternative<frame::msg_edit>(op)
+         || holds_alternative<frame::msg_react>(op)
+         || holds_alternative<frame::typing_set>(op);
+}
+
+/// Whether the command changes the caller's membership record, as a read
+/// receipt does. No role helps a non-member there, so a new login would not
+/// either.
+bool changes_own_membership(const frame::op& op) {
+  const auto& declared = frame::declaration_of(op);
+  return (declared.does == effect::signals && declared.rank == needs::member)
+         || holds_alternative<frame::conv_draft>(op)
+         || holds_alternative<frame::conv_leave>(op);
+}
+
 /// Appends `key=value` pairs, omitting absent values. Ids contain no whitespace
 /// or quotes, so a client cannot forge a log line.
 struct audit_fields {
@@ -231,17 +257,42 @@ frame::failure rejection_by_version(version_number cluster_version,
             + " until the operator finishes the upgrade"};
 }
 
-bool needs_recent_login(const frame::op& op) {
-  if (const auto* put = get_if<frame::user_put>(&op))
-    return put->role || put->is_operator.has_value()
-           || put->disabled.has_value() || put->restricted.has_value()
-           || put->rights;
-  if (const auto* put = get_if<frame::conv_put>(&op))
-    return put->policy && put->policy->check;
-  return holds_alternative<frame::user_reset>(op)
-         || holds_alternative<frame::user_remove>(op)
-         || holds_alternative<frame::conv_delete>(op)
-         || holds_alternative<frame::hook_create>(op);
+void limit_old_login(acting_user& by, const frame::op& op,
+                     const std::optional<user_rights>& member_rights) {
+  by.has_old_login = true;
+  if (is_read(op))
+    return;
+  by.role = user_role::member;
+  if (!is_ordinary_chat(op))
+    by.rights = member_rights;
+}
+
+escalation escalation_rule::after(errc why) const {
+  switch (why) {
+    case errc::forbidden: return forbidden;
+    case errc::muted: return muted;
+    case errc::conv_not_found: return not_member;
+    default: return escalation::none;
+  }
+}
+
+escalation_rule escalation_of(const acting_user& by, const conv_id& conv,
+                              const frame::op& op) {
+  using enum escalation;
+  if (!by.has_old_login || is_read(op))
+    return by.role == user_role::admin && !by.needs_role && !is_direct(conv)
+             ? escalation_rule{allowed, allowed, allowed}
+             : escalation_rule{};
+  // In a direct conversation, the admin role only lifts the user's own limits.
+  if (is_direct(conv))
+    return {.forbidden = by.rights ? needs_login : none};
+  // Only members get `forbidden`, for example in an announcement group.
+  if (is_ordinary_chat(op))
+    return {
+      .forbidden = allowed, .muted = needs_login, .not_member = needs_login};
+  return {.forbidden = needs_login,
+          .muted = needs_login,
+          .not_member = changes_own_membership(op) ? none : needs_login};
 }
 
 bool grants_access(const frame::op& op) {

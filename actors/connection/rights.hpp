@@ -21,6 +21,8 @@ struct acting_user {
   /// with member permissions.
   bool needs_role = false;
   std::optional<user_rights> rights{};
+  /// Set for a server admin without a recent login: see `limit_old_login`.
+  bool has_old_login = false;
 
   [[nodiscard]] bool may_find() const {
     return own_rights(rights).has(right::find);
@@ -51,10 +53,32 @@ struct acting_user {
 [[nodiscard]] frame::failure
 rejection_by_version(version_number cluster_version, const frame::op& op);
 
-/// Whether the command requires a recent login, because an attacker with an
-/// admin's token could use it to gain lasting access or lock others out.
-/// `invite.create` has its own check, which depends on settings.
-[[nodiscard]] bool needs_recent_login(const frame::op& op);
+/// Applies to an admin without a recent login, whose token may be stolen. Such
+/// an admin writes with the role `member` and with `member_rights`, so no
+/// handler can use the admin role by mistake. Reads keep the role, and ordinary
+/// chatting keeps the permissions.
+void limit_old_login(acting_user& by, const frame::op& op,
+                     const std::optional<user_rights>& member_rights);
+
+/// What happens to an internal request that fails for lack of permission.
+enum class escalation : std::uint8_t {
+  none,       // the client receives the error
+  allowed,    // the request runs again with admin permissions
+  needs_login // the client receives errc::login_too_old
+};
+
+/// The escalation for each error that admin permissions can overcome.
+struct escalation_rule {
+  escalation forbidden = escalation::none;
+  escalation muted = escalation::none;
+  escalation not_member = escalation::none; // errc::conv_not_found
+
+  [[nodiscard]] escalation after(errc why) const;
+};
+
+/// Every second attempt with admin permissions needs this function's consent.
+[[nodiscard]] escalation_rule
+escalation_of(const acting_user& by, const conv_id& conv, const frame::op& op);
 
 /// Whether the command can grant access that outlasts the caller's session.
 /// Such commands are audited for every role, to trace a stolen token's use.

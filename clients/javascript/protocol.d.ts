@@ -2539,7 +2539,7 @@ export interface Hook {
   id: string;
   name: string;
   /** The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server
-   * admin needs a recent login. */
+   * admin may need a recent login. */
   path?: string;
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   creator: string;

@@ -5737,7 +5737,7 @@ components:
           type: string
         path:
           type: string
-          description: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server admin needs a recent login.
+          description: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server admin may need a recent login.
         creator:
           $ref: "#/components/schemas/UserId"
         created:

@@ -125,7 +125,7 @@ struct hook_info {
                api::when(hook.token.size() > hook_id_size,
                          std::string{hooks_prefix} + hook.token),
                "The secret URL path, `/hooks/TOKEN`. Returned only to the "
-               "webhook's creator. A server admin needs a recent login.");
+               "webhook's creator. A server admin may need a recent login.");
     d.required("creator", hook.creator);
     d.required("created", hook.created_ms, api::time);
     d.required("active", is_active,

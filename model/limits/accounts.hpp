@@ -19,8 +19,8 @@ inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
 inline constexpr auto session_lifetime_default = std::chrono::days{30};
 inline constexpr auto session_lifetime_min = 1h;
 inline constexpr auto session_lifetime_max = std::chrono::days{365};
-/// Admins must have logged in this recently to grant access or reconfigure the
-/// server. Otherwise they receive `forbidden` with the reason `login_too_old`.
+/// Admins must have logged in this recently to use their role for a write.
+/// Otherwise they receive `forbidden` with the reason `login_too_old`.
 inline constexpr auto admin_login_age_max = 5min;
 /// Maximum signing keys in `token.key`; each rotation adds one. Exceeding the
 /// limit returns `too_large`.

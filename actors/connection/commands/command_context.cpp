@@ -71,12 +71,12 @@ reply_task commit_or_escalate(command_context context, shard_id shard,
     = AWAIT_RESULT(context.call_log(shard, make(role == user_role::service)));
   if (reply)
     co_return *reply;
-  const auto code = code_of(reply);
-  if (role != user_role::admin || is_direct(conv) || context.client.closing
-      || (code != errc::conv_not_found
-          && without_reason(code) != errc::forbidden))
+  const auto step = escalation_of(context.by, conv, op).after(code_of(reply));
+  if (step == escalation::none || context.client.closing)
     co_return reply.error();
   context.audit(op);
+  if (step == escalation::needs_login)
+    co_return error_with(errc::login_too_old);
   co_return AWAIT(context.call_log(shard, make(true)));
 }
 

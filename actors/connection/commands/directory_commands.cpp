@@ -36,8 +36,10 @@ reply_task run_in_connection(command_context context,
       context.by.user,
       frame::profile_get{{request.user}, context.client.recent}));
     if (get<frame::profile_page>(co_members).profiles.empty())
-      co_return error_with(errc::user_not_found,
-                           "no such user: " + request.user.value());
+      co_return context.by.has_old_login
+        ? error_with(errc::login_too_old)
+        : error_with(errc::user_not_found,
+                     "no such user: " + request.user.value());
   }
   co_return AWAIT(context.call_user(context.by.user, request));
 }

@@ -11,9 +11,14 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
     {.query = hooks_query{.conv = conv, .viewer = context.by.user},
      .shards = {shard_of(conv)}}));
   auto page = get<frame::hook_page>(reply);
-  for (auto& [hook, is_active] : page.hooks)
+  for (auto& [hook, is_active] : page.hooks) {
     auth::decrypt_secret(*context.client.services->tokens, hook.secret,
                          hook.token);
+    // The URL grants access. With an old login, an admin gets it only if their
+    // role in the group is what keeps the webhook active.
+    if (context.by.has_old_login && (hook.privileged || !is_active))
+      hook.token = hook.id();
+  }
   co_return page;
 }
 
@@ -59,8 +64,6 @@ reply_task run_in_connection(command_context context,
     context.commands.charge_cost(1);
     const auto creator = AWAIT(read_account(context, info.hook.creator));
     info.is_active = info.is_active && info.hook.is_backed_by(creator);
-    if (context.client.is_admin_with_old_login()) // as for `hook.create`
-      info.hook.token = info.hook.id();
   }
   co_return page;
 }

@@ -14,20 +14,25 @@ invite_policy invite_policy_of(const command_context& context) {
   return context.client.node().settings.get().invites;
 }
 
-/// Whether an admin's invite lets new users register, but a member's would not.
-bool is_invite_for_admins(const invite_policy& policy, bool has_group) {
-  return policy.may_invite(user_role::admin)
-         && !(has_group ? policy.may_register(user_role::member)
-                        : policy.members_invite);
+/// Whether the caller has an old login, and their invite would admit users whom
+/// a member's would not. `limit_old_login` cannot prevent that, because a link
+/// gets its power from its creator's role at the time when it is used.
+bool invite_needs_login(const command_context& context, bool has_group) {
+  const auto policy = invite_policy_of(context);
+  const bool admits_more = policy.may_invite(user_role::admin)
+                           && !policy.members_invite
+                           && (!has_group || policy.mode != registration::open
+                               || policy.sso_needs_invite);
+  return context.by.has_old_login
+         && (admits_more
+             || !own_rights(context.client.member_rights).has(right::invite));
 }
 
 /// Reading an invite code needs a recent login whenever creating it does.
 bool is_code_withheld(const command_context& context,
                       const invite_row& invite) {
-  const auto policy = invite_policy_of(context);
-  return context.client.is_admin_with_old_login()
-         && policy.mode != registration::open
-         && is_invite_for_admins(policy, invite.has_group());
+  return (context.by.has_old_login && invite.privileged)
+         || invite_needs_login(context, invite.has_group());
 }
 
 task<frame::invite_info> look_up_invite(command_context context,
@@ -92,16 +97,13 @@ reply_task run_in_connection(command_context context,
                              frame::invite_create request) {
   const auto& policy = invite_policy_of(context);
   const bool has_group = !request.conv.value().empty();
+  if (invite_needs_login(context, has_group))
+    return reject_command(errc::login_too_old, {});
   if (!has_group && !policy.may_invite(context.by.role))
     return reject_command(errc::forbidden,
                           policy.mode == registration::closed
                             ? "registration is closed on this server"
                             : "only admins may invite users to this server");
-  if (context.by.role == user_role::admin
-      && is_invite_for_admins(policy, has_group)
-      && policy.mode != registration::open
-      && context.client.is_admin_with_old_login())
-    return reject_command(errc::login_too_old, {});
   return store_invite(context, std::move(request));
 }
 

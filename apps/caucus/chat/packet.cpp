@@ -124,6 +124,10 @@ static void from_json(const json& in, profile& into) {
 static void from_json(const json& in, failure& into) {
   const fields copy{in};
   CAUCUS_COPY_FIELDS(code, text, retry, retry_after_ms)
+  // The server says "Log in again", but this client has no command for that.
+  if (in.value("reason", "") == "login_too_old")
+    into.text = "admin actions need a recent login: restart `caucus chat` with "
+                "your password or a new token, then repeat the action";
 }
 
 namespace {

@@ -120,23 +120,6 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
   await logged(/op=key.add key=thief .*credential=login:.* outcome=login_too_old/);
 });
 
-test("with an old login, an admin manages members as in 1.0.0, but reads no invite code or webhook URL", async () => {
-  const recent = (await node.login("root")).token;
-  const old = aged(node, recent, 301);
-  const run = (token, op, fields) => post("commands", { op, ...fields }, token);
-  const conv = "a:vault";
-  assert((await run(old, "conv.put", { conv, members: ["bob"] })).ok);
-  assert((await run(old, "conv.add", { conv, members: ["root"] })).ok);
-  assert((await run(old, "user.logout", { user: "bob" })).ok);
-
-  await run(recent, "invite.create", { conv });
-  await run(recent, "hook.create", { conv, name: "Alerts" });
-  for (const token of [old, recent]) {
-    assert.equal("code" in (await run(token, "invite.list", { conv })).ok.invites[0], token === recent);
-    assert.equal("path" in (await run(token, "hook.list", { conv })).ok.hooks[0], token === recent);
-  }
-});
-
 test("the grants of a group owner's stolen token can be traced and revoked", async () => {
   await operate("PUT", "admin/settings/registration", { value: "open" });
   const [owner, guest] = await node.accounts("olga", "gus");

@@ -2106,7 +2106,7 @@ Hook = TypedDict("Hook", {
 """An incoming webhook: a secret URL for posting messages to a group.
 
 `path`: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator.
-A server admin needs a recent login.
+A server admin may need a recent login.
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
 `created`: Unix time in milliseconds.
 `active`: False if the creator no longer has the permissions that the webhook
