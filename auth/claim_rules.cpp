@@ -27,6 +27,17 @@ expected<void> check_domain(const claim_rules& rules, const claim_set& claims) {
 
 } // namespace
 
+void claim_rules::inherit(claim_rules other) {
+  other.inherited.clear();
+  // Access tokens and ID tokens may carry the same group in different claims.
+  if (other.group == group)
+    other.group.clear();
+  if (other.domains == domains && other.domain_claim == domain_claim)
+    other.domains.clear();
+  if (!other.group.empty() || !other.domains.empty())
+    inherited.push_back(std::move(other));
+}
+
 expected<void> read_option_fields(std::string_view text, option_fields fields,
                                   claim_rules& rules) {
   fields.insert({{"trust_email", &rules.trusts_email},
@@ -97,6 +108,9 @@ expected<void> check_email_verified(const claim_rules& rules,
 }
 
 expected<void> check_claims(const claim_rules& rules, const claim_set& claims) {
+  for (const auto& more : rules.inherited)
+    if (auto allowed = check_claims(more, claims); !allowed)
+      return allowed;
   if (!rules.group.empty() && !claims.has_value(rules.group_claim, rules.group))
     return unexpected{
       !claims.has(rules.group_claim)

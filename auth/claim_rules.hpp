@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 namespace caucus::auth {
 
@@ -24,6 +25,11 @@ struct claim_rules {
   std::string domain_claim = "email";
   std::string group{}; // required group; empty: no requirement
   std::string group_claim = "groups";
+  /// Further restrictions, from another setting for the same issuer.
+  std::vector<claim_rules> inherited{};
+
+  /// Adds those restrictions of `other` that these rules do not repeat.
+  void inherit(claim_rules other);
 };
 
 /// Parses `NAME=VALUE,...` into `fields` and `rules`.

@@ -49,6 +49,11 @@ std::string claim_set::text(std::string_view name) const {
   return value.is_string() ? value.get<std::string>() : std::string{};
 }
 
+double claim_set::number(std::string_view name) const {
+  const auto& value = find_field(content_->fields, name);
+  return value.is_number() ? value.get<double>() : 0;
+}
+
 bool claim_set::has_value(std::string_view name,
                           const std::string& wanted) const {
   const auto& field = find_field(content_->fields, name);

@@ -18,6 +18,8 @@ public:
   [[nodiscard]] bool has(std::string_view name) const;
   /// Returns an empty string if the field is absent or is not a string.
   [[nodiscard]] std::string text(std::string_view name) const;
+  /// Returns 0 if the field is absent or is not a number.
+  [[nodiscard]] double number(std::string_view name) const;
   /// Whether the field equals `wanted`, or is an array that contains `wanted`.
   [[nodiscard]] bool has_value(std::string_view name,
                                const std::string& wanted) const;

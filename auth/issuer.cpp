@@ -52,10 +52,11 @@ nlohmann::json json_in(json_of_token read, const jwt_ptr& token,
               : nlohmann::json{};
 }
 
+/// Without an `audience`, any `aud` names another recipient (RFC 7519, 4.1.3).
 bool is_for(const jwt_ptr& token, const std::string& audience) {
-  if (audience.empty())
-    return true;
   const auto found = json_in(&jwt_get_grants_json, token, "aud");
+  if (audience.empty())
+    return found.is_null();
   return found == audience
          || (found.is_array()
              && std::find(found.begin(), found.end(), audience) != found.end());
@@ -101,9 +102,14 @@ unix_ms time_in(const jwt_ptr& token, const char* claim) {
 token_rejection rejection_of_signed(const jwt_ptr& token, const issuer& who,
                                     unix_ms now) {
   const auto its_token = "a token from " + who.name;
-  if (!is_for(token, who.audience))
+  const auto& audience
+    = who.audience.empty() && who.sso ? who.sso->client_id : who.audience;
+  if (!is_for(token, audience))
     return {token_fault::audience,
-            its_token + " does not have the audience " + who.audience};
+            its_token
+              + (audience.empty()
+                   ? " has an `aud`, but jwt-issuer has no audience="
+                   : " does not have the audience " + audience)};
   if (time_in(token, "nbf") > now + in_ms(limits::jwt_clock_skew))
     return {token_fault::not_before,
             its_token + " is not valid yet (`nbf`); check for clock skew"};
@@ -379,6 +385,11 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
          {hash_of(token), 0, time_in(found, "iat"), issuer_hash(who->name)}};
   out.issuer = who->name;
   out.subject = fields.text("sub");
+  out.may_create_account = who->may_create_accounts();
+  out.may_claim_account = who->may_claim_accounts();
+  out.demotes
+    = who->sso && !who->sso->admin_value.empty()
+      && !fields.has_value(who->sso->admin_claim, who->sso->admin_value);
   return errc::none;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "auth/claim_rules.hpp"
+#include "auth/oidc/options.hpp"
 #include "auth/token.hpp"
 #include "model/error.hpp"
 #include "model/time.hpp"
@@ -21,7 +22,7 @@ namespace caucus::auth {
 /// The parsed value of one `--jwt-issuer` option.
 struct issuer_options {
   std::string issuer;             // the expected `iss` claim
-  std::string audience;           // required in `aud`; empty: not checked
+  std::string audience;           // required in `aud`
   std::string user_claim = "sub"; // the claim that holds the user id
   /// Key file paths. Exactly one of the four, or `jwks_url`, must be set.
   std::string key;      // a public key in PEM: RSA or EC P-256
@@ -51,6 +52,17 @@ struct issuer {
   std::vector<issuer_key> keys;
   claim_rules rules{};
   std::string jwks_url{}; // the source of `keys`; empty: a key file
+  /// The `oidc` setting, if this issuer is also the SSO provider.
+  std::optional<oidc::options> sso{};
+
+  [[nodiscard]] bool may_create_accounts() const {
+    return !sso || !sso->needs_invite;
+  }
+
+  /// Whether a JWT's username proves ownership of an unclaimed account.
+  [[nodiscard]] bool may_claim_accounts() const {
+    return !sso || sso->trusts_user || user_claim == "sub";
+  }
 };
 
 /// Parses `issuer=...,audience=...,user=...,key=FILE`, in any order. `jwks`,

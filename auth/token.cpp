@@ -350,7 +350,8 @@ errc token_authority::reject(errc verdict) const {
                 "the token was revoked by a logout or a password change");
   if (verdict == errc::forbidden)
     return note(errc::bad_token, token_fault::owner,
-                "the account belongs to another issuer, or uses password login "
+                "the account belongs to another issuer or `sub`, uses password "
+                "login, or needs an invite "
                 "(docs/guides/accounts.md)");
   if (verdict == errc::user_not_found)
     return note(errc::bad_token, token_fault::user,

@@ -65,6 +65,10 @@ struct claims {
   /// The `iss` and `sub` claims of an external JWT. Empty for other tokens.
   std::string issuer{};
   std::string subject{};
+  /// What the issuer's rules mean for the account of an external JWT.
+  bool may_create_account = false;
+  bool may_claim_account = false;
+  bool demotes = false;
   /// Set only with errc::unavailable, if no cached key of the token's issuer
   /// matches. Call `refresh_jwks`, then verify with `issuer_keys::refreshed`.
   std::string stale_jwks_url{};

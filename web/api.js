@@ -109,8 +109,8 @@ const ssoWords = () => ({
   unavailable: t("Single sign-on is temporarily unavailable. Try again in a moment."),
 });
 
-export function startSignOn(redirect_uri) {
-  return ask(sso.startSignOn, { redirect_uri }, ssoWords());
+export function startSignOn(fields) {
+  return ask(sso.startSignOn, fields, ssoWords());
 }
 
 /** Completes an SSO login, which must be that of `user` if given. Saves and returns the new session. */

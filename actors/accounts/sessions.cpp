@@ -27,7 +27,7 @@ task<std::uint64_t> put_into_list(account_steps& steps, auth::claims who,
   const auto now = steps.services().now();
   const record_session change{who.user,
                               {.id = who.token.hash,
-                               .began_ms = who.login_ms,
+                               .began_ms = by ? who.login_ms : now,
                                .renewed_ms = now,
                                .expires_ms = who.expires_ms,
                                .address = net::address_text(from.address),

@@ -30,7 +30,6 @@ struct client_authenticator::pending_hello {
   user_id user;
   unix_ms expires_ms = 0;
   bool quiet = false;
-  bool has_created_user = false;
   bool is_admitted = false;
   std::uint32_t units = 0;               // the rate-limit cost of connecting
   bool stores_status = false;            // `status` is being written to disk
@@ -355,13 +354,9 @@ client_authenticator::make_hello_response(const pending_hello& hello) {
   return welcome;
 }
 
-/// Rejects a `hello` after an error from the user's shard, with two exceptions:
-/// an unknown user with a token from an external issuer is created, and a full
-/// disk is tolerated.
+/// Rejects a `hello` after an error from the user's shard, but tolerates a full
+/// disk.
 void client_authenticator::on_hello_check_failed(errc why, std::string text) {
-  if (why == errc::user_not_found && client_.token.issuer != 0
-      && !hello_->has_created_user)
-    return create_external_user();
   if (why == errc::overloaded && hello_->stores_status) {
     // The disk is full, so the requested status cannot be stored. Let the user
     // connect without appearing online.
@@ -381,30 +376,6 @@ void client_authenticator::on_hello_check_failed(errc why, std::string text) {
     return reject_hello(hello->ref, code, std::move(text));
   commands_.fail(hello->ref, {why, {}}); // the client may retry `hello`
   released_ = std::move(hello->held);
-}
-
-/// Creates a passwordless account for a token from an external issuer, or links
-/// an existing, still unclaimed account of that name to the issuer. The user's
-/// shard resolves races.
-void client_authenticator::create_external_user() {
-  hello_->has_created_user = true;
-  const auto& user = hello_->user;
-  const create_user row{
-    .user = user,
-    .name = user.value(),
-    .now_ms = client_.node().now(),
-    .issuer = client_.token.issuer,
-    .claims = true,
-    .restricted = client_.node().settings.get().restricts_provider_users,
-    .group_level = client_.node().settings.group_level()};
-  propose_command(client_.self, client_.node().actors, shard_of(user), row,
-                  [this](const apply_result& made) {
-                    if (made.error == errc::none
-                        || made.error == errc::user_exists)
-                      check_hello(make_token_check(hello_->user));
-                    else
-                      on_hello_check_failed(made.error);
-                  });
 }
 
 void client_authenticator::reject_hello(command_ref ref, errc why,

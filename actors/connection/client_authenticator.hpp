@@ -82,7 +82,6 @@ private:
   void finish_hello();
   frame::hello_ok make_hello_response(const pending_hello& hello);
   void on_hello_check_failed(errc why, std::string text = {});
-  void create_external_user();
   void reject_hello(command_ref ref, errc why, std::string text = {});
   std::uint32_t set_expiry(unix_ms expires_ms);
 

@@ -423,7 +423,8 @@ struct sso_account {
   std::string activation{};
   std::optional<user_role> role{};
   net::caller from{};
-  std::string identity{}; // set by the accounts actor
+  std::string identity{};            // set by the accounts actor
+  std::optional<unix_ms> login_ms{}; // at the provider; empty: unknown
 };
 
 /// Ends the token's session, or with `everywhere` revokes all the user's

@@ -65,8 +65,11 @@ int fail_startup(std::string_view why) {
 
 /// Returns the exit code of --check-config.
 int report_dry_run(const config& settings) {
-  if (const auto valid = dry_run(settings); !valid)
-    return fail_startup(valid.error());
+  const auto warnings = dry_run(settings);
+  if (!warnings)
+    return fail_startup(warnings.error());
+  for (const auto& warning : *warnings)
+    std::cout << "Warning: " << describe_warning(warning) << '\n';
   std::cout << "The configuration is valid. Not checked: stored data, port "
                "availability, file and backup storage, and remote services.\n"
             << "Resources: "

@@ -560,7 +560,9 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   user_quotas_->set_limits(user_quota_of(values.clients));
   issuers_->set(values.issuers);
   caf::anon_send(services_->actors.jwks_fetcher, caf::update_atom_v);
-  if (find_row(changed, "oidc"))
+  // All three settings contribute to the rules for SSO logins.
+  if (find_row(changed, "oidc") || find_row(changed, "jwt-issuer")
+      || find_row(changed, "issuer-moves"))
     replace_relying_party(values.oidc);
   if (find_row(changed, "user-bytes-per-day"))
     user_quotas_->reopen_bytes();

@@ -212,6 +212,11 @@ check_id_token(const options& settings, const std::vector<issuer_key>& keys,
   identity_claims known{fields.text("sub")};
   if (known.subject.empty())
     return unexpected{id_token_error{"the ID token has no `sub`"}};
+  // At least one second, because a token stores 0 for "never logged in".
+  if (fields.has("auth_time"))
+    known.login_ms = static_cast<unix_ms>(
+      std::max(1000.0, std::min(fields.number("auth_time") * 1000,
+                                static_cast<double>(now))));
   add_claims(settings, fields, known);
   return known;
 }

@@ -49,6 +49,7 @@ struct identity_claims {
   std::optional<bool> is_admin{};
   expected<void> admission{}; // the error says why the login is denied
   claim_set claims{};
+  std::optional<unix_ms> login_ms{}; // the ID token's `auth_time`
 };
 
 struct id_token_error {

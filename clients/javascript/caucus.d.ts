@@ -650,11 +650,12 @@ export interface SignOnAttempt {
 }
 /**
  * Starts an SSO login and returns {url, attempt}. Keep `attempt` secret, and redirect the browser to `url`. The
- * identity provider then redirects back to `redirect_uri`.
+ * identity provider then redirects back to `redirect_uri`. Set `reauthenticate` after `login_too_old`, so that the
+ * provider asks for credentials even if the user is still logged in there.
  */
 export function startSignOn(
   base: Addresses,
-  start: { redirect_uri: string },
+  start: { redirect_uri: string; reauthenticate?: boolean },
   fetch?: typeof globalThis.fetch,
 ): Promise<{ url: string; attempt: SignOnAttempt }>;
 /**

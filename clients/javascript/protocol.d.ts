@@ -673,8 +673,8 @@ export interface UserChangedEvent {
   claimed: boolean;
   /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
-  /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. */
+  /** True if external JWTs open the account by its username, because it is not linked to an SSO
+   * identity. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
@@ -2675,8 +2675,8 @@ export interface UserInfo {
   claimed: boolean;
   /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
-  /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. */
+  /** True if external JWTs open the account by its username, because it is not linked to an SSO
+   * identity. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
@@ -2778,8 +2778,8 @@ export interface User {
   claimed: boolean;
   /** True if the user has enabled two-factor authentication (2FA). */
   second_factor?: true;
-  /** True if external JWTs open the account by its username, because it is not linked to a
-   * `sub`. */
+  /** True if external JWTs open the account by its username, because it is not linked to an SSO
+   * identity. */
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;

@@ -45,6 +45,8 @@ public:
     flush_findings();
     for (const auto& problem : facts_.settings_problems)
       add_problem(problem);
+    for (const auto& warning : facts_.settings_warnings)
+      add_problem(warning.text, warning.advice);
     // Backups and uploads are optional, so these give advice but no warning.
     if (facts_.lacks_backups && facts_.nodes.size() == 1)
       advise("to survive a disk failure, set --backup-to to a bucket or "
@@ -363,7 +365,8 @@ private:
   }
 
   void add_problem(std::string problem, const std::string& advice = {}) {
-    report_.problems.push_back(std::move(problem));
+    if (!problem.empty())
+      report_.problems.push_back(std::move(problem));
     advise(advice);
   }
 

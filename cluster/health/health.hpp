@@ -50,6 +50,7 @@ struct health_facts {
   bool lacks_shared_files = false;
   bool lacks_backups = false; // this node has no --backup-to on another disk
   std::vector<std::string> settings_problems{}; // human-readable
+  std::vector<node_problem> settings_warnings{};
 };
 
 /// Fault tolerance: how many more nodes or zones can fail, in the worst case,

@@ -10256,7 +10256,7 @@ components:
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           const: true
@@ -10322,7 +10322,7 @@ components:
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           const: true
@@ -10388,7 +10388,7 @@ components:
         jwt_only:
           type: boolean
           const: true
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           const: true

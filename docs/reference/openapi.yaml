@@ -1779,7 +1779,7 @@ paths:
         - accounts
       summary: Starts a single sign-on (SSO) login.
       description: |-
-        Redirect the browser to the returned `url`.
+        Redirect the browser to the returned `url`. To reauthenticate after `login_too_old`, append `&max_age=0` to it.
 
         - `unavailable`: The identity provider is not responding.
       x-caucus:
@@ -10730,7 +10730,7 @@ components:
           description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10791,7 +10791,7 @@ components:
           description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           description: True for a bot with a member key.
@@ -10852,7 +10852,7 @@ components:
           description: True if the user has enabled two-factor authentication (2FA).
         jwt_only:
           type: boolean
-          description: True if external JWTs open the account by its username, because it is not linked to a `sub`.
+          description: True if external JWTs open the account by its username, because it is not linked to an SSO identity.
         bot:
           type: boolean
           description: True for a bot with a member key.

@@ -193,7 +193,7 @@ void describe(auto& d, const user_row& row) {
              "True if the user has enabled two-factor authentication (2FA).");
   d.optional("jwt_only", row.is_jwt_only,
              "True if external JWTs open the account by its username, because "
-             "it is not linked to a `sub`.");
+             "it is not linked to an SSO identity.");
   d.optional("bot", row.is_bot, "True for a bot with a member key.");
   d.optional("restricted", row.restricted, api::restricted);
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));

@@ -54,10 +54,14 @@ struct create_user {
   bool restricted = false;    // applies only to a new account
   notify_level group_level{}; // applies only to a new account
   bool is_bot = false;        // see `user_row::is_bot`
+  /// See `credentials_row::jwt_subject`. Also binds an existing account of
+  /// `issuer` that has no subject yet.
+  std::string jwt_subject{};
 
   static constexpr std::tuple added_fields{
     added_field{&create_user::group_level, 4},
-    added_field{&create_user::is_bot, 4}};
+    added_field{&create_user::is_bot, 4},
+    added_field{&create_user::jwt_subject, 5}};
 };
 
 /// Creates a user, or updates the fields that are set, in the user's shard.

@@ -259,6 +259,16 @@ struct account_commands : state_machine {
     return default_level{level};
   }
 
+  /// Binds an existing JWT account to the first `sub` that logs in to it.
+  apply_result bind_subject(const create_user& command, account_rows& account) {
+    auto& credentials = account.credentials;
+    if (command.jwt_subject.empty() || !credentials.jwt_subject.empty()
+        || command.issuer != credentials.tokens.issuer || account.row.disabled)
+      return {.error = errc::user_exists};
+    credentials.jwt_subject = command.jwt_subject;
+    return {.fresh = true, .outbox_rows = store(command.user, account)};
+  }
+
   apply_result on(const create_user& command) {
     const auto& user = command.user;
     if (!valid_user_id(user.value()))
@@ -278,7 +288,7 @@ struct account_commands : state_machine {
     else if (account.has_other_key_kind(command))
       return {.error = errc::conflict};
     else if (!account.is_open_to(command))
-      return {.error = errc::user_exists};
+      return bind_subject(command, account);
     else if (command.name != user.value()) // the user chose a display name
       account.row.name = command.name;
     account.row.unclaimed = false;
@@ -286,6 +296,7 @@ struct account_commands : state_machine {
     erase_grants(account.row.grants, grant_kind::claim);
     account.credentials.password_hash = command.password_hash;
     account.credentials.tokens.issuer = command.issuer;
+    account.credentials.jwt_subject = command.jwt_subject;
     account.credentials.reset_ms = 0;
     account.credentials.invited_ms = command.invited_ms;
     if (!account.grant_login(command.provenance, grant_kind::password,

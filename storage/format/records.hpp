@@ -62,18 +62,23 @@ struct credentials_row {
   bool lists_all_sessions = false;
   /// The 2FA state. If set, every valid token was issued with a one-time code.
   std::optional<two_factor_row> two_factor{};
-  /// Set if an external JWT created this SSO account: the hash of the issuer,
-  /// whose JWTs without `sub` can also access the account by username.
+  /// Set if an external JWT created this SSO account: the hash of the issuer.
+  /// Only release 1.1 reads it.
   std::uint64_t jwt_issuer = 0;
   /// True if the account has been restricted or disabled since its activation.
   bool awaits_default_groups = false;
+  /// A hash of the `sub` that JWTs from `tokens.issuer` must have. Empty until
+  /// the first login with a `sub`. Unlike `identity`, it never selects an
+  /// account, because an issuer may send the same `sub` for all its users.
+  std::string jwt_subject{};
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
     added_field{&credentials_row::lists_all_sessions, 3},
     added_field{&credentials_row::two_factor, 3},
     added_field{&credentials_row::jwt_issuer, 4},
-    added_field{&credentials_row::awaits_default_groups, 4}};
+    added_field{&credentials_row::awaits_default_groups, 4},
+    added_field{&credentials_row::jwt_subject, 5}};
 
   /// Fills in the fields of `row` that derive from the credentials.
   void fill_login_fields(user_row& row) const {

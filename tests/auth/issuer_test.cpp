@@ -138,8 +138,7 @@ TEST_CASE("issuer, audience, user and times are checked") {
   }
 }
 
-TEST_CASE(
-  "another claim can name the user, and an empty audience accepts all") {
+TEST_CASE("another claim can name the user, and the audience is optional") {
   auto who = with({{"", signature_kind::hs256, shared}});
   who.user_claim = "preferred_username";
   who.audience.clear();

@@ -9,8 +9,8 @@ import { entryLinkIn, activationOf } from "./links.js";
 const ATTEMPT_KEY = keyOf("sign-on");
 const popupKeyOf = state => keyOf(`sign-on-popup:${state}`);
 
-export async function goToProvider() {
-  const { url, attempt } = await startSignOn(`${BASE}/`);
+export async function goToProvider({ reauthenticate } = {}) {
+  const { url, attempt } = await startSignOn({ redirect_uri: `${BASE}/`, reauthenticate });
   storeForNextPage(tabStorage, ATTEMPT_KEY, JSON.stringify({ attempt, from: location.href }));
   location.assign(url);
 }
@@ -22,11 +22,12 @@ export async function goToProvider() {
  */
 export async function signOnInPopup(signal) {
   const popup = open("", "_blank", "popup,width=520,height=680"); // browsers allow this only directly after a click
-  if (!popup) return new Promise((_, reject) => goToProvider().catch(reject)); // leaves this page
+  // Without a popup, the login has to leave this page.
+  if (!popup) return new Promise((_, reject) => goToProvider({ reauthenticate: true }).catch(reject));
   popup.opener = null; // the provider's pages must not navigate this one
   signal.addEventListener("abort", () => popup.close());
   try {
-    const { url, attempt } = await startSignOn(`${BASE}/`);
+    const { url, attempt } = await startSignOn({ redirect_uri: `${BASE}/`, reauthenticate: true });
     const key = popupKeyOf(attempt.state);
     storeForNextPage(deviceStorage, key, "");
     signal.addEventListener("abort", () => deviceStorage.removeItem(key));

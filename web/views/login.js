@@ -77,7 +77,7 @@ function ssoButton({ label }, notice) {
     actionForm({
       button: t("Continue with {name}", { name: label }),
       style: "secondary",
-      action: goToProvider,
+      action: () => goToProvider(),
       notice,
     }),
     h("p", { class: "login-or" }, t("or")),

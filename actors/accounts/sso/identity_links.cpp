@@ -56,22 +56,35 @@ task<identity_link> read_identity_link(link_context at, std::string identity) {
   co_return link;
 }
 
-bool is_hash_of_any(std::uint64_t hash, const std::vector<std::string>& names) {
-  return std::ranges::count(names, hash, issuer_hash) > 0;
-}
-
 // -- external JWTs ------------------------------------------------------------
 
-task<auth::claims> enter_with_jwt(auth::claims who,
-                                  storage::credentials_row account) {
-  if (account.user.value().empty() || account.tokens.disabled
-      || !account.tokens.is_current(who.token))
-    co_return error_with(errc::bad_token);
-  who.user = account.user;
-  who.token.issuer = 0;
-  who.token.epoch = account.tokens.epoch;
-  who.token.is_unlisted = true;
-  co_return who;
+/// Leaves the issuer out, so that the result survives an issuer move.
+std::string hash_subject(const std::string& subject) {
+  return subject.empty() ? "" : auth::oidc::identity_of({}, subject);
+}
+
+/// Whether the account has no SSO identity, belongs to `issuer`, and is not
+/// bound to another subject.
+bool is_jwt_account_of(const link_context& at,
+                       const storage::credentials_row& account,
+                       const std::string& issuer, const std::string& subject) {
+  const auto names = at.services->settings.issuers.get().moves.names_of(issuer);
+  return std::ranges::count(names, account.tokens.issuer, issuer_hash) > 0
+         && (account.jwt_subject.empty()
+             || account.jwt_subject == hash_subject(subject));
+}
+
+/// Whether the JWT may create, claim or bind the account that it names.
+bool may_take_account(const link_context& at, const auth::claims& who,
+                      const storage::credentials_row& named) {
+  if (named.user.value().empty())
+    return who.may_create_account;
+  if (is_jwt_account_of(at, named, who.issuer, who.subject))
+    return named.tokens.allows(who.token);
+  // Saves most Raft commands that the user's shard would reject.
+  return who.may_claim_account && !named.tokens.disabled
+         && named.tokens.issuer == 0 && named.identity.empty()
+         && named.password_hash.empty();
 }
 
 /// Links an unmapped identity to the account that the JWT names, and creates
@@ -83,7 +96,7 @@ task<identity_link> link_named_account(link_context at, auth::claims who,
   const sso_login creation{.user = who.user,
                            .identity = link.identity,
                            .creates = true,
-                           .claims = true,
+                           .claims = who.may_claim_account,
                            .now_ms = at.services->now(),
                            .restricted
                            = settings.get().restricts_provider_users,
@@ -97,6 +110,95 @@ task<identity_link> link_named_account(link_context at, auth::claims who,
            && code_of(made) != errc::forbidden)
     co_return made.error();
   co_return AWAIT(read_identity_link(at, link.identity));
+}
+
+/// Returns the account that the JWT names, after creating, claiming or binding
+/// it if necessary. The user's shard resolves races.
+task<storage::credentials_row>
+open_named_account(link_context at, auth::claims who,
+                   storage::credentials_row named) {
+  const auto& settings = at.services->settings;
+  const create_user creation{
+    .user = who.user,
+    .name = who.user.value(),
+    .now_ms = at.services->now(),
+    .issuer = who.token.issuer,
+    .claims = who.may_claim_account,
+    .restricted = settings.get().restricts_provider_users,
+    .group_level = settings.group_level(),
+    .jwt_subject = settings.cluster_version() >= version_1_2
+                     ? hash_subject(who.subject)
+                     : std::string{}};
+  const bool is_own = is_jwt_account_of(at, named, who.issuer, who.subject);
+  const bool is_settled
+    = is_own && (creation.jwt_subject.empty() || !named.jwt_subject.empty());
+  if (!is_settled && may_take_account(at, who, named)) {
+    const auto made
+      = AWAIT_RESULT(commit_linking(at, shard_of(who.user), creation));
+    // A full disk postpones the binding, so that users can still read.
+    if (!made && code_of(made) != errc::user_exists
+        && !(is_own && code_of(made) == errc::overloaded))
+      co_return made.error();
+    named = AWAIT(read_row_or_empty(at, {who.user}));
+  }
+  if (!is_jwt_account_of(at, named, who.issuer, who.subject))
+    co_return error_with(errc::forbidden);
+  co_return named;
+}
+
+/// Returns the account that is linked to the JWT's identity, or else the
+/// account that the JWT names.
+task<storage::credentials_row> find_jwt_account(link_context at,
+                                                auth::claims who) {
+  const auto settings = at.services->settings.issuers.get();
+  // Only OIDC guarantees that `sub` identifies the user. Other issuers may send
+  // the same `sub` for all users, so only operators link their identities.
+  const bool is_sso = settings.moves.are_same(who.issuer, settings.sso_issuer);
+  const auto named = AWAIT(read_row_or_empty(at, {who.user}));
+  const bool is_own = is_jwt_account_of(at, named, who.issuer, who.subject);
+  if (is_own)
+    who.token.issuer = named.tokens.issuer;
+  if (who.subject.empty() || (is_own && !is_sso))
+    co_return AWAIT(open_named_account(at, who, named));
+  auto link = AWAIT(find_link(at, who.issuer, who.subject));
+  // An interrupted login may have written the identity, but not its mapping.
+  if (!link.account && is_sso
+      && (named.identity == link.identity
+          || may_take_account(at, who, named))) {
+    const auto made = AWAIT_RESULT(link_named_account(at, who, link));
+    if (made)
+      link = *made;
+    else if (!is_own || code_of(made) != errc::overloaded) // a full disk
+      co_return made.error();
+    if (is_own && link.account && link.mapped == who.user)
+      at.services->audit.add(
+        {.role = "jwt", .action = "op=sso.link user=" + who.user.value()},
+        errc::none);
+  }
+  // If one user has both an SSO account and a JWT account, the JWT keeps its
+  // own.
+  if (!link.account || (is_own && link.mapped != who.user))
+    co_return AWAIT(open_named_account(at, who, named));
+  if (link.account->identity != link.identity) // a deleted account blocks it
+    co_return error_with(errc::bad_token);
+  co_return *link.account;
+}
+
+/// Removes the admin role, also from the user's open connections.
+task<> demote_jwt_user(link_context at, user_id user) {
+  const auto reply
+    = AWAIT(ask_linking(at, user_call{user, {}, frame::user_info{user}}));
+  if (get<frame::user_reply>(reply).row.role != user_role::admin)
+    co_return;
+  const put_user demotion{
+    .user = user, .role = user_role::member, .now_ms = at.services->now()};
+  AWAIT(commit_linking(at, shard_of(user), demotion));
+  at.services->audit.add(
+    {.role = "jwt",
+     .action = "op=user.put user=" + user.value() + " new_role=member"},
+    errc::none);
+  const auto account = AWAIT(ask_linking(at, read_credentials{user}));
+  close_revoked_connections(at.self, at.services->actors, account);
 }
 
 // -- changes by an operator ---------------------------------------------------
@@ -158,8 +260,7 @@ task<user_id> adopt_jwt_account(link_context at, std::string identity,
     co_return user_id{};
   const auto row = AWAIT(read_row_or_empty(at, {user_id{subject}}));
   if (row.identity != identity
-      && !is_hash_of_any(row.tokens.issuer,
-                         settings.moves.names_of(settings.sso_issuer)))
+      && !is_jwt_account_of(at, row, settings.sso_issuer, subject))
     co_return user_id{};
   const sso_login adoption{
     .user = row.user, .identity = identity, .jwt_issuer = row.tokens.issuer};
@@ -172,44 +273,32 @@ bool needs_resolving(const auth::claims& who) {
 }
 
 task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
-  const auto settings = at.services->settings.issuers.get();
-  const auto names = settings.moves.names_of(who.issuer);
-  // Only OIDC guarantees that `sub` identifies the user. Other issuers may send
-  // the same `sub` for all users, so only operators link their identities.
-  const bool is_sso = settings.moves.are_same(who.issuer, settings.sso_issuer);
-  const auto named = AWAIT(read_row_or_empty(at, {who.user}));
-  const bool is_jwt_only = is_hash_of_any(named.tokens.issuer, names);
-  if (is_jwt_only)
-    who.token.issuer = named.tokens.issuer;
-  // A username can be reassigned, so it opens a linked account only if the JWT
-  // has no `sub`, and the account was created by a JWT of the same issuer.
-  if (who.subject.empty() && is_hash_of_any(named.jwt_issuer, names))
-    co_return AWAIT(enter_with_jwt(who, named));
-  // An unlinked account stores no `sub`, so only a username that is the `sub`
-  // proves ownership. A revoked JWT must not link an account either.
-  const bool may_adopt = is_sso && who.user.value() == who.subject
-                         && named.tokens.allows(who.token);
-  if (who.subject.empty() || (is_jwt_only && !may_adopt))
-    co_return who;
-  auto link = AWAIT(find_link(at, who.issuer, who.subject));
-  // Saves a Raft command that the user's shard would reject.
-  const bool is_name_taken
-    = !named.password_hash.empty() || named.tokens.disabled;
-  if (!link.account && is_sso && !is_name_taken) {
-    const auto made = AWAIT_RESULT(link_named_account(at, who, link));
-    if (made)
-      link = *made;
-    else if (!is_jwt_only || code_of(made) != errc::overloaded) // a full disk
-      co_return made.error();
-    if (is_jwt_only && link.account && link.mapped == who.user)
-      at.services->audit.add(
-        {.role = "jwt", .action = "op=sso.link user=" + who.user.value()},
-        errc::none);
+  if (who.subject.empty())
+    warn_of_missing_claim(
+      *at.services, who.issuer, "sub",
+      "a reassigned username opens its previous owner's account");
+  const auto account = AWAIT(find_jwt_account(at, who));
+  if (!account.identity.empty()) {
+    if (account.tokens.disabled || !account.tokens.is_current(who.token))
+      co_return error_with(errc::bad_token);
+    who.user = account.user;
+    who.token.epoch = account.tokens.epoch;
+    who.token.is_unlisted = true;
   }
-  // If 1.0.0 has created two accounts for one user, the JWT keeps its account.
-  if (link.account && (!is_jwt_only || link.mapped == who.user))
-    co_return AWAIT(enter_with_jwt(who, *link.account));
+  who.token.issuer = account.tokens.issuer;
+  if (who.demotes && account.tokens.allows(who.token))
+    AWAIT(demote_jwt_user(at, who.user));
   co_return who;
+}
+
+void warn_of_missing_claim(node_services& services, const std::string& issuer,
+                           const std::string& claim,
+                           const std::string& effect) {
+  const auto advice = "configure " + issuer + " to always send the claim `"
+                      + claim + "`; without it, " + effect;
+  if (services.status.problems.set(claim + ' ' + issuer, {.advice = advice}))
+    services.events.add(log_level::warning,
+                        "issuer_claim_missing claim=" + claim, {}, advice);
 }
 
 task<link_outcome> link_account(link_context at, link_request request) {

@@ -50,11 +50,19 @@ task<user_id> adopt_jwt_account(link_context at, std::string identity,
 /// user's shard checks them.
 [[nodiscard]] bool needs_resolving(const auth::claims& who);
 
-/// Finds the account of an external JWT, or creates it if the issuer is the SSO
-/// provider. If the account has an SSO identity, the result describes a token
-/// of this cluster in the account's current epoch, so that any later revocation
-/// or unlinking invalidates it. Fails with `bad_token` for a revoked JWT.
+/// Finds or creates the account of an external JWT, binds it to the JWT's
+/// `sub`, and demotes it if the issuer's rules say so. If the account has an
+/// SSO identity, the result describes a token of this cluster in the account's
+/// current epoch, so that any later revocation or unlinking invalidates it.
+/// Fails with `bad_token` for a revoked JWT, and with `forbidden` if the JWT
+/// has no right to the account.
 task<auth::claims> resolve_jwt(link_context at, auth::claims who);
+
+/// Logs once that `issuer` omits `claim`, and shows that in `caucus admin
+/// status` until the node restarts. The status stays OK, because some issuers
+/// cannot send the claim.
+void warn_of_missing_claim(node_services& services, const std::string& issuer,
+                           const std::string& claim, const std::string& effect);
 
 /// Makes the identity the account's only login method. Repeating an interrupted
 /// request completes it.

@@ -124,6 +124,10 @@ private:
       settings.issuer, known.subject,  oidc::describe_newcomer(settings, known),
       known.name,      request.invite, request.activation};
     account.from = request.from;
+    account.login_ms = known.login_ms;
+    if (!known.login_ms)
+      warn_of_missing_claim(*deps_.services, settings.issuer, "auth_time",
+                            "every SSO login counts as a recent login");
     if (!settings.admin_value.empty())
       account.role
         = known.is_admin.value_or(false) ? user_role::admin : user_role::member;

@@ -196,8 +196,9 @@ account_task open_sso_account(account_steps& steps, sso_account request) {
   // An operator may have unlinked the account in the meantime.
   if (credentials.tokens.disabled || credentials.identity != request.identity)
     co_return account_rejection(errc::forbidden);
-  const auto check = AWAIT(
+  auto check = AWAIT(
     two_factor_check::of_code(steps, credentials, {}, first_factor::provider));
+  check.set_passed_ms(request.login_ms);
   co_return AWAIT(steps.issue_token(credentials, check, request.from));
 }
 

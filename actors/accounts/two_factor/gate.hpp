@@ -56,6 +56,9 @@ public:
   /// request, or if no code is required.
   [[nodiscard]] std::optional<unix_ms> passed_ms() const { return passed_ms_; }
 
+  /// For SSO, where the provider may have checked all factors days ago.
+  void set_passed_ms(std::optional<unix_ms> time) { passed_ms_ = time; }
+
 private:
   explicit two_factor_check(net::account_response response,
                             std::string secret = {}, std::uint64_t step = 0)

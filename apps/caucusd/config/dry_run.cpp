@@ -89,7 +89,8 @@ void require_separate_ports(const config& options) {
               + std::to_string(cluster.port));
 }
 
-void require_valid_settings(const config& options) {
+/// Returns the warnings.
+std::vector<node_problem> require_valid_settings(const config& options) {
   // Credential files named in settings are encrypted before their size is
   // checked. Only the size matters here, so a dummy encryption key will do.
   const auto tokens = std::make_shared<auth::token_authority>(
@@ -98,11 +99,12 @@ void require_valid_settings(const config& options) {
     {.is_loopback = net::is_loopback(options.host), .tokens = tokens},
     options.settings,
     {}};
+  return loaded.get().warnings;
 }
 
 } // namespace
 
-expected<void> dry_run(const config& options) {
+expected<std::vector<node_problem>> dry_run(const config& options) {
   const auto& clients = options.access;
   try {
     require_usable_data(options);
@@ -110,7 +112,7 @@ expected<void> dry_run(const config& options) {
     if (clients.tls())
       stop_on_error(net::tls_keys{}.load(
         {clients.tls_cert.string(), clients.tls_key.string()}));
-    require_valid_settings(options);
+    auto warnings = require_valid_settings(options);
     if (!clients.metrics_token_file.empty())
       stop_on_error(metrics_token{}.load(clients.metrics_token_file));
     if (options.cluster.listen) {
@@ -121,10 +123,10 @@ expected<void> dry_run(const config& options) {
       require_local_host(remoting.host);
       require_separate_ports(options);
     }
+    return warnings;
   } catch (const std::exception& why) {
     return unexpected{why.what()};
   }
-  return {};
 }
 
 } // namespace caucus::node

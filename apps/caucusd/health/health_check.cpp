@@ -162,6 +162,7 @@ check_health(caf::scheduled_actor* self, services_ptr services,
   auto facts = gather_health_facts(*services, checked, survey);
   facts.settings_problems
     = http_ops::find_settings_problems(settings->get(), checked.response);
+  facts.settings_warnings = settings->get().warnings;
   checked.health = cluster::evaluate_health(facts);
   co_return checked;
 }

@@ -43,6 +43,10 @@ void log_settings(const node_settings::state& before,
     if (!before.problems.contains(name))
       spdlog::error("msg=setting_unusable name={} reason={}", name,
                     quote_setting(why));
+  for (const auto& warning : after.warnings)
+    if (std::ranges::count(before.warnings, warning) == 0)
+      spdlog::warn("msg=setting_warning reason={}",
+                   quote_setting(describe_warning(warning)));
 }
 
 } // namespace
@@ -191,6 +195,8 @@ void node_settings::update() {
       row = row_or_default(options_, *find_setting(row.name));
       read_row(row, next.values);
     }
+  next.values.share_issuer_rules();
+  next.warnings = find_setting_warnings(next.values);
   if (const auto changed = rows_without(next.obeyed, state_.obeyed);
       on_change_ && !changed.empty())
     on_change_(next.values, changed);

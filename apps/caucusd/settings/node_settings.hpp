@@ -2,6 +2,7 @@
 #pragma once
 
 #include "apps/caucusd/settings/setting_rules.hpp"
+#include "apps/caucusd/settings/setting_warnings.hpp"
 #include "auth/token.hpp"
 #include "model/cluster/cluster.hpp"
 
@@ -44,6 +45,7 @@ public:
     /// Errors for stored values that this node cannot use, by setting name. The
     /// node falls back to its own startup option, or to the default.
     std::map<std::string, std::string> problems{};
+    std::vector<node_problem> warnings{}; // see `find_setting_warnings`
   };
 
   /// Throws `bad_setting`.

@@ -726,12 +726,19 @@ std::chrono::seconds parse_time(const std::string& text,
                     + time_text(max) + "; the units are s, m, h and d"};
 }
 
+void parsed_settings::share_issuer_rules() {
+  for (auto& issuer : issuers)
+    if (oidc && moves.are_same(issuer.name, oidc->issuer)) {
+      oidc->rules.inherit(issuer.rules);
+      issuer.rules.inherit(oidc->rules);
+      issuer.sso = oidc;
+    }
+}
+
 issuer_settings parsed_settings::make_issuer_settings() const {
   issuer_settings made{moves, oidc ? oidc->issuer : ""};
   for (const auto& issuer : issuers)
-    made.has_subject_usernames
-      |= issuer.user_claim == "sub"
-         && moves.are_same(issuer.name, made.sso_issuer);
+    made.has_subject_usernames |= issuer.sso && issuer.user_claim == "sub";
   return made;
 }
 

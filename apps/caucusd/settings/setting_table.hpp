@@ -26,6 +26,10 @@ struct parsed_settings : server_settings {
   issuer_moves moves{};
 
   [[nodiscard]] issuer_settings make_issuer_settings() const;
+
+  /// Gives `oidc` and `jwt-issuer` the same rules where they name the same
+  /// provider. Call once, after all settings are read.
+  void share_issuer_rules();
 };
 
 /// The value that stands for an empty list or a disabled provider.

@@ -346,7 +346,8 @@ struct sso_start : sso_step {
 
   void describe(auto& d) {
     d.about("Starts a single sign-on (SSO) login.",
-            "Redirect the browser to the returned `url`.");
+            "Redirect the browser to the returned `url`. To reauthenticate "
+            "after `login_too_old`, append `&max_age=0` to it.");
     d.route("POST", "/api/v1/oidc/start", "startSignOn");
     sso_step::describe(d);
     d.required("state", state, oidc_text,

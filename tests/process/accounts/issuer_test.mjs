@@ -57,9 +57,9 @@ before(async () => {
       "--jwt-issuer",
       `issuer=https://id.example,audience=chat,jwks=${jwks}`,
       "--jwt-issuer",
-      `issuer=shop,user=name,secret64=${join(dir, "secret")}`,
+      `issuer=shop,audience=chat,user=name,secret64=${join(dir, "secret")}`,
       "--jwt-issuer",
-      `issuer=pem,key=${join(dir, "ec.pem")}`,
+      `issuer=pem,audience=chat,key=${join(dir, "ec.pem")}`,
     ],
   });
 });
@@ -80,7 +80,7 @@ test("a user of an external issuer can connect; the first time creates the accou
   const iss = "https://id.example";
   const one = await open("rita", rs256({ iss, sub: "rita" }));
   const two = await open("emil", es256({ iss, sub: "emil" }));
-  const three = await open("sam", hs256({ iss: "shop", name: "sam", aud: "else" }));
+  const three = await open("sam", hs256({ iss: "shop", name: "sam" }));
   const four = await open("pia", es256({ iss: "pem", sub: "pia" }));
   const { conv } = await one.ask("conv.create", { kind: "group", members: ["emil", "sam", "pia"], title: "all" });
   await four.send(conv, "hello");

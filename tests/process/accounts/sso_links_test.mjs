@@ -33,11 +33,14 @@ const enableSso = (more = "") => set("oidc", `issuer=${issuer},client_id=chat${m
 /// Starts a provider at a new URL, and accepts its JWTs.
 async function useNewIssuer(more = "") {
   issuer = /issuer=([^,]+)/.exec(await startProvider())[1];
-  await set("jwt-issuer", `issuer=${issuer},secret=${write("secret", secret)}${more}`);
+  await set("jwt-issuer", `issuer=${issuer},audience=chat,secret=${write("secret", secret)}${more}`);
 }
 
 const jwt = (sub, more) =>
-  sign({ ...claims(sub, 600), iss: issuer, iat: Math.floor(Date.now() / 1000), jti: randomUUID(), ...more }, secret);
+  sign(
+    { ...claims(sub, 600), iss: issuer, aud: "chat", iat: Math.floor(Date.now() / 1000), jti: randomUUID(), ...more },
+    secret,
+  );
 const viaJwt = (user, sub, more) => Client.open(node, { user, token: jwt(sub, more) });
 const rejectsToken = token => assert.rejects(Client.open(node, { token }), { code: "bad_token" });
 const closes = client => until("the connection to close", () => client.closed);
@@ -100,21 +103,19 @@ describe("account linking", () => {
     await admin(1, /user/, "sso", "link", "dan", "--sub", "id-dan");
   });
 
-  test("with user=, a JWT links a new account to its sub, but never an existing one", async () => {
+  test("with user=, a JWT links its account to its sub once SSO is enabled", async () => {
     const unlinked = async () =>
       (await shop.ask("user.list")).users.filter(row => row.jwt_only && !row.disabled).map(row => row.user);
     await useNewIssuer(",user=login");
     await viaJwt("eli", "1", { login: "eli" });
     await viaJwt("fay", "1", { login: "fay" });
     await enableSso();
-    // A temporary holder of the username keeps no access, and does not lock the owner out.
-    await viaJwt("eli", "2", { login: "eli" });
+    await rejectsToken(jwt("2", { login: "eli" }));
     await viaSso("eli2", "2", "eli");
     await viaJwt("eli2", "2", { login: "other" });
-    await viaJwt("eli", "1", { login: "eli" });
     assert.deepEqual((await unlinked()).sort(), ["eli", "fay"]);
 
-    await admin(0, /eli is linked/, "sso", "link", "eli", "--sub", "1");
+    await viaJwt("eli", "1", { login: "eli" });
     await viaSso("eli", "1");
     await rejectsToken(jwt("3", { login: "eli" }));
     await viaJwt("eli2", "2", { login: "eli" });
@@ -125,7 +126,6 @@ describe("account linking", () => {
     await viaJwt("kim", "4", { login: "kim" });
     await viaSso("kim", "4");
     await rejectsToken(jwt("3", { login: "kim" }));
-    await viaJwt("kim", undefined, { login: "kim" });
     assert.deepEqual(await unlinked(), ["fay"]);
   });
 

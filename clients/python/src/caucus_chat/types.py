@@ -778,7 +778,7 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`.
+not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -2192,7 +2192,7 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`.
+not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
@@ -2242,7 +2242,7 @@ webhooks and the cluster.
 `claimed`: True once a login method has been set up for the account.
 `second_factor`: True if the user has enabled two-factor authentication (2FA).
 `jwt_only`: True if external JWTs open the account by its username, because it is
-not linked to a `sub`.
+not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.

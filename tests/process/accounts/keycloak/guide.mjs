@@ -70,7 +70,7 @@ const realm = {
   enabled: true,
   accessTokenLifespan: 1800, // so that expiry cannot be mistaken for a removed key
   groups: [{ name: "chat" }, { name: "chat-admin" }],
-  clients: [{ clientId: "shop", publicClient: true, directAccessGrantsEnabled: true }],
+  clients: ["shop", "lunch-app"].map(clientId => ({ clientId, publicClient: true, directAccessGrantsEnabled: true })),
   users: Object.entries({ ann: [], ben: ["chat", "chat-admin"], boss: ["chat"], cleo: ["chat"], eve: [] }).map(
     ([username, groups]) => ({
       username,
@@ -142,6 +142,28 @@ describe("the guides, with a real Keycloak", () => {
     assert.equal(await identify(await keycloak.accessToken("ben")), "ben member");
     assert.equal(await restStatus(withoutAudience), 401);
     assert.equal(await restStatus(await keycloak.accessToken("eve")), 401);
+  });
+
+  it("rejects another app's token if `audience` is missing, and names the setting", async () => {
+    const setIssuer = blocksOf("Accept your app's tokens").at(-1);
+    await shell(setIssuer.replace("audience=caucus-api,", ""));
+    assert.equal(await restStatus(await keycloak.accessToken("ann", { client: "lunch-app" })), 401);
+    await assert.rejects(shell("sudo caucus admin status"), { stdout: /has no audience=/ });
+    await shell(setIssuer);
+    await shell("sudo caucus admin status");
+    assert.equal(await identify(await keycloak.accessToken("ann")), "ann admin");
+  });
+
+  it("keeps the login time of Keycloak's session, until max_age forces a new login", async () => {
+    const loginTime = ({ token }) => JSON.parse(Buffer.from(token.split(".")[1], "base64url")).auth_time;
+    const cookies = new Map();
+    const first = loginTime(await keycloak.signOn(node, "ann", { cookies }));
+    await until("a later second", () => Date.now() / 1000 > first + 1);
+    const silent = await keycloak.signOn(node, "ann", { cookies });
+    assert.deepEqual([silent.sawForm, loginTime(silent)], [false, first]);
+    const forced = await keycloak.signOn(node, "ann", { cookies, reauthenticate: true });
+    assert(forced.sawForm);
+    assert(loginTime(forced) > first);
   });
 
   it("accepts the first token after a key rotation, and rejects a removed key", async () => {

@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { finishSignOn, startSignOn } from "../../../../clients/javascript/client/sso.js";
 import { freePort, password } from "../../lib/node.mjs";
 import { longMs, until } from "../../lib/wait.mjs";
 
@@ -63,21 +64,26 @@ export class Keycloak {
     assert(response.ok, await response.text());
   }
 
-  /// Logs in to `node` through Keycloak's login form. Returns { user, token }, or an error.
-  async signOn(node, username) {
-    const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
-    const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });
-    const page = await browse(body.url ?? assert.fail(body.detail));
-    const html = await page.text();
-    const [, action] = /<form[^>]* action="([^"]+)"/.exec(html) ?? assert.fail(html);
-    const cookies = page.headers.getSetCookie().map(cookie => cookie.split(";")[0]);
-    const redirect = await browse(action.replaceAll("&amp;", "&"), {
-      method: "POST",
-      headers: { cookie: cookies.join("; ") },
-      body: new URLSearchParams({ username, password }),
-    });
-    assert.equal(redirect.status, 302, await redirect.text());
-    const code = new URL(redirect.headers.get("location")).searchParams.get("code");
-    return (await node.post("/api/v1/oidc/finish", { ...attempt, code })).body;
+  /// Logs in to `node` like a browser that has `cookies`. Returns { user, token, sawForm }, or the error's { detail }.
+  async signOn(node, username, { cookies = new Map(), reauthenticate } = {}) {
+    async function visit(url, options) {
+      const response = await browse(url, { ...options, headers: { cookie: [...cookies.values()].join("; ") } });
+      for (const cookie of response.headers.getSetCookie()) cookies.set(cookie.split("=")[0], cookie.split(";")[0]);
+      return { html: await response.text(), url: response.headers.get("location") };
+    }
+    const { url, attempt } = await startSignOn(node.http, { redirect_uri: `${node.http}/`, reauthenticate });
+    let page = await visit(url);
+    const sawForm = !page.url;
+    if (sawForm) {
+      const [, action] = /<form[^>]* action="([^"]+)"/.exec(page.html) ?? assert.fail(page.html);
+      page = await visit(action.replaceAll("&amp;", "&"), {
+        method: "POST",
+        body: new URLSearchParams({ username, password }),
+      });
+    }
+    return finishSignOn(node.http, { attempt, url: page.url ?? assert.fail(page.html) }).then(
+      login => ({ ...login, sawForm }),
+      error => ({ detail: error.message }),
+    );
   }
 }
