@@ -138,7 +138,7 @@ withNode("active sessions", scene => {
     await olga.write("Minutes");
     await olga.seesExactly(["Minutes"]);
     await olga.openGroup();
-    await olga.manageMember("anna", "Make admin");
+    await olga.manageMember("anna", "Admin");
     await enterPassword(PASSWORD);
     await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, 1));
     await page.keyboard.press("Enter");
