@@ -114,7 +114,7 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     await ben.leave();
   });
 
-  it("re-authenticates an admin at the provider, and a logout ends both sessions", async () => {
+  it("re-authenticates an admin in a popup and repeats the action; a logout ends both sessions", async () => {
     provider.users.set("ada", { preferred_username: "ada", groups: ["staff"] });
     const ada = await arrive("");
     await button(ada.page).click();
@@ -123,11 +123,22 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     const token = await ada.storedToken(aged(first, await ada.storedToken(), 600));
     await ada.page.goto(`${proxy.url}admin`);
     await ada.page.locator('li[data-user="ann"]').getByRole("button").click();
-    await ada.page.getByRole("menuitem", { name: "Reset password" }).click();
-    await Promise.all([
-      ada.page.waitForResponse(/oidc\/finish/),
-      ada.page.getByRole("button", { name: "Continue" }).click(),
-    ]);
+    await ada.page.getByRole("menuitem", { name: "End sessions" }).click();
+    await ada.confirm("End sessions");
+    const context = ada.page.context();
+    await context.route(/googleapis/, route => route.abort());
+    async function logInInPopup(sub) {
+      await context.clearCookies();
+      const [popup] = await Promise.all([
+        context.waitForEvent("page"),
+        ada.page.getByRole("button", { name: "Continue" }).click(),
+      ]);
+      await Promise.all([popup.waitForEvent("close"), provider.confirmIn(popup, sub)]);
+    }
+    await logInInPopup("1");
+    await ada.page.getByText("You logged in with another account.").waitFor();
+    await logInInPopup("ada");
+    await ada.page.getByText("is logged out everywhere.").waitFor();
     await ada.page.getByRole("link", { name: "Back to chat" }).click();
     await ada.connected();
     await command(first.http, { token: await ada.storedToken() }, "user.put", { user: "ann", disabled: false });
