@@ -1,4 +1,4 @@
-// Detects outbound requests to this cluster's own IP addresses.
+// Detects outbound requests to this cluster's own IP addresses and networks.
 #include "apps/caucusd/destination_filter.hpp"
 
 #include "model/limits/outbound.hpp"
@@ -16,13 +16,24 @@ namespace caucus::node {
 
 namespace {
 
+/// An IPv6 address stands for its /64, even if it is configured as a /128, as
+/// with DHCPv6 and in most clouds.
+bool covers_address(const std::string& own, const std::string& ip) {
+  const auto subnet = net::parse_network(own + "/64"); // fails for IPv4
+  const auto address = net::parse_network(ip);
+  return own == ip
+         || (subnet && address && !embeds_v4(address->bytes)
+             && subnet->has(address->bytes));
+}
+
 bool is_interface_address(const std::string& ip) {
   ifaddrs* first = nullptr;
   if (::getifaddrs(&first) != 0) // a sandbox may forbid netlink sockets
-    return net::source_host_for(ip) == ip;
+    return covers_address(net::source_host_for(ip), ip);
   const std::unique_ptr<ifaddrs, freed_by<&::freeifaddrs>> owner{first};
   for (const auto* entry = first; entry != nullptr; entry = entry->ifa_next)
-    if (entry->ifa_addr && outbound::destination_of(*entry->ifa_addr) == ip)
+    if (entry->ifa_addr
+        && covers_address(outbound::destination_of(*entry->ifa_addr), ip))
       return true;
   return false;
 }
@@ -69,9 +80,10 @@ bool destination_filter::is_denied(const std::string& ip) const {
 bool destination_filter::is_own(const std::string& ip, const cluster_map* map,
                                 mono_ms now) {
   for (const auto& [host, lookup] : update_hosts(map, now))
-    if (std::ranges::count(lookup.current.get(), ip) > 0)
-      return true;
-  return is_interface_address(ip);
+    for (const auto& own : lookup.current.get())
+      if (covers_address(own, ip))
+        return true;
+  return is_interface_address(ip) || net::is_on_link(ip);
 }
 
 destination_filter::host_table

@@ -25,9 +25,10 @@ public:
   [[nodiscard]] bool is_denied(const std::string& ip) const;
 
   /// Whether the address belongs to this machine, to the host of `client_url`,
-  /// or to a node in `map`, which may be null. Firewalls and web servers often
-  /// trust requests from there. Blocks only for the first DNS lookup of each
-  /// host.
+  /// or to a node in `map`, which may be null. Their IPv6 /64 networks count
+  /// too, and so do this machine's on-link networks. Firewalls and web servers
+  /// often trust requests from there. Blocks only for the first DNS lookup of
+  /// each host.
   [[nodiscard]] bool is_own(const std::string& ip, const cluster_map* map,
                             mono_ms now);
 

@@ -4,6 +4,8 @@
 #include "support/file.hpp"
 #include "support/freed_by.hpp"
 
+#include <arpa/inet.h>
+#include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sys/socket.h>
 
@@ -33,6 +35,14 @@ std::string numeric_host_of(const sockaddr* address) {
   const std::string host = text;
   return host.find('%') == std::string::npos ? host : std::string{};
 }
+
+/// The request and the response of `ip route get fibmatch`: see rtnetlink(7).
+struct route_message {
+  nlmsghdr header;
+  rtmsg route;
+  rtattr first;
+  char data[1024]; // the value of `first`, then further attributes
+};
 
 } // namespace
 
@@ -75,6 +85,33 @@ std::string source_host_for(const std::string& peer) {
       || ::getsockname(socket.raw(), source, &size) != 0)
     return {};
   return numeric_host_of(source);
+}
+
+bool is_on_link(const std::string& peer) {
+  const bool is_v6 = peer.find(':') != std::string::npos;
+  route_message message{};
+  auto& [header, route, first, data] = message;
+  first.rta_type = RTA_DST;
+  first.rta_len = is_v6 ? RTA_LENGTH(16) : RTA_LENGTH(4);
+  route.rtm_family = is_v6 ? AF_INET6 : AF_INET;
+  route.rtm_flags = RTM_F_FIB_MATCH;
+  header.nlmsg_type = RTM_GETROUTE;
+  header.nlmsg_flags = NLM_F_REQUEST;
+  header.nlmsg_len = NLMSG_LENGTH(sizeof route) + first.rta_len;
+  const fd socket{::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE)};
+  if (::inet_pton(route.rtm_family, peer.c_str(), data) != 1
+      || ::send(socket.raw(), &message, header.nlmsg_len, 0) < 0
+      || ::recv(socket.raw(), &message, sizeof message, MSG_DONTWAIT) < 0
+      || header.nlmsg_type != RTM_NEWROUTE || header.nlmsg_len > sizeof message)
+    return false;
+  auto left = static_cast<int>(RTM_PAYLOAD(&header));
+  for (auto* one = &first; RTA_OK(one, left); one = RTA_NEXT(one, left))
+    if (one->rta_type == RTA_GATEWAY || one->rta_type == RTA_VIA
+        || one->rta_type == RTA_MULTIPATH)
+      return false;
+  // PPP links and VPNs reach the whole internet without a gateway, through
+  // routes such as 0.0.0.0/1 and 2000::/3.
+  return route.rtm_dst_len >= (is_v6 ? 16 : 8);
 }
 
 std::string wildcard_host() {

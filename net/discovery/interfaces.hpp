@@ -14,6 +14,10 @@ namespace caucus::net {
 /// The source IP address for packets to `peer`. Empty if there is no route.
 [[nodiscard]] std::string source_host_for(const std::string& peer);
 
+/// Whether the IP address `peer` is in a directly attached network: its route
+/// has no gateway. False if the kernel cannot be asked.
+[[nodiscard]] bool is_on_link(const std::string& peer);
+
 /// The wildcard listen address: `::`, or 0.0.0.0 if IPv6 is unavailable.
 [[nodiscard]] std::string wildcard_host();
 
