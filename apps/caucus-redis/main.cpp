@@ -54,7 +54,7 @@ net::server_options options_of(const host_port& listen,
   out.port = listen.port;
   out.connections_max = std::min<std::size_t>(
     limits::connections_max,
-    machine.memory_bytes / limits::memory_bytes_per_connection);
+    machine.memory_bytes / limits::memory_bytes_per_connection(false));
   out.buffered_bytes_max
     = machine.memory_bytes * limits::buffer_memory_percent / 100;
   for (const auto* own : {"127.0.0.0/8", "::1"}) // exempt from IP limits

@@ -33,9 +33,21 @@ inline constexpr std::uint64_t hash_memory_percent = 25;
     1, std::min<std::size_t>(cores / 2, kib / hash_memory_kib_max));
 }
 
-/// A node accepts one connection per this many bytes of memory. Further
-/// connections receive HTTP 503.
-inline constexpr std::uint64_t memory_bytes_per_connection = 32 * 1024;
+/// What a connection can hold outside the budget for client buffers. An idle
+/// WebSocket measures 9 KiB, and small buffers (`buffer_unit_bytes`) add to it.
+inline constexpr std::size_t connection_fixed_bytes = 16 * 1024;
+/// The same for OpenSSL's state, which measures 19 KiB when idle. Whatever
+/// OpenSSL allocates beyond this counts as a client buffer.
+inline constexpr std::size_t tls_fixed_bytes = 24 * 1024;
+/// A TLS handshake that occupies more memory fails at once.
+inline constexpr std::size_t tls_handshake_bytes_max = 256 * 1024;
+
+/// A node accepts one connection per this many bytes of memory, so that their
+/// fixed costs fill at most half of it. Further connections are rejected.
+[[nodiscard]] constexpr std::uint64_t
+memory_bytes_per_connection(bool has_tls) {
+  return 2 * (connection_fixed_bytes + (has_tls ? tls_fixed_bytes : 0));
+}
 
 /// The size of the hash table that finds the I/O threads with receivers for an
 /// event. After a collision, a thread receives an event and discards it.

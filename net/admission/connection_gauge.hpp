@@ -70,6 +70,10 @@ public:
   /// Keeps the connection counted against its client's per-IP limit as well.
   void count(address_guard::pass by) noexcept { by_ = std::move(by); }
 
+  [[nodiscard]] address_key ip_prefix() const noexcept {
+    return by_.ip_prefix();
+  }
+
   /// Lists the connection for eviction, unless its client is exempt from IP
   /// limits. A proxy's connection belongs to the client of its `request`.
   template <class Closer>

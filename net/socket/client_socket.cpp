@@ -2,6 +2,7 @@
 #include "net/socket/client_socket.hpp"
 
 #include "net/socket/tcp_progress.hpp"
+#include "net/socket/tls_memory.hpp"
 
 #include <boost/asio/error.hpp>
 #include <boost/asio/post.hpp>
@@ -62,6 +63,7 @@ client_socket::client_socket(tcp_socket socket, ssl_ctx_st* keys)
   socket_.non_blocking(true, ignored);
   if (keys == nullptr)
     return;
+  const auto before = tls_allocated_bytes();
   ssl_.reset(SSL_new(keys));
   if (!ssl_) { // out of memory; never fall back to plaintext
     cut();
@@ -70,6 +72,7 @@ client_socket::client_socket(tcp_socket socket, ssl_ctx_st* keys)
   // OpenSSL calls write(2), so the process must ignore SIGPIPE.
   SSL_set_fd(ssl_.get(), socket_.native_handle());
   SSL_set_accept_state(ssl_.get());
+  tls_bytes_ = tls_allocated_bytes() - before;
 }
 
 void client_socket::free_ssl::operator()(ssl_st* pointer) const noexcept {
@@ -83,7 +86,9 @@ client_socket::tls_step client_socket::step(Call call) noexcept {
     return {asio::error::operation_aborted};
   ERR_clear_error(); // the error queue is per thread, not per connection
   errno = 0;
+  const auto before = tls_allocated_bytes();
   const auto n = call(ssl_.get());
+  tls_bytes_ += tls_allocated_bytes() - before;
   if (n > 0)
     return {{}, static_cast<std::size_t>(n)};
   const auto number = errno;
@@ -97,6 +102,8 @@ client_socket::tls_step client_socket::step(Call call) noexcept {
 template <class Work>
 void client_socket::run(Work work, any_handler handler, bool is_first) {
   const auto result = work();
+  if (connection_ != nullptr)
+    connection_->count_tls_memory(tls_bytes_);
   if (result.socket != wants::nothing)
     return socket_.async_wait(
       result.socket == wants::read ? tcp_socket::wait_read
@@ -117,8 +124,16 @@ void client_socket::run(Work work, any_handler handler, bool is_first) {
 }
 
 void client_socket::async_handshake(any_handler handler) {
-  const auto shake_hands
-    = [this] { return step([](SSL* ssl) { return SSL_do_handshake(ssl); }); };
+  const auto shake_hands = [this]() -> tls_step {
+    const auto result = step([](SSL* ssl) { return SSL_do_handshake(ssl); });
+    if (std::cmp_less_equal(tls_bytes_, limits::tls_handshake_bytes_max))
+      return result;
+    // Free it now, because other handshakes may run before the handler does.
+    cut();
+    ssl_.reset();
+    tls_bytes_ = 0;
+    return {asio::error::no_memory};
+  };
   run(shake_hands, std::move(handler));
 }
 

@@ -124,6 +124,7 @@ public:
   void report_input_to(monitored_connection& connection) noexcept {
     connection_ = &connection;
   }
+  void stop_reporting() noexcept { connection_ = nullptr; }
 
   /// Total bytes that the client has acknowledged over TCP. Makes a system
   /// call.
@@ -249,6 +250,7 @@ private:
 
   tcp_socket socket_;
   std::unique_ptr<ssl_st, free_ssl> ssl_; // null: no TLS
+  std::ptrdiff_t tls_bytes_ = 0;          // what OpenSSL holds for `ssl_`
   input_meter meter_;
   std::unique_ptr<asio::steady_timer> pause_; // null until reads are throttled
   monitored_connection* connection_ = nullptr;

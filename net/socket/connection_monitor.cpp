@@ -11,7 +11,7 @@ namespace caucus::net {
 void monitored_connection::update_charge() {
   if (is_stopped_)
     return;
-  charge_.set(buffered_bytes() + kernel_.input + kernel_.output);
+  charge_.set(buffered_bytes() + tls_bytes_ + kernel_.input + kernel_.output);
   if (charge_.bytes() != 0 || sweeps_until_poll_)
     monitor_.add(*this);
 }
@@ -22,6 +22,13 @@ void monitored_connection::measure_buffers() {
   kernel_ = tcp_buffer_bytes(descriptor());
   unmeasured_bytes_ = 0;
   update_charge();
+}
+
+void monitored_connection::count_tls_memory(std::ptrdiff_t bytes) {
+  constexpr std::ptrdiff_t fixed = limits::tls_fixed_bytes;
+  const auto excess = static_cast<std::size_t>(std::max(bytes, fixed) - fixed);
+  if (std::exchange(tls_bytes_, excess) != excess)
+    update_charge();
 }
 
 buffer_account_ptr monitored_connection::open_account(const std::string& name) {

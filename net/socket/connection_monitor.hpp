@@ -3,6 +3,7 @@
 // are paused.
 #pragma once
 
+#include "net/admission/client_address.hpp"
 #include "net/connection/buffer_budget.hpp"
 #include "net/socket/tcp_progress.hpp"
 
@@ -19,9 +20,9 @@ using monitor_hook = boost::intrusive::list_base_hook<
   boost::intrusive::tag<connection_monitor>,
   boost::intrusive::link_mode<boost::intrusive::auto_unlink>>;
 
-/// Base class of HTTP and WebSocket connections. The monitor checks a
-/// connection only while it buffers data or has paused reading, so idle
-/// connections cost no CPU. Use it only on its I/O thread.
+/// Base class of TLS handshakes, and of HTTP and WebSocket connections. The
+/// monitor checks a connection only while it buffers data or has paused
+/// reading, so idle connections cost no CPU. Use it only on its I/O thread.
 class monitored_connection : public monitor_hook {
 public:
   explicit monitored_connection(connection_monitor& monitor)
@@ -34,6 +35,9 @@ public:
   /// Also measures the kernel's buffers, which count towards a container's
   /// memory limit. Costs a system call.
   void measure_buffers();
+
+  /// Sets the bytes that OpenSSL holds for the connection.
+  void count_tls_memory(std::ptrdiff_t bytes);
 
   void charge_to(buffer_account_ptr account) {
     charge_.move_to(std::move(account));
@@ -54,6 +58,12 @@ protected:
   /// Attributes this connection's buffers to the user or IP prefix `name`, and
   /// returns its buffer usage record.
   buffer_account_ptr open_account(const std::string& name);
+
+  /// Counts this connection's buffers against the client's IP prefix. The name
+  /// `ip:...` cannot collide with a user id, because user ids contain no colon.
+  void charge_buffers_to(address_key address) {
+    open_account("ip:" + std::to_string(ip_prefix_of(address)));
+  }
 
   /// Call this when the kernel has accepted `bytes` of output.
   void count_written(std::size_t bytes);
@@ -80,6 +90,7 @@ private:
   buffer_charge charge_{buffer_kind::socket};
   tcp_buffers kernel_;               // at the last measurement
   std::size_t unmeasured_bytes_ = 0; // written since the last measurement
+  std::size_t tls_bytes_ = 0;        // beyond limits::tls_fixed_bytes
   std::optional<std::uint8_t> sweeps_until_poll_;
   bool is_stopped_ = false;
 };

@@ -157,12 +157,6 @@ private:
     update_charge();
   }
 
-  /// Counts this connection's buffers against the client's IP prefix. The name
-  /// `ip:...` cannot collide with a user id, because user ids contain no colon.
-  void charge_buffers_to(address_key address) {
-    open_account("ip:" + std::to_string(ip_prefix_of(address)));
-  }
-
   void allow_eviction(bool is_authenticated) {
     is_authenticated_ = is_authenticated;
     slot_.allow_eviction(is_authenticated,

@@ -48,12 +48,13 @@ private:
 
   /// One handshake. The pending operation keeps this object alive.
   class handshake final : public timer_entry,
+                          public monitored_connection,
                           public std::enable_shared_from_this<handshake> {
   public:
     handshake(tls_acceptor& acceptor, client_socket stream,
               connection_slot slot)
-      : acceptor_(acceptor), stream_(std::move(stream)),
-        slot_(std::move(slot)) {}
+      : monitored_connection(acceptor.io_.monitor()), acceptor_(acceptor),
+        stream_(std::move(stream)), slot_(std::move(slot)) {}
 
     void start(handshake_list::iterator position) {
       position_ = position;
@@ -61,6 +62,8 @@ private:
       slot_.allow_eviction(false, io.make_closer(weak_from_this()));
       io.wheel().schedule(*this,
                           io.now() + in_ms(limits::tls_handshake_timeout));
+      charge_buffers_to(slot_.ip_prefix());
+      stream_.report_input_to(*this);
       stream_.async_handshake(
         [self = this->shared_from_this()](boost::system::error_code error,
                                           std::size_t) { self->end(error); });
@@ -71,12 +74,18 @@ private:
     void on_shutdown() override { end(asio::error::timed_out); }
 
   private:
+    std::size_t buffered_bytes() const override { return 0; } // only OpenSSL's
+    int descriptor() override { return stream_.descriptor(); }
+    void drop_connection() override { on_shutdown(); }
+
     void end(boost::system::error_code error) {
       if (std::exchange(over_, true))
         return;
       auto self = this->shared_from_this();
       auto& io = acceptor_.io_;
       io.wheel().cancel(*this);
+      stop_monitoring();
+      stream_.stop_reporting();
       acceptor_.handshakes_.erase(position_);
       auto& counters = io.counters();
       (error ? counters.tls_failed : counters.tls_handshakes).add();

@@ -596,7 +596,7 @@ expected<config, int> parse(int argc, const char* const* argv) {
     return unexpected{usage_error};
   }
   out.allowed = read_resources(raise_file_limit());
-  out.sizes = choose_sizing(out.sizes, out.allowed);
+  out.sizes = choose_sizing(out.sizes, out.allowed, out.access.tls());
   return out;
 }
 

@@ -27,12 +27,13 @@ std::size_t choose_block_cache_mib(std::uint64_t memory_bytes,
 /// Client sockets get all descriptors except `reserve`, or three quarters if
 /// there are few. Of the others, RocksDB gets half and search a quarter. The
 /// rest is for push requests, logs, compactions and temporary files.
-file_shares share_files(const resources& allowed, std::size_t reserve) {
+file_shares share_files(const resources& allowed, std::size_t reserve,
+                        bool has_tls) {
   if (allowed.files < 2 * reserve)
     reserve = allowed.files / 4;
   const auto connections = std::min<std::size_t>(
     {allowed.files - reserve, limits::connections_max,
-     allowed.memory_bytes / limits::memory_bytes_per_connection});
+     allowed.memory_bytes / limits::memory_bytes_per_connection(has_tls)});
   const auto store_max = std::max<std::size_t>(
     limits::store_files_max,
     allowed.memory_bytes / limits::memory_bytes_per_store_file);
@@ -42,7 +43,7 @@ file_shares share_files(const resources& allowed, std::size_t reserve) {
 
 } // namespace
 
-sizing choose_sizing(sizing given, const resources& allowed) {
+sizing choose_sizing(sizing given, const resources& allowed, bool has_tls) {
   const auto set_default = [](std::size_t& field, std::size_t value) {
     if (field == 0)
       field = std::max<std::size_t>(1, value);
@@ -69,8 +70,8 @@ sizing choose_sizing(sizing given, const resources& allowed) {
   // The sockets for push requests come out of the reserved descriptors.
   given.pusher_threads = std::clamp<std::size_t>(
     allowed.files / limits::files_per_scale, 1, scale);
-  given.files
-    = share_files(allowed, limits::files_reserve * given.pusher_threads);
+  given.files = share_files(
+    allowed, limits::files_reserve * given.pusher_threads, has_tls);
   return given;
 }
 

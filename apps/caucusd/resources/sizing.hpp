@@ -42,7 +42,9 @@ struct sizing {
 };
 
 /// Keeps the explicit values in `given`, and derives the others from `allowed`.
-[[nodiscard]] sizing choose_sizing(sizing given, const resources& allowed);
+/// `has_tls` refers to the client port.
+[[nodiscard]] sizing choose_sizing(sizing given, const resources& allowed,
+                                   bool has_tls = false);
 
 /// Formats the resources and the chosen sizes as `name=value` pairs.
 [[nodiscard]] std::string describe_sizing(const sizing& sizes,
