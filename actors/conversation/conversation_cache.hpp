@@ -68,20 +68,27 @@ public:
   }
 
   /// The members who may read the message or other conversation entry at `seq`.
-  [[nodiscard]] receivers readers_of(message_seq seq) const {
+  /// A non-zero `kept_from` selects those from whom that earlier seq is hidden.
+  [[nodiscard]] receivers readers_of(message_seq seq,
+                                     message_seq kept_from = {}) const {
     if (!is_complete())
       return {.group = group_audience{.last_removal = row_.last_removal,
-                                      .readers_of = seq}};
-    return {seq >= shared_from_ ? everyone_ : select_members(seq, true)};
+                                      .readers_of = seq,
+                                      .kept_from = kept_from}};
+    return {list_readers(seq, kept_from)};
   }
 
-  /// The members who may not read the conversation entry at `seq`, because that
-  /// part of the history is hidden from them.
-  [[nodiscard]] receivers kept_from(message_seq seq) const {
-    if (!is_complete())
-      return {.group = group_audience{.last_removal = row_.last_removal,
-                                      .kept_from = seq}};
-    return {select_members(seq, false)};
+  /// Like `readers_of`, but always by name. Valid only when `everyone` is.
+  [[nodiscard]] shared_users list_readers(message_seq seq,
+                                          message_seq kept_from) const {
+    if (seq >= shared_from_ && kept_from == message_seq{})
+      return everyone_;
+    const group_audience wanted{.readers_of = seq, .kept_from = kept_from};
+    std::vector<user_id> names;
+    for (const auto& [user, member] : members_)
+      if (wanted.includes(member.first_seq))
+        names.push_back(user);
+    return std::make_shared<const std::vector<user_id>>(std::move(names));
   }
 
   /// Whether members see each other's receipts: true for direct conversations
@@ -171,14 +178,6 @@ private:
     const auto i
       = std::ranges::lower_bound(rows, row.user, {}, &member_row::user);
     rows.insert(i, std::move(row));
-  }
-
-  shared_users select_members(message_seq seq, bool can_read) const {
-    std::vector<user_id> names;
-    for (const auto& [user, member] : members_)
-      if ((seq >= member.first_seq) == can_read)
-        names.push_back(user);
-    return std::make_shared<const std::vector<user_id>>(std::move(names));
   }
 
   void list_users() {

@@ -6,6 +6,7 @@
 #include "actors/conversation/missing_rights.hpp"
 #include "actors/services/event_frames.hpp"
 #include "model/conversations/conv_rules.hpp"
+#include "model/rights/hidden_history.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/format/content_hash.hpp"
 #include "support/invariant.hpp"
@@ -314,16 +315,9 @@ void entry_pipeline::finish_entry(const pending_entry& made,
   else
     context_.finish(made.promise, std::move(reply));
   welcome(std::move(newcomers));
-  if (entry.as<edit_entry>() != nullptr || entry.as<click_entry>() != nullptr)
-    return send_edit_or_click(entry);
   if (!changes.removed.empty())
     return send_removal(written, earlier_removal);
-  auto receivers = context_.cached->readers_of(entry.seq);
-  if (row.has_channel && !had_channel)
-    receivers = {.users = context_.cached->everyone(), .joins = true};
-  context_.send_frame(receivers,
-                      net::encode_event(context_.conv, entry, made.author),
-                      context_.ordered(entry.seq), made.arrived_ms);
+  send_entry(made, entry, row.has_channel && !had_channel);
 }
 
 /// Completes a join to a large group. Only the new members are notified, and
@@ -369,21 +363,50 @@ void entry_pipeline::finish_import(const pending_entry& made,
                         context_.ordered(head));
 }
 
-/// Publishes an edit or a button click. Members who cannot read the affected
-/// message receive the event without its content.
-void entry_pipeline::send_edit_or_click(conv_entry entry) {
-  const auto target = entry.target().value();
-  context_.send_frame(context_.cached->readers_of(target),
-                      net::encode_event(context_.conv, entry),
-                      context_.ordered(entry.seq));
-  if (auto* edit = entry.as<edit_entry>())
-    *edit = {.target = target, .stream = edit->stream};
-  else
-    get<click_entry>(entry.content) = {.target = target};
-  if (const auto others = context_.cached->kept_from(target);
-      others.group || !others.users->empty())
-    context_.send_frame(others, net::encode_event(context_.conv, entry),
+/// Publishes an entry. Members who can read the same of its `revealed_seqs`
+/// share one encoded event.
+void entry_pipeline::send_entry(const pending_entry& made,
+                                const conv_entry& entry, bool opens_channel) {
+  const auto& cached = *context_.cached;
+  message_seq hidden;
+  for (const auto seq : revealed_seqs(entry)) {
+    if (seq == hidden)
+      continue;
+    auto to = cached.readers_of(seq, hidden);
+    if (opens_channel)
+      to = {.users = cached.list_readers(seq, hidden), .joins = true};
+    if (std::exchange(hidden, seq) != message_seq{})
+      send_redacted(made, entry, seq, to);
+    else
+      context_.send_frame(to,
+                          net::encode_event(context_.conv, entry, made.author),
+                          context_.ordered(entry.seq), made.arrived_ms);
+    if (to.users == cached.everyone())
+      return;
+  }
+}
+
+void entry_pipeline::send_redacted(const pending_entry& made,
+                                   const conv_entry& entry,
+                                   message_seq first_seq,
+                                   conversation_cache::receivers to) {
+  const auto everyone = to.users;
+  const auto send = [&](std::vector<user_id> users, const user_id& viewer) {
+    auto shown = entry;
+    redact_hidden(shown, first_seq, viewer);
+    to.users = std::make_shared<const std::vector<user_id>>(std::move(users));
+    const auto author = shown.from == entry.from ? made.author : std::nullopt;
+    context_.send_frame(to, net::encode_event(context_.conv, shown, author),
                         context_.ordered(entry.seq));
+  };
+  std::vector<user_id> others;
+  for (const auto& user : *everyone)
+    if (has_private_view(entry, user))
+      send({user}, user);
+    else
+      others.push_back(user);
+  if (to.group || !others.empty())
+    send(std::move(others), {});
 }
 
 /// Publishes a member removal. Removed members receive it too, which ends their

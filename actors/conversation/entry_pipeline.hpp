@@ -76,7 +76,10 @@ private:
                          const std::vector<user_id>& users,
                          membership_row membership, frame::reply reply);
   void finish_import(const pending_entry& made, const import_result& imported);
-  void send_edit_or_click(conv_entry entry);
+  void send_entry(const pending_entry& made, const conv_entry& entry,
+                  bool opens_channel);
+  void send_redacted(const pending_entry& made, const conv_entry& entry,
+                     message_seq first_seq, conversation_cache::receivers to);
   void send_removal(const entry_result& written, message_seq earlier_removal);
   void welcome(std::vector<user_id> newcomers);
 

@@ -219,11 +219,6 @@ void history_reader::fill(frame::history_page& page,
   page.messages.reserve(entries.size());
   for (auto& entry : entries) {
     work_.rows += fill_change(store_, conv_, entry);
-    if (auto* click = entry.as<click_entry>();
-        click != nullptr && click->target < conv_.first_seq)
-      if (const auto self = store_.member(conv_.conv, user_);
-          self && click->target < self->first_seq) // hidden history, not expiry
-        *click = {.target = click->target};
     page.more = !complete_and_fit(page, entry, limit);
     if (page.more)
       break;
@@ -268,10 +263,11 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
   return true;
 }
 
-/// Adds the user's poll vote to `entry`, and counts its size against the
-/// response's size limit. Returns false if it does not fit.
+/// Redacts `entry` for the user, adds their poll vote, and counts its size
+/// against the response's size limit. Returns false if it does not fit.
 bool history_reader::complete_and_fit(const frame::history_page& page,
                                       conv_entry& entry, std::size_t limit) {
+  store_.redact_for(conv_, user_, entry);
   work_.rows += fill_own_vote(store_, conv_.conv, user_, entry);
   if (const auto* message = entry.as<message_entry>();
       message != nullptr && message->is_open())

@@ -78,7 +78,7 @@ load_summary(storage::state_store& store, const user_id& user,
 std::optional<conv_entry> load_last(storage::state_store& store,
                                     const conversation_row& conv,
                                     const user_id& user) {
-  auto last = store.message(conv, conv.last_message);
+  auto last = store.message_for(conv, user, conv.last_message);
   if (last)
     fill_own_vote(store, conv.conv, user, *last);
   return last;
@@ -98,6 +98,7 @@ load_alert(storage::state_store& store, const read_summaries& query,
   auto row = summarize(store, seen_by(*conv, *self), *self, membership);
   row.news = found;
   row.last = *finder.find_message(found->cause);
+  store.redact_for(row.conv, query.user, *row.last);
   return row;
 }
 
@@ -350,7 +351,13 @@ void add_conv_time(storage::state_store& store, const read_sync& query,
   if (!conv)
     return;
   auto time = conv->last_message_ms;
-  if (time == 0) {
+  // The list's order and cursor must not reveal the time of a hidden message.
+  if (const auto self = time <= membership.since_ms
+                          ? store.member(membership.conv, query.user)
+                          : std::nullopt;
+      self && conv->last_message < self->first_seq) {
+    time = membership.since_ms;
+  } else if (time == 0) {
     const auto last = store.message(*conv, conv->last_message);
     out.work.rows += last ? 1 : 0;
     time = last ? snowflake::display_time(last->id, last->ts)

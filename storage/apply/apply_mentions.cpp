@@ -170,10 +170,17 @@ void state_machine::note_mentions(conversation_row& conv,
 }
 
 bool state_machine::change_mentions(conversation_row& conv,
-                                    const conv_entry& before,
-                                    const conv_entry& after, edit_entry& edit) {
+                                    const conv_entry& before, conv_entry& after,
+                                    edit_entry& edit) {
   const auto& old = *before.as<message_entry>();
-  const auto& now = *after.as<message_entry>();
+  auto& now = *after.as<message_entry>();
+  // Such a member would follow the thread, and so learn of the mention.
+  const auto is_kept_out = [&](const user_id& user) {
+    const auto* member = view_.member(keys_, conv.conv, user);
+    return member != nullptr && after.seq < member->row.first_seq;
+  };
+  if (version_ >= version_1_2 && old.mentions != now.mentions)
+    std::erase_if(now.mentions, is_kept_out);
   const bool has_other_scope = old.mentions_all != now.mentions_all;
   if (!has_other_scope && old.mentions == now.mentions)
     return false;

@@ -4,6 +4,7 @@
 // A thread gets its `thread_row` on first use, with its participants as the
 // followers. Without that row, as always before the upgrade to 1.1, unread
 // replies are recorded only in the participants' `unread_replies`.
+#include "model/conversations/large_groups.hpp"
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "storage/apply/state_machine.hpp"
@@ -413,8 +414,12 @@ std::uint32_t state_machine::note_reply(const conversation_row& conv,
       // the users who began to follow during the stream.
       if (reply.seq <= one->row.read && !lists_user(place.participants, user))
         continue;
-      if (threads.add_reply(*one, reply, conv.head) && changes != nullptr
-          && !lists_user(place.participants, user))
+      const bool is_first = threads.add_reply(*one, reply, conv.head);
+      // In a large group, a redacted reply's event has no `participants`.
+      const bool is_redacted = uses_channel(conv) && user != reply.from
+                               && place.root < member->row.first_seq;
+      if (changes != nullptr
+          && (lists_user(place.participants, user) ? is_redacted : is_first))
         changes->members.push_back(member->row);
     } else if (member != nullptr && user != reply.from
                && (!thread || mentions_in_thread(reply, user))) {

@@ -138,12 +138,14 @@ protected:
 
   /// Whether the message at `seq` has a different id than the command expects.
   /// A node that was restored to an older state reuses seqs, but never ids.
-  /// False for non-members, who must not learn that the conversation exists.
+  /// False for non-members, and for hidden messages, so that errors reveal
+  /// nothing.
   bool names_other_message(const conv_id& conv, const auto& command,
                            message_seq seq, message_id expected) {
-    if (expected == message_id{}
-        || find_context(conv, command.from, command.privileged).error
-             != errc::none)
+    if (expected == message_id{})
+      return false;
+    if (const auto at = find_context(conv, command.from, command.privileged);
+        at.error != errc::none || (version_ >= version_1_2 && at.hides(seq)))
       return false;
     conv_entry stored;
     return view_.read(keys_.message(conv, seq), stored)
@@ -314,9 +316,9 @@ protected:
   void note_mentions(conversation_row& conv, const conv_entry& message);
   /// Updates the stored mentions for an edit that is about to be appended, and
   /// that turns the message `before` into `after`. Returns whether the edit
-  /// adds a mention.
+  /// adds a mention. Drops mentions of members who cannot read the message.
   bool change_mentions(conversation_row& conv, const conv_entry& before,
-                       const conv_entry& after, edit_entry& edit);
+                       conv_entry& after, edit_entry& edit);
   /// Removes a message from all unread mention lists (`mentioned_by`).
   void forget_mentions(conversation_row& conv, const conv_entry& message);
   /// Removes a message from the `mention` table.

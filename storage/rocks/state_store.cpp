@@ -3,6 +3,7 @@
 #include "storage/rocks/state_store.hpp"
 
 #include "model/limits.hpp"
+#include "model/rights/hidden_history.hpp"
 #include "model/rights/moderation.hpp"
 #include "storage/format/records.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -322,6 +323,27 @@ std::optional<conv_entry> state_store::message(const conversation_row& conv,
       load_open_text(handles_, keys, conv.conv, *found);
     return found;
   });
+}
+
+std::optional<conv_entry> state_store::message_for(const conversation_row& conv,
+                                                   const user_id& user,
+                                                   message_seq seq) {
+  auto found = message(conv, seq);
+  if (found)
+    redact_for(conv, user, *found);
+  return found;
+}
+
+void state_store::redact_for(const conversation_row& conv, const user_id& user,
+                             conv_entry& entry) {
+  if (revealed_seqs(entry).front() >= conv.first_seq)
+    return;
+  // `conv.first_seq` also covers expired messages, which need no redaction.
+  if (const auto self = member(conv.conv, user))
+    redact_hidden(entry, std::min(self->first_seq, conv.first_seq), user);
+  else if (const auto whole = conversation(conv.conv);
+           !whole || whole->first_seq < conv.first_seq)
+    redact_hidden(entry, conv.first_seq); // the user left during this read
 }
 
 std::optional<conv_entry> state_store::entry(const conversation_row& conv,

@@ -125,6 +125,13 @@ public:
   /// Reads a user message or a system message.
   std::optional<conv_entry> message(const conversation_row& conv,
                                     message_seq seq);
+  /// Like `message`, with `redact_for`. Use it for all that a client receives.
+  std::optional<conv_entry> message_for(const conversation_row& conv,
+                                        const user_id& user, message_seq seq);
+  /// Removes what `entry` reveals about history that is hidden from the user.
+  /// `conv` is the conversation as visible to that user.
+  void redact_for(const conversation_row& conv, const user_id& user,
+                  conv_entry& entry);
   /// Reads a conversation event of any kind, including edits and reactions.
   std::optional<conv_entry> entry(const conversation_row& conv,
                                   message_seq seq);

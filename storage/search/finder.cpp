@@ -137,7 +137,7 @@ private:
   bool check_candidate(const conversation_row& conv, message_seq seq,
                        const std::string& position) {
     constexpr std::size_t compared_bytes_per_row = 128;
-    auto entry = store_.message(conv, seq);
+    auto entry = store_.message_for(conv, asked_.user, seq);
     const auto* message = entry ? entry->as<message_entry>() : nullptr;
     ++result_.work.rows;
     if (message == nullptr)

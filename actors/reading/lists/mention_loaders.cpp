@@ -22,7 +22,8 @@ std::optional<frame::listed_message> load_row(list_source source,
   const auto [id, seq] = storage::parse_mention_position(position);
   source.work.rows += 2;
   const auto conv = source.store.conversation_for(id, query.viewer);
-  auto message = conv ? source.store.message(*conv, seq) : std::nullopt;
+  auto message
+    = conv ? source.store.message_for(*conv, query.viewer, seq) : std::nullopt;
   if (!message || !mentions_user(*message, query.viewer))
     return std::nullopt;
   return frame::listed_message{id, std::move(*message)};

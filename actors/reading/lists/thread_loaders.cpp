@@ -88,10 +88,10 @@ std::optional<frame::listed_thread> load_row(list_source source,
     return row;
   if (!row.status.is_following && row.status.unread == 0)
     return std::nullopt;
-  row.root = store.message(conv, root);
+  row.root = store.message_for(conv, query.viewer, root);
   for (const auto seq :
        store.replies(id, root, conv.first_seq, next_seq(conv.head), 1, true))
-    row.last = store.message(conv, seq);
+    row.last = store.message_for(conv, query.viewer, seq);
   return row;
 }
 

@@ -157,6 +157,8 @@ std::string line_of(const entry& one, const name_cache& book) {
 
 std::vector<std::string> lines_of(const entry& one, const message_log& log,
                                   const name_cache& book) {
+  if (one.kind == entry_kind::edited && one.target == one.seq)
+    return {}; // the placeholder for a change to a hidden message
   if (one.reply_to == 0 || one.removed != 0)
     return {line_of(one, book)};
   auto quote = "> #" + std::to_string(one.reply_to);

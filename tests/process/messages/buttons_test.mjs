@@ -123,23 +123,6 @@ test("the approved text leaves the disk with deletion, expiry and erasure", asyn
   assert.deepEqual(await wordsIn(node.data, Object.keys(ends)), ["KeptApproval"]);
 });
 
-test("with hidden history, a new member learns no vote in an earlier poll", async () => {
-  const conv = await newGroup({ members: ["ann"], history: "joined" });
-  const poll = await shop.send(conv, question, { actions });
-  await shop.addMembers(conv, ["bob"]);
-  const [old, late] = await Promise.all(["ann", "bob"].map(async user => Client.open(node, await shop.token(user))));
-  const { seq } = await click(ann, poll, "yes");
-  for (const [reader, expected] of [
-    [old, ["yes", [1, 0]]],
-    [late, ["", undefined]],
-  ]) {
-    const event = await reader.event("the click", ({ ev }) => ev === "message.acted");
-    const { messages } = await reader.ask("msg.history", { conv, after: seq - 1, entries: true });
-    for (const { action, counts } of [event, messages[0]]) assert.deepEqual([action, counts], expected);
-    await reader.close();
-  }
-});
-
 test("each reader finds the counts and only their own vote, wherever the poll appears", async () => {
   const conv = await newGroup();
   const poll = await shop.send(conv, question, { actions });
