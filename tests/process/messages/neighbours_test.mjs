@@ -8,11 +8,11 @@ import { Client } from "../lib/client.mjs";
 import { Node } from "../lib/node.mjs";
 import { WebSites, article } from "../lib/web_sites.mjs";
 
-const NETWORK = `ip link set lo up; ip link add a type veth peer name b; ip link set a up; ip link set b up
-  ip address add 2a01:1::1/64 dev a nodad; ip address add 2a01:2::1/128 dev a nodad; ip route add 2a01:3::/48 dev a
-  ip address add 93.1.0.1/22 dev a; ip address add 93.2.0.1 peer 93.2.0.9 dev a; ip route add 93.3.0.0/24 dev a
+const NETWORK = `ip link set lo up; ip link add e0 type veth peer name e1; ip link set e0 up; ip link set e1 up
+  ip address add 2a01:1::1/64 dev e0 nodad; ip address add 2a01:2::1/128 dev e0 nodad; ip route add 2a01:3::/48 dev e0
+  ip address add 93.1.0.1/22 dev e0; ip address add 93.2.0.1 peer 93.2.0.9 dev e0; ip route add 93.3.0.0/24 dev e0
   ip route add 93.4.0.0/24 via 93.1.0.2; ip route add 2a01:4::/64 via 2a01:1::2
-  ip route add 0.0.0.0/1 dev a; ip route add 2000::/3 dev a`;
+  ip route add 0.0.0.0/1 dev e0; ip route add 2000::/3 dev e0`;
 const inAllForms = hosts =>
   hosts.flatMap(host => (host.includes(":") ? `[${host}]` : [host, `[::ffff:${host}]`, `[64:ff9b::${host}]`]));
 const NEAR = inAllForms(["2a01:1::9", "2a01:2::f:0:0:9", "2a01:3:0:7::9", "93.1.3.9", "93.2.0.9", "93.3.0.9"]);
