@@ -33,7 +33,6 @@ struct caucus_import_context {
   /// User IDs whose account on this server is verified to be the exported
   /// user's.
   std::set<std::string> accounts{};
-  bool has_lost_users = false;
   std::set<std::string> deleted_users{}; // according to the export
   std::optional<std::string> own_user{}; // cache of `find_own_user`
 
@@ -50,10 +49,10 @@ struct caucus_import_context {
     return *own_user;
   }
 
-  /// Whether `user` may be added to conversations. Once a user record has
-  /// failed to import, an unverified ID could belong to an unrelated account.
+  /// Whether `user` may be added to conversations. An ID without an imported
+  /// user record could belong to an unrelated account.
   [[nodiscard]] bool may_be_member(const std::string& user) const {
-    return !has_lost_users || accounts.contains(user);
+    return accounts.contains(user);
   }
 
   /// Reads a JSON Lines file. Skips invalid lines, and lists them in `faults`.
@@ -227,7 +226,6 @@ private:
     ++context_.summary.users.left_out[reasons::rejected];
     context_.summary.rejected.add("the user " + user + ": " + reason.what());
     context_.accounts.erase(user);
-    context_.has_lost_users = true;
     unused_.erase(user);
   }
 
@@ -385,16 +383,15 @@ public:
       create();
     if (is_new && is_recreated(context_.node, conv_))
       context_.summary.recreated.add(conv_);
-    if (has_bans()) {
-      restore_bans();
-      open_group(info.ok());
-    }
+    restore_bans();
     context_.read_lines(row_["messages"].text(),
                         [this](json_view message) { add(message); });
     batch_.flush();
     if (is_group)
       finish_group(info.ok());
     restore_settings(info.ok());
+    if (opens_last())
+      open_group(info.ok());
     return is_new;
   }
 
@@ -403,7 +400,11 @@ private:
     return make_op(op).set("conv", conv_);
   }
 
-  [[nodiscard]] bool has_bans() const { return !row_["bans"].is_null(); }
+  /// Whether the group must stay private until its import is complete. Until
+  /// then, a banned user could join, or a new member could read hidden history.
+  [[nodiscard]] bool opens_last() const {
+    return !row_["bans"].is_null() || !row_["history"].is_null();
+  }
 
   /// An invalid ban fails the import of the whole group, because skipping it
   /// would let the banned user in.
@@ -432,11 +433,13 @@ private:
         continue; // banned during the export: adding would lift the ban
       if (context_.deleted_users.contains(user))
         continue; // the deletion had not reached this group yet
-      if (!context_.may_be_member(user)) {
+      const auto first = member["first_number"];
+      if (!context_.may_be_member(user)
+          || !(first.is_null() || first.number())) {
         context_.summary.unreadable.add("the member " + user + " of " + conv_);
         continue;
       }
-      absent_[member["first_number"].number().value_or(0)].push_back(user);
+      absent_[first.number().value_or(0)].push_back(user);
       members_.push_back(member);
     }
   }
@@ -520,9 +523,7 @@ private:
       return;
     }
     put.set("restore", true).copy(row_, {"public"});
-    // If the group has bans, keep it private for now. `open_group` makes it
-    // public after the bans are restored.
-    if (!has_bans())
+    if (!opens_last())
       put.copy(row_, {"open"});
     try {
       context_.call_with_details(
@@ -581,15 +582,17 @@ private:
       }
   }
 
-  /// Lets anyone join the group, if the export says so. Runs after the bans are
-  /// restored, so that an interrupted import never lets a banned user join.
+  /// Lets anyone join the group, if the export says so. Repeats `history`, so
+  /// that the group stays private if the node rejects that value.
   void open_group(json_view before) {
     if (!row_["open"].is_true() || before["open"].is_true())
       return;
     if (lacks_ban_ || changes_.may_include_settings())
       context_.summary.kept.add(conv_ + " stays private");
     else
-      call_node(context_.node, command("conv.update").set("open", true));
+      call_node(
+        context_.node,
+        command("conv.update").set("open", true).copy(row_, {"history"}));
   }
 
   /// `conv.remove` can ban only users that the group has a record of.
@@ -841,7 +844,6 @@ void count_caucus_export(caucus_import_context& context) {
   auto& summary = context.summary;
   context.read_lines(
     "users.jsonl", [](json_view) {}, &summary.unreadable);
-  context.has_lost_users = summary.unreadable.count > 0;
   const auto count_conversation = [&](json_view row) {
     ++summary.rooms.found;
     context.read_lines(

@@ -17,6 +17,14 @@ void chat_export::choose_topic(old_room& room, std::string_view topic,
     ++extras_left_out["channel descriptions (the topic is imported instead)"];
 }
 
+bool chat_export::has_several_teams() const {
+  std::set<std::string> teams;
+  for (const auto& room : rooms)
+    teams.insert(room.team);
+  teams.erase("");
+  return teams.size() > 1;
+}
+
 void line_list::add(std::string line) {
   if (++count <= limits::summary_lines_max)
     lines.push_back(std::move(line));

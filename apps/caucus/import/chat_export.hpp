@@ -41,8 +41,8 @@ struct old_room {
   std::set<std::string> authors{};
   std::set<std::string> owners{};
   std::string topic{};
-  /// Whether `members` includes authors whom the source does not list.
-  bool has_inferred_members = false;
+  /// Whether `members` may be incomplete, even if it is not empty.
+  bool may_lack_members = false;
 };
 
 struct old_reaction {
@@ -133,6 +133,11 @@ public:
   void choose_topic(old_room& room, std::string_view topic,
                     std::string_view purpose);
 
+  /// Whether the rooms belong to several teams or workspaces.
+  [[nodiscard]] bool has_several_teams() const;
+
+  /// `--authors-as-members`.
+  bool adds_authors = false;
   user_mapping users{};
   std::vector<old_room> rooms{};
   file_opener open_file = [](const std::string&) { return nullptr; };

@@ -28,6 +28,8 @@ struct import_options {
   std::string existing_users_file{};
   std::vector<std::string> renames{}; // OLD=NEW
   bool allows_open_registration = false;
+  bool adds_authors = false;
+  std::string team_channels{}; // public, private, or empty
 };
 
 id_options read_id_options(const import_options& options) {
@@ -96,6 +98,24 @@ void reject_open_registration(const node_api& node,
       "invite` first, or add --allow-open-registration."};
 }
 
+/// A team's public channel is open only to that team, but a public group is
+/// open to the whole server. Only the operator knows whether that is harmless.
+void apply_team_channels(chat_export& from, const std::string& visibility) {
+  const bool is_undecided = visibility.empty() && from.has_several_teams();
+  for (auto& room : from.rooms) {
+    if (room.kind != room_kind::public_channel)
+      continue;
+    if (is_undecided)
+      throw std::runtime_error{
+        "nothing was imported, because the export has several teams, which "
+        "could read each other's public channels.\nAdd --team-channels private "
+        "to admit only each channel's members, or --team-channels public to "
+        "admit all users."};
+    if (visibility == "private")
+      room.kind = room_kind::private_channel;
+  }
+}
+
 import_summary import_source(const import_options& options) {
   const auto node = open_http_api(options.service);
   const auto existing_users = read_existing_users(options);
@@ -108,6 +128,8 @@ import_summary import_source(const import_options& options) {
   std::ifstream file;
   const auto from = open_export(options, file);
   require_service(node);
+  from->adds_authors = options.adds_authors;
+  apply_team_channels(*from, options.team_channels);
   if (std::ranges::count(from->rooms, room_kind::public_channel,
                          &old_room::kind)
       > 0)
@@ -130,6 +152,11 @@ void add_file_options(CLI::App& source, import_options& into) {
               {"email", id_source::email},
               {"id", id_source::id}},
              "Which field of an imported user becomes the Caucus user id");
+  source
+    .add_option("--team-channels", into.team_channels,
+                "Whether public channels become public or private groups. "
+                "Required if the export has several teams or workspaces")
+    ->check(CLI::IsMember({"public", "private"}));
 }
 
 void add_account_options(CLI::App& source, import_options& into) {
@@ -146,7 +173,11 @@ void add_account_options(CLI::App& source, import_options& into) {
     ->check(CLI::ExistingFile);
 }
 
-void add_rename_option(CLI::App& source, import_options& into) {
+void add_mapping_options(CLI::App& source, import_options& into) {
+  source.add_flag(
+    "--authors-as-members", into.adds_authors,
+    "Add the authors to each private group without a reliable member list, "
+    "even though some may have been removed from it");
   source
     .add_option("--rename-user", into.renames,
                 "Import a user under a different id")
@@ -202,7 +233,7 @@ runner add_import(CLI::App& app) {
     each->callback([&into, each] { into.source = each->get_name(); });
     add_account_options(*each, into);
     if (each != &own)
-      add_rename_option(*each, into);
+      add_mapping_options(*each, into);
     if (each != &redis)
       each->add_flag(
         "--allow-open-registration", into.allows_open_registration,

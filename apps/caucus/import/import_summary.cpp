@@ -79,6 +79,11 @@ std::string import_summary::to_text() const {
            "warning: these private groups may include authors whom the source "
            "does not list as members; remove any who should not have access:",
            inferred)
+         + write_lines(
+           "warning: these private groups have authors whom the source does "
+           "not list as members, and who got no access; add them manually, or "
+           "import again with --authors-as-members:",
+           without_authors)
          + write_lines("warning: these differ from the source, but a second "
                        "import does not change them:",
                        kept)

@@ -29,6 +29,7 @@ struct import_summary {
   line_list changed_ids{};
   line_list without_members{}; // groups with messages but no members
   line_list inferred{};        // private groups with inferred members
+  line_list without_authors{}; // private groups that may lack members
   line_list kept{};            // changes in Caucus that were preserved
   line_list conflicts{};       // demotions and bans that were skipped
   line_list redone{};          // resumed steps that may have undone a change

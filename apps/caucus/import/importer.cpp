@@ -162,6 +162,8 @@ private:
         put("name", name);
       if (imported.state != source_user_state::active)
         put("disabled", true);
+      if (imported.is_guest)
+        put("restricted", true);
       if (!imported.password_hash.empty())
         put("password_hash", imported.password_hash);
     });
@@ -474,20 +476,12 @@ private:
 
 // -- conversations ------------------------------------------------------------
 
-bool has_several_teams(const std::vector<old_room>& rooms) {
-  std::set<std::string> teams;
-  for (const auto& room : rooms)
-    teams.insert(room.team);
-  teams.erase("");
-  return teams.size() > 1;
-}
-
 class import_run {
 public:
   import_run(chat_export& from, const node_api& api,
              const std::function<void()>& show)
     : from_(from), show_(show), node_(api, summary_.rejected),
-      names_teams_(has_several_teams(from.rooms)) {}
+      names_teams_(from.has_several_teams()) {}
 
   import_summary work(const std::set<std::string>& existing_users) {
     summary_.unreadable = from_.unreadable;
@@ -514,7 +508,7 @@ private:
     std::vector<std::string> groups;
     std::vector<std::string> commands;
     for (const auto& room : from_.rooms)
-      if (auto plan = plan_room(room, from_.users, names_teams_);
+      if (auto plan = plan_room(room, from_, names_teams_);
           !plan.is_direct && room.kind != room_kind::unlisted) {
         commands.push_back(json_of([&](json_fields& put) {
           put("op", "conv.info");
@@ -545,12 +539,14 @@ private:
   /// imported, so that the summary counts them.
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
-    auto plan = plan_room(room, from_.users, names_teams_);
+    auto plan = plan_room(room, from_, names_teams_);
     if (known_groups_.contains(plan.conv)) {
       leave_out_banned(plan);
       leave_out_demoted(plan);
     }
     message_import messages{node_, from_, summary_, plan.conv};
+    if (!plan.is_open && known_groups_.contains(plan.conv))
+      check_private_members(plan, messages);
     const bool exists
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
     if (!exists) {
@@ -561,8 +557,6 @@ private:
       messages.give_up(reason);
       if (room.kind == room_kind::unlisted)
         summary_.unreadable.add("the members of " + room.name);
-    } else if (!plan.is_open && known_groups_.contains(plan.conv)) {
-      check_private_members(plan, messages);
     }
     const auto found_before = summary_.messages.found;
     from_.read(position, [&](old_record record) {
@@ -577,18 +571,25 @@ private:
 
   /// Skips a private group's new messages if it has a member who cannot read
   /// them in the source, such as one removed there since the last import.
-  void check_private_members(const room_plan& plan,
-                             message_import& messages) const {
-    const std::set allowed(plan.members.begin(), plan.members.end());
+  /// Adds no members then, because the group may come from another source.
+  void check_private_members(room_plan& plan, message_import& messages) const {
+    std::set absent(plan.members.begin(), plan.members.end());
+    std::string extra;
     const auto check = [&](json_view member) {
-      if (const auto user = member["user"].text(); !allowed.contains(user))
-        messages.skip_new(
-          "new messages of the private group " + plan.conv
-          + " (remove the members that the source lacks, such as " + user
-          + ", and import again)");
+      if (const auto user = member["user"].text(); absent.erase(user) == 0)
+        extra = user;
     };
     read_all_rows(node_.api(), make_op("conv.members").set("conv", plan.conv),
                   "members", check);
+    if (extra.empty())
+      return;
+    const auto reason = " of the private group " + plan.conv
+                        + " (remove the members that the source lacks, such as "
+                        + extra + ", and import again)";
+    messages.skip_new("new messages" + reason);
+    plan.members_left_out["new members" + reason] = absent.size();
+    for (auto* users : {&plan.members, &plan.owners})
+      std::erase_if(*users, [&](auto& user) { return absent.contains(user); });
   }
 
   /// Removes banned users from the planned members, because adding them would
@@ -660,10 +661,12 @@ private:
   /// that the resulting system messages do not shift their sequence numbers.
   void finish_group(const room_plan& plan, bool has_messages) {
     add_extras(plan.members_left_out);
-    if (plan.members.empty() && has_messages)
+    if (plan.members.empty() && has_messages
+        && !known_groups_.contains(plan.conv))
       summary_.without_members.add(plan.conv + ' ' + plan.title);
-    if (plan.has_inferred_members && !plan.is_open)
-      summary_.inferred.add(plan.conv + ' ' + plan.title);
+    if (plan.has_unlisted_authors && !plan.is_open)
+      (from_.adds_authors ? summary_.inferred : summary_.without_authors)
+        .add(plan.conv + ' ' + plan.title);
     if (plan.owners.empty())
       return;
     const auto response = node_.ask([&](json_fields& put) {

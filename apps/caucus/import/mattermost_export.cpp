@@ -110,7 +110,7 @@ private:
     if (entry.is_null())
       return unexpected{"not an export record"};
     if (type == "user" || type == "bot")
-      add_user(entry);
+      add_user(entry, type == "bot");
     else if (type == "team")
       teams_[entry["name"].text()] = entry["display_name"].text();
     else if (type == "channel")
@@ -130,7 +130,7 @@ private:
 
   /// The export has no user IDs, so the email address distinguishes users with
   /// the same name, for example from two servers.
-  void add_user(json_view entry) {
+  void add_user(json_view entry, bool is_bot) {
     const auto name = entry["username"].text();
     if (name.empty()) {
       ++users_left_out["users without a name"];
@@ -143,11 +143,12 @@ private:
     users.add({.key = name,
                .user = choose_user_id(id_source_, name, email, name),
                .name = full.empty() ? entry["display_name"].text() : full,
-               .state = entry["delete_at"].number().value_or(0) > 0
+               .state = is_bot || entry["delete_at"].number().value_or(0) > 0
                           ? source_user_state::deactivated
                           : source_user_state::active,
                .origin = make_origin("mattermost", name + ' ' + email),
-               .is_admin = has_role(entry, "system_admin")});
+               .is_admin = has_role(entry, "system_admin"),
+               .is_guest = has_role(entry, "system_guest")});
     for (const auto team : entry["teams"]) {
       const auto team_name = team["name"];
       for (const auto channel : team["channels"]) {

@@ -191,13 +191,8 @@ private:
       if (const auto name = author_of(json_view::parse(member)); !name.empty())
         room.authors.insert(add_user(name));
     });
-    // Other applications may list only online users as members, so add the
-    // authors.
-    if (!is_ours) {
-      room.has_inferred_members
-        = !std::ranges::includes(room.members, room.authors);
-      room.members.insert(room.authors.begin(), room.authors.end());
-    }
+    // Other applications may list only online users as members.
+    room.may_lack_members = !is_ours;
     if (kind == "group")
       room.owners = {run_({"HGET", key + ":info", "owner"}).text};
     find_title(room, key, is_ours);

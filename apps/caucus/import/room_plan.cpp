@@ -50,17 +50,32 @@ std::string choose_title(const old_room& room, const source_user_list& listed,
   return make_label(title, limits::title_bytes_max);
 }
 
-/// An author who is not among the listed members of a private conversation has
-/// left it, or was removed, and must not read it again.
-source_user_list choose_members(const old_room& room,
-                                const user_mapping& users) {
+/// Returns the authors and owners who are missing from an unreliable member
+/// list. Each may be a member, or may have been removed.
+source_user_list find_unlisted_authors(const old_room& room,
+                                       const user_mapping& users) {
+  const bool is_public = room.kind == room_kind::public_channel;
+  const bool has_members
+    = is_public ? !only_active(find_source_users(room.members, users)).empty()
+                : !room.members.empty();
+  if (has_members && !room.may_lack_members)
+    return {};
+  auto keys = room.authors;
+  keys.insert(room.owners.begin(), room.owners.end());
+  auto authors = only_active(find_source_users(keys, users));
+  std::erase_if(authors, [&room](const source_user* user) {
+    return user->is_guest || room.members.contains(user->key);
+  });
+  return authors;
+}
+
+source_user_list choose_members(const old_room& room, const chat_export& from) {
+  const auto& users = from.users;
   const bool is_public = room.kind == room_kind::public_channel;
   auto members = only_active(find_source_users(room.members, users));
-  if (members.empty() && (is_public || room.members.empty())) {
-    auto keys = room.authors;
-    keys.insert(room.owners.begin(), room.owners.end());
-    members = only_active(find_source_users(keys, users));
-  }
+  if (is_public || from.adds_authors)
+    for (const auto* author : find_unlisted_authors(room, users))
+      members.push_back(author);
   if (members.empty() && is_public)
     for (const auto& user : users.all())
       if (user.is_admin && user.state == source_user_state::active)
@@ -69,7 +84,8 @@ source_user_list choose_members(const old_room& room,
 }
 
 /// Moves the owners to the front, and returns their count. A private channel
-/// always gets an owner, because otherwise nobody could add members.
+/// without an owner gets one who is not a guest, because otherwise nobody could
+/// add members.
 std::size_t choose_owners(const old_room& room, source_user_list& members) {
   const auto move_to_front = [&members](auto is_owner) {
     return static_cast<std::size_t>(
@@ -83,16 +99,18 @@ std::size_t choose_owners(const old_room& room, source_user_list& members) {
   if (count == 0 && (is_private || room.kind == room_kind::public_channel))
     count
       = move_to_front([](const source_user* user) { return user->is_admin; });
-  if (count == 0 && is_private && !members.empty())
+  if (count == 0 && is_private && move_to_front([](const source_user* user) {
+                                    return !user->is_guest;
+                                  }) > 0)
     count = 1;
   return std::min(count, limits::member_change_max);
 }
 
 } // namespace
 
-room_plan plan_room(const old_room& room, const user_mapping& users,
+room_plan plan_room(const old_room& room, const chat_export& from,
                     bool names_team) {
-  const auto listed = find_source_users(room.members, users);
+  const auto listed = find_source_users(room.members, from.users);
   if (room.kind == room_kind::direct && !listed.empty() && listed.size() <= 2)
     return {.conv = direct_conv_id(user_id{listed.front()->user},
                                    user_id{listed.back()->user})
@@ -104,12 +122,8 @@ room_plan plan_room(const old_room& room, const user_mapping& users,
                  .is_open = room.kind == room_kind::public_channel};
   plan.members_left_out["memberships of deactivated and external users"]
     = listed.size() - only_active(listed).size();
-  auto members = choose_members(room, users);
-  plan.has_inferred_members
-    = room.has_inferred_members
-      || std::ranges::any_of(members, [&room](const source_user* user) {
-           return !room.members.contains(user->key);
-         });
+  auto members = choose_members(room, from);
+  plan.has_unlisted_authors = !find_unlisted_authors(room, from.users).empty();
   const auto owners = choose_owners(room, members);
   if (members.size() > limits::members_max.after) {
     plan.members_left_out["members of " + plan.conv + ", which is full"]

@@ -14,17 +14,17 @@ struct room_plan {
   bool is_open = false;
   std::vector<std::string> members{}; // ids in Caucus, the owners first
   std::vector<std::string> owners{};
-  /// Whether `members` includes users whom the source does not list.
-  bool has_inferred_members = false;
+  /// Whether the source leaves open if some authors are still members.
+  bool has_unlisted_authors = false;
   /// Counts the source conversation's members who are not imported, by reason.
   reason_counts members_left_out{};
 };
 
-/// Only active users become members, up to the group size limit. A channel
-/// without members, such as an archived one, gets its message authors as
-/// members. A public channel that is still empty gets the source's admins.
+/// Only active users become members, up to the group size limit. A public
+/// channel without members, such as an archived one, gets its authors, or else
+/// the source's admins. A private one gets authors only if `from.adds_authors`.
 /// `names_team` adds the team name to the title.
-[[nodiscard]] room_plan plan_room(const old_room& room,
-                                  const user_mapping& users, bool names_team);
+[[nodiscard]] room_plan plan_room(const old_room& room, const chat_export& from,
+                                  bool names_team);
 
 } // namespace caucus::cli

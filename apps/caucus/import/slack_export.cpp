@@ -201,16 +201,18 @@ private:
       return;
     }
     const auto profile = entry["profile"];
-    users.add(
-      {.key = id,
-       .user = choose_user_id(id_source_, entry["name"].text(),
-                              profile["email"].text(), id),
-       .name = first_text(
-         {profile["real_name"], entry["real_name"], profile["display_name"]}),
-       .state = entry["deleted"].is_true() ? source_user_state::deactivated
-                                           : source_user_state::active,
-       .origin = make_origin("slack", id),
-       .is_admin = entry["is_admin"].is_true() || entry["is_owner"].is_true()});
+    const auto is = [entry](const char* flag) { return entry[flag].is_true(); };
+    users.add({.key = id,
+               .user = choose_user_id(id_source_, entry["name"].text(),
+                                      profile["email"].text(), id),
+               .name = first_text({profile["real_name"], entry["real_name"],
+                                   profile["display_name"]}),
+               .state = is("deleted") || is("is_bot") || is("is_stranger")
+                          ? source_user_state::deactivated
+                          : source_user_state::active,
+               .origin = make_origin("slack", id),
+               .is_admin = is("is_admin") || is("is_owner"),
+               .is_guest = is("is_restricted") || is("is_ultra_restricted")});
   }
 
   void add_room(json_view entry, room_kind kind, std::string base) {
@@ -224,7 +226,12 @@ private:
     if (id.empty())
       return;
     auto& room = rooms[position];
-    room.kind = kind;
+    // A channel is public only if every entry for it says so. Some export
+    // tools list private channels in channels.json.
+    if (kind == room_kind::public_channel && entry["is_private"].is_true())
+      kind = room_kind::private_channel;
+    if (kind != room_kind::public_channel || room.kind == room_kind::unlisted)
+      room.kind = kind;
     for (const auto member : entry["members"])
       room.members.insert(member.text());
     room.members.erase("");

@@ -13,8 +13,8 @@ namespace caucus::cli {
 /// accounts.
 enum class source_user_state {
   active,
-  deactivated,
-  outsider, // appears in conversations, but not in the user list
+  deactivated, // or a bot, whose account no person may claim
+  outsider,    // appears in conversations, but not in the user list
 };
 
 struct source_user {
@@ -27,6 +27,7 @@ struct source_user {
   std::string origin{};
   bool is_admin = false;       // in the source
   std::string password_hash{}; // Argon2id, as auth/password.cpp makes it
+  bool is_guest = false;       // gets a restricted account
 };
 
 /// Which source field becomes the user ID.

@@ -14,7 +14,7 @@ test("redis-capital-name: Bob logs in with his old password", {
   const importer = await Importer.start({ realHashes: true });
   const browser = await launchBrowser();
   try {
-    const { code, text } = await importer.runRedis(redis);
+    const { code, text } = await importer.runRedis(redis, "--authors-as-members");
     assert.equal(code, 0, text);
     const bob = await User.arrive(browser, `${importer.node.http}/`, "Bob");
     await bob.logIn(password);

@@ -339,6 +339,19 @@ test("a repeated import adds no private messages to a public group", async () =>
   await expectRun(importGroup(group, { texts: ["secret"] }), 0, /new: 0 users and 1 message/);
 });
 
+test("a missing user record or an invalid value gives nobody access", async () => {
+  await fresh.node.register("namesake");
+  const conv = "a:edited";
+  const members = [{ user: "eve" }, { user: "fay", first_number: "2" }, { user: "namesake" }];
+  await expectRun(importGroup({ conv, members, open: true, history: "hidden" }), 1, /member fay.*member namesake/s);
+  assert.deepEqual(await rolesAt(fresh, conv), ["eve member"]);
+  assert.equal((await fresh.service.ask("conv.info", { conv })).open, false);
+  await expectRun(importGroup({ conv: "d:eve:namesake" }), 1, /namesake was not imported/);
+  await expectRun(importGroup({ conv: "a:hidden", open: true, history: "joined" }), 0, /1 conversation/);
+  const { open, history } = await fresh.service.ask("conv.info", { conv: "a:hidden" });
+  assert.deepEqual([open, history], [true, "joined"]);
+});
+
 test("an import resumes in the middle of a ban, and of adding late joiners", async () => {
   const conv = "a:resumed";
   const bans = [{ user: "troll", removed: true }];
@@ -548,8 +561,9 @@ test("a second import from Slack shows no new messages to a private channel's fo
   assert.equal((await messagesAt(fresh, conv)).length, 1);
   await fresh.service.ask("conv.remove", { conv, members: ["vic"] });
   await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message(?!.*warning)/s);
-  // Without a member list, authors become members, and the importer warns.
-  await expectRun(importChannel([], ["hi", "secret"]), 0, /warning: .* may include authors.*\n.* board/);
+  // Another source may use the same id for an unrelated channel.
+  await expectRun(importChannel(["vic"], []), 0, /1  new members of the private group/);
+  assert.deepEqual(await rolesAt(fresh, conv), ["una owner"]);
 });
 
 async function expectCat(conv, text) {

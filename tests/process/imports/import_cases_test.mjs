@@ -50,6 +50,18 @@ const texts = async (client, conv) =>
     .filter(({ ev }) => ev === undefined)
     .map(({ from, body }) => `${from}: ${body.text}`);
 
+/// Returns those of the `users` who can log in and read the group, if necessary by joining it.
+async function readersOf(importer, conv, users) {
+  const readers = [];
+  for (const user of users) {
+    if ((await importer.service.ask("user.info", { user })).disabled) continue;
+    const client = await importer.enter(user);
+    await client.ask("conv.join", { conv }).catch(() => {});
+    if ((await texts(client, conv).catch(() => [])).length > 0) readers.push(user);
+  }
+  return readers;
+}
+
 const listOf = (client, count) =>
   until(`${count} conversations`, async () => {
     const { conversations } = await client.ask("conv.list");
@@ -178,14 +190,65 @@ test("redis-numbered-users: users and rooms get their names", async t => {
   }
 });
 
-test("a Redis import warns if it makes an unlisted author a member", async t => {
+test("a Redis import makes an unlisted author a member only on request", async t => {
   const [importer, redis] = await Promise.all([emptyNode(t), Redis.start()]);
   t.after(() => redis.remove());
-  await redis.cli("SADD", "chat:room:1:members", "ann", "bob");
+  await redis.cli("SADD", "chat:room:1:members", "ann");
   await redis.cli("ZADD", "chat:room:1", "1700000000", JSON.stringify({ user: "bob", msg: "hi" }));
-  assert.doesNotMatch(succeeds(await importer.runRedis(redis)), /warning/);
-  await redis.cli("SREM", "chat:room:1:members", "bob");
-  assert.match(succeeds(await importer.runRedis(redis)), /warning: .* may include authors.*\n {2}a:1 /);
+  assert.match(succeeds(await importer.runRedis(redis)), /warning: .*--authors-as-members:\n {2}a:1 /);
+  assert.deepEqual(await readersOf(importer, "a:1", ["ann", "bob"]), ["ann"]);
+  assert.match(succeeds(await importer.runRedis(redis, "--authors-as-members")), /may include authors.*\n {2}a:1 /);
+  assert.deepEqual(await readersOf(importer, "a:1", ["ann", "bob"]), ["ann", "bob"]);
+});
+
+test("no kind of Slack user can read a channel that Slack hides from them", async t => {
+  const importer = await emptyNode(t);
+  const users = ["is_restricted", "is_ultra_restricted", "is_bot", "is_stranger", "deleted", "is_admin", "plain"];
+  const json = value => `'${JSON.stringify(value)}'`;
+  const twice = { id: "twice", members: ["plain"] };
+  const readers = {
+    archived: ["is_admin", "plain"],
+    marked: ["plain"],
+    twice: ["plain"],
+    unlisted: [],
+    shared: ["is_restricted", "plain"],
+  };
+  const posts = json(users.map(user => ({ user, ts: "1.0", text: "hi" })));
+  const zip = zipOf("access", {
+    "users.json": json(users.map(id => ({ id, name: id, [id]: true }))),
+    "groups.json": json([
+      twice,
+      { id: "unlisted", creator: "plain" },
+      { id: "shared", members: ["is_bot", ...readers.shared] },
+    ]),
+    "channels.json": json([twice, { id: "archived" }, { id: "marked", is_private: true, members: ["plain"] }]),
+    ...Object.fromEntries(Object.keys(readers).map(id => [`${id}/2023-11-14.json`, posts])),
+  });
+  succeeds(await importer.run("slack", zip));
+  for (const id in readers) assert.deepEqual(await readersOf(importer, `a:slack-${id}`, users), readers[id], id);
+  assert.equal((await importer.service.ask("conv.info", { conv: "a:slack-shared", as: "plain" })).role, "owner");
+  succeeds(await importer.run("slack", zip, "--authors-as-members"));
+  assert.deepEqual(await readersOf(importer, "a:slack-unlisted", users), ["is_admin", "plain"]);
+});
+
+test("Mattermost's teams share their channels only on request, and never with guests or bots", async t => {
+  const file = join(dir, "teams.jsonl");
+  writeFileSync(
+    file,
+    [
+      readFileSync(new URL("../../exports/cases/mattermost-two-teams/export.jsonl", import.meta.url), "utf8"),
+      JSON.stringify({ type: "user", user: { username: "guest", roles: "system_guest" } }),
+      JSON.stringify({ type: "bot", bot: { username: "bot" } }),
+    ].join("\n"),
+  );
+  const importer = await emptyNode(t);
+  const conv = "a:mm-south:town-square";
+  assert.match((await importer.run("mattermost", file)).text, /nothing was imported.*--team-channels/s);
+  for (const [choice, readers] of Object.entries({ private: ["ann"], public: ["ann", "bob"] })) {
+    succeeds(await importer.run("mattermost", file, "--team-channels", choice));
+    assert.deepEqual(await readersOf(importer, conv, ["ann", "bob", "guest", "bot"]), readers);
+    await importer.service.ask("conv.delete", { conv });
+  }
 });
 
 test("a channel of 5001 users, 2001 of them deactivated, arrives", async t => {

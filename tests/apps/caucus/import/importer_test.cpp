@@ -206,6 +206,29 @@ TEST_CASE_FIXTURE(with_node, "a channel whose members are all deactivated") {
   }
 }
 
+TEST_CASE("no kind of private room gets unlisted members without the flag") {
+  for (const auto kind :
+       {room_kind::direct, room_kind::chat, room_kind::private_channel})
+    for (const bool adds_authors : {false, true}) {
+      with_node node;
+      node.add_user("creator");
+      node.from.users.add({.key = "guest",
+                           .user = "guest",
+                           .origin = "old:guest",
+                           .is_guest = true});
+      node.from.rooms = {{.kind = kind,
+                          .name = "tea",
+                          .authors = {"ann", "bob", "guest"},
+                          .owners = {"creator"}}};
+      node.from.adds_authors = adds_authors;
+      const auto summary = node.run(node.from);
+      CHECK(node.tea().members
+            == (adds_authors ? names{"ann", "creator"} : names{}));
+      CHECK((adds_authors ? summary.inferred : summary.without_authors).count
+            == 1);
+    }
+}
+
 TEST_CASE_FIXTURE(with_node, "a private channel always gets an owner") {
   from.rooms[0].kind = room_kind::private_channel;
   from.rooms[0].owners = {"bob"};

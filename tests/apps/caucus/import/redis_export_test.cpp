@@ -160,7 +160,7 @@ TEST_CASE("a chat of caucus-redis keeps its ids, accounts and messages") {
   CHECK(messages[1].body == R"({"x":1,"text":"Look"})");
 }
 
-TEST_CASE("rooms of other applications get their authors as members") {
+TEST_CASE("rooms of other applications get only their listed members") {
   fake_redis redis;
   redis.sorted_sets["chat:room:123"]
     = {{1678901234, R"({"user":"Bob","msg":"Hello Alice!","cid":"browser"})"},
@@ -172,7 +172,7 @@ TEST_CASE("rooms of other applications get their authors as members") {
   imported node{redis};
   const auto& room = node.conversations.at("a:123");
   CHECK(room.title == "123");
-  CHECK(room.members == members{"7", "Alice", "Bob", "Dan"});
+  CHECK(room.members == members{"Dan"});
   CHECK(room.messages.size() == 3);
   for (const auto& [user, account] : node.users)
     CHECK(account.password_hash.empty());
