@@ -20,6 +20,18 @@ const REVOKE_PASSES_MAX = 10;
 /** The first role is preselected, and has the least privilege. */
 const roleNames = () => ({ member: t("Member"), service: t("Service"), admin: t("Admin") });
 
+const rolesHint = () =>
+  h(
+    "p",
+    { class: "hint" },
+    t(
+      "Bots and backends authenticate with API keys. A service key can read and post in every " +
+        "conversation. An admin key manages users, groups and nodes.",
+    ),
+    " ",
+    t("Give a bot a member key, which has access only to the bot's own conversations."),
+  );
+
 async function removeKey(name, operate) {
   if (
     await ask({
@@ -110,7 +122,12 @@ function keyForm(operate, list) {
       expires_s: Number(end.value),
     });
     name.value = "";
-    showSecret(t("API key “{name}”", { name: made.name }), made.key);
+    showSecret(
+      t("API key “{name}”", { name: made.name }),
+      made.key,
+      h("p", {}, t("Role"), ": ", h("strong", {}, roleNames()[made.role])),
+      rolesHint(),
+    );
     await list.reload();
   }
   return actionForm(
@@ -127,20 +144,5 @@ export function keysTab({ operate }) {
     load: async () => ({ items: (await operate("GET", "admin/keys")).keys }),
   });
   list.reload();
-  return h(
-    "div",
-    { class: "stacked" },
-    h(
-      "p",
-      { class: "hint" },
-      t(
-        "Bots and backends authenticate with API keys. A service key can read and post in every " +
-          "conversation. An admin key manages users, groups and nodes.",
-      ),
-      " ",
-      t("Give a bot a member key, which has access only to the bot's own conversations."),
-    ),
-    keyForm(operate, list),
-    list.element,
-  );
+  return h("div", { class: "stacked" }, rolesHint(), keyForm(operate, list), list.element);
 }

@@ -5,13 +5,14 @@ import { copyButton } from "../invites/link_box.js";
 import { field, showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
-export function showSecret(title, value) {
+export function showSecret(title, value, ...notes) {
   const input = h("input", { readonly: true, value, class: "secret", onFocus: () => input.select() });
   showDialog(
     title,
     h(
       "div",
       { class: "card-form" },
+      ...notes,
       field(t("Secret"), input, t("Copy this secret now. It will not be shown again.")),
       copyButton(t("Copy"), input),
     ),

@@ -283,6 +283,17 @@ void check_name(const std::string& key) {
                         "0-9 _ . - and start with a letter or a digit"};
 }
 
+std::string describe_key_role(const std::string& role) {
+  if (role == "member")
+    return "has access only to its own conversations";
+  if (role == "admin")
+    return "manages users, groups and nodes, and can read every group, but not "
+           "other users' direct messages";
+  return "can read and write every conversation, including direct messages, "
+         "and can act as any user";
+}
+
+/// Prints only the key to stdout, because scripts capture it.
 int add_key(const admin_options& options) {
   check_name(options.name);
   const auto response = ask(options, "POST", keys_path,
@@ -290,7 +301,15 @@ int add_key(const admin_options& options) {
                              {"role", options.role},
                              {"expires_s", read_life(options.life).count()}});
   std::cout << json::parse(response).at("key").get<std::string>() << std::endl;
-  std::cerr << "  save this API key: it cannot be shown again\n";
+  std::cerr << "  save this API key: it cannot be shown again\n"
+            << "  role " << options.role << ": this key "
+            << describe_key_role(options.role) << '\n'
+            << (options.life.empty()
+                  ? "  it never expires; --expires sets a lifetime\n"
+                  : "  it expires in " + options.life + '\n');
+  if (options.role != "member")
+    std::cerr << "  for a bot or an AI agent, remove this key and add one with "
+                 "--role member\n";
   return 0;
 }
 
@@ -751,10 +770,9 @@ void add_keys(CLI::App& admin, admin_options& into) {
                             "Create an API key. It is printed only once");
   fresh
     .add_option("--role", into.role,
-                "member: a bot that has access only to its own conversations; "
-                "service: has full access to conversations, and can act as any "
-                "user; admin: manages users, groups and nodes, but cannot read "
-                "other users' direct conversations")
+                "member, for bots: " + describe_key_role("member")
+                  + "; service: " + describe_key_role("service")
+                  + "; admin: " + describe_key_role("admin"))
     ->capture_default_str()
     ->check(CLI::IsMember({"member", "service", "admin"}));
   fresh

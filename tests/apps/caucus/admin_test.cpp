@@ -241,6 +241,9 @@ TEST_CASE_FIXTURE(port, "a new API key is printed with its role and lifetime") {
   admin.responses = {{errc::none, {}, R"({"name":"billing","key":"ck_abc"})"}};
   CHECK(run({"key", "add", "billing", "--token", "t"}) == 0);
   CHECK(program.text().starts_with("ck_abc\n"));
+  CHECK(said("role service: this key can read and write every conversation"));
+  CHECK(said("never expires"));
+  CHECK(said("--role member"));
   CHECK(admin.last<http_ops::key_add>().name == "billing");
   CHECK(admin.last<http_ops::key_add>().role == user_role::service);
   CHECK(admin.last<http_ops::key_add>().expires_s == 0);

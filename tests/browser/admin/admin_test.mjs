@@ -121,6 +121,7 @@ withNode("the admin console", scene => {
     await keyRole.selectOption("service");
     await press("Create key");
     const token = await page.getByLabel("Secret").inputValue();
+    await page.getByRole("dialog").getByText("Role: Service").waitFor();
     await checkScreen(page, "admin_secret");
     await confirm("Close");
     await command(base, { token }, "user.put", { user: "ben", role: "admin" });
