@@ -572,7 +572,7 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   if (find_row(changed, "deny") || find_row(changed, "second-factor"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});
-  if (find_row(changed, "registration") && !net::is_loopback(options_.host)
+  if (find_row(changed, "registration") && options_.is_exposed()
       && values.invites.mode == registration::open)
     spdlog::warn(
       "msg=open_registration reason=\"anyone who can reach this node can "

@@ -299,10 +299,10 @@ std::shared_ptr<node_settings>
 node::make_settings(std::shared_ptr<const auth::token_authority> tokens,
                     cluster_map map) const {
   return std::make_shared<node_settings>(
-    node_settings::machine{identity_.node.value_or(node_id{}),
-                           options_.cluster.listen.has_value(),
-                           net::is_loopback(options_.host), std::move(tokens),
-                           options_.initial_registration},
+    node_settings::machine{
+      identity_.node.value_or(node_id{}), options_.cluster.listen.has_value(),
+      net::is_loopback(options_.host), std::move(tokens),
+      options_.initial_registration, options_.is_exposed()},
     options_.settings, std::move(map));
 }
 

@@ -9,6 +9,7 @@
 #include "net/discovery/discovery_text.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/command_line.hpp"
+#include "support/parsed_url.hpp"
 #include "support/text.hpp"
 
 #include <CLI/CLI.hpp>
@@ -568,7 +569,28 @@ void warn_of_unknown_env(const CLI::App& app) {
   }
 }
 
+/// An unset shell variable in `--backup-key-file "$KEY"` turns encryption off.
+/// This is only a warning, because release 1.1.0 accepts empty paths.
+void warn_of_empty_paths(const CLI::App& app) {
+  for (const auto* option : app.get_options()) {
+    const char* env = std::getenv(option->get_envname().c_str());
+    const bool is_empty = option->empty() ? env != nullptr && *env == '\0'
+                                          : option->results() == texts{""};
+    if (is_empty && option->get_type_name() == "FILE"
+        && option != app.get_config_ptr())
+      std::cerr << "caucusd: ignoring " << option->get_name()
+                << ", because its value is empty\n";
+  }
+}
+
 } // namespace
+
+bool config::is_exposed() const {
+  if (!net::is_loopback(host) || !access.addresses.proxies.empty())
+    return true;
+  const auto url = parse_url(cluster.client_url);
+  return url ? !net::is_loopback(url->host) : !cluster.client_url.empty();
+}
 
 expected<config, int> parse(int argc, const char* const* argv) {
   CLI::App app{"caucusd: the Caucus chat server"};
@@ -582,6 +604,7 @@ expected<config, int> parse(int argc, const char* const* argv) {
     app.parse(argc, argv);
     read_ignored_env(app);
     warn_of_unknown_env(app);
+    warn_of_empty_paths(app);
     sources->warn_of_repeated_options();
     std::erase_if(out.settings, [&app](auto& given) {
       return app.count("--" + given.first) == 0;

@@ -98,6 +98,10 @@ struct config {
   std::vector<net::network> outbound_deny{};
   given_settings settings{};
   std::string initial_registration{};
+
+  /// Whether the options show that other machines can reach the client port,
+  /// directly or through a reverse proxy.
+  [[nodiscard]] bool is_exposed() const;
 };
 
 /// Parses and validates all options, and fills in automatic sizes. Prints help

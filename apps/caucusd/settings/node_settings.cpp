@@ -49,6 +49,24 @@ void log_settings(const node_settings::state& before,
                    quote_setting(describe_warning(warning)));
 }
 
+/// Returns the registration mode to store, if nobody has chosen one yet.
+std::optional<std::string>
+find_initial_registration(const node_settings::machine& here,
+                          const node_settings::state& now) {
+  constexpr std::string_view name = "registration";
+  if (find_row(now.options, name)
+      || (now.stored && (!now.is_single || find_row(now.stored->rows, name))))
+    return std::nullopt;
+  if (!here.initial_registration.empty())
+    return here.initial_registration;
+  // A server with stored settings may have users who rely on the default,
+  // `open`. An identity provider implies the stricter `closed`.
+  if (here.is_exposed && !now.stored
+      && !find_row(with_choices({}, now.options).rows, name))
+    return "invite";
+  return std::nullopt;
+}
+
 } // namespace
 
 std::string quote_setting(const std::string& text) {
@@ -178,10 +196,8 @@ void node_settings::update() {
              == here_.tokens->decrypt(option.files))
       option.files = row->files;
   next.is_single = is_single(known);
-  if (!here_.initial_registration.empty() && (next.is_single || !next.stored)
-      && !find_row(known.rows, "registration")
-      && !find_row(options_, "registration"))
-    next.options.push_back({"registration", here_.initial_registration});
+  if (const auto mode = find_initial_registration(here_, next))
+    next.options.push_back({"registration", *mode});
   if (next.is_single)
     next.stored = with_choices(known, next.options);
   if (next.stored)
@@ -196,7 +212,9 @@ void node_settings::update() {
       read_row(row, next.values);
     }
   next.values.share_issuer_rules();
-  next.warnings = find_setting_warnings(next.values);
+  next.warnings = find_setting_warnings(
+    next.values, here_.is_exposed && next.stored
+                   && !find_row(next.stored->rows, "registration"));
   if (const auto changed = rows_without(next.obeyed, state_.obeyed);
       on_change_ && !changed.empty())
     on_change_(next.values, changed);

@@ -443,7 +443,8 @@ const std::vector<setting> setting_table = {
                {tr("Anyone"), tr("Invited users"), tr("No one")},
                strictest::last),
    "If no value was ever set, configuring jwt-issuer or oidc sets it to "
-   "closed"},
+   "closed. Otherwise, a new server that other machines can reach starts with "
+   "invite"},
   {"second-factor", section::login, tr("Require two-factor authentication"),
    tr("Who must use two-factor authentication (2FA) for password logins. "
       "Affected users without 2FA are logged out immediately and enrol at "

@@ -42,8 +42,14 @@ void add_issuer_warnings(const auth::issuer& issuer,
 
 } // namespace
 
-std::vector<node_problem> find_setting_warnings(const parsed_settings& values) {
+std::vector<node_problem> find_setting_warnings(const parsed_settings& values,
+                                                bool is_open_by_default) {
   std::vector<node_problem> found;
+  if (is_open_by_default)
+    found.push_back(
+      {"registration is open by default, so anyone who can reach this node can "
+       "create an account",
+       "run `caucus admin settings registration invite`, or choose `open`"});
   for (const auto& issuer : values.issuers)
     add_issuer_warnings(issuer, found);
   return found;

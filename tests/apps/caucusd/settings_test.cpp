@@ -231,6 +231,21 @@ TEST_CASE("a package's registration mode is only the initial value") {
   CHECK(later.get().options.empty());
 }
 
+TEST_CASE("only a new exposed server defaults to invitations") {
+  const auto mode_of = [](const given_settings& given, const cluster_map& map) {
+    const node_settings::machine exposed{.has_cluster_port = true,
+                                         .is_exposed = true};
+    return node_settings{exposed, given, map}.get().values.invites.mode;
+  };
+  CHECK(mode_of({}, {}) == registration::invite);
+  CHECK(mode_of({{"registration", "open"}}, {}) == registration::open);
+  CHECK(mode_of({{"oidc", "issuer=https://id.example,client_id=chat"}}, {})
+        == registration::closed);
+  for (const auto nodes : {1, 3})
+    CHECK(mode_of({}, map_of(nodes, bootstrapped_with({})))
+          == registration::open);
+}
+
 TEST_CASE_FIXTURE(key_directory, "only nodes with token.key can read a key") {
   const auto stored = bootstrapped_with(issuer_in("a"));
   CHECK(stored.find(secret) == std::string::npos);

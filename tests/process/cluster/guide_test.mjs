@@ -37,6 +37,7 @@ class Machine extends Node {
       data: join(root, "var/lib/caucus/data"),
       host: network.host(place),
       port: 8080,
+      bare: true,
       // Like the systemd unit, pass only the configuration file, and drop the test harness's options.
       wrap: [...network.wrap(place), "env", "-C", root, "sh", "-c", 'exec "$0" --config etc/caucus/caucus.conf'],
     });

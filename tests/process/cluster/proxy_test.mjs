@@ -47,7 +47,16 @@ before(async () => {
       .replace("https://chat.example", front.http)
       .replace("10.0.0.9", "127.0.0.1"),
   );
-  const args = ["--config", config, "--unlimited-address", "127.0.0.2", "--connections-per-address", "1"];
+  const args = [
+    "--config",
+    config,
+    "--unlimited-address",
+    "127.0.0.2",
+    "--connections-per-address",
+    "1",
+    "--registration",
+    "open",
+  ];
   for (let i = 0; i < 3; ++i) await cluster.launch({ begins: i === 0, args });
   await cluster.ready();
   await cluster.settled();

@@ -126,9 +126,20 @@ export class Node {
 
   /// `ulimit` has arguments for the shell's ulimit, such as `-n 700`. `wrap` is a command prefix
   /// that must `exec` caucusd. `realHashes` uses the production cost for password hashing.
-  /// `program` is a binary to run instead of caucusd. All four are optional.
-  constructor({ data, port, host = "127.0.0.1", args = [], ulimit, wrap = [], realHashes = false, program = binary }) {
-    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program });
+  /// `program` is a binary to run instead of caucusd. `bare` keeps the default registration mode of
+  /// a node that other machines can reach. All five are optional.
+  constructor({
+    data,
+    port,
+    host = "127.0.0.1",
+    args = [],
+    ulimit,
+    wrap = [],
+    realHashes = false,
+    program = binary,
+    bare,
+  }) {
+    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program, bare });
   }
 
   get http() {
@@ -181,6 +192,7 @@ export class Node {
       ]),
     ];
     const env = environment();
+    if (!this.bare && this.#defaultsToInvite()) env.CAUCUS_INITIAL_REGISTRATION = "open";
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
     if (env.TEST_CORES) env.LD_PRELOAD = `${env.LD_PRELOAD ?? ""} ${preload("many_cores")}`;
     const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });
@@ -198,6 +210,13 @@ export class Node {
         this.#said += bytes;
         if (logs) appendFileSync(join(logs, `${this.port}.log`), bytes);
       });
+  }
+
+  /// Whether the node would require invitations by default, although tests register their users.
+  #defaultsToInvite() {
+    const has = options => this.args.some(arg => options.test(arg));
+    const isExposed = !this.host.startsWith("127.") || has(/^--(trusted-proxy|client-url)/);
+    return isExposed && !has(/^--(oidc|jwt-issuer|config)/);
   }
 
   /// Waits until the node is ready for clients.
