@@ -309,7 +309,7 @@ int add_key(const admin_options& options) {
                   : "  it expires in " + options.life + '\n');
   if (options.role != "member")
     std::cerr << "  for a bot or an AI agent, remove this key and add one with "
-                 "--role member\n";
+                 "--role member and a new name\n";
   return 0;
 }
 

@@ -99,9 +99,8 @@ std::size_t choose_owners(const old_room& room, source_user_list& members) {
   if (count == 0 && (is_private || room.kind == room_kind::public_channel))
     count
       = move_to_front([](const source_user* user) { return user->is_admin; });
-  if (count == 0 && is_private && move_to_front([](const source_user* user) {
-                                    return !user->is_guest;
-                                  }) > 0)
+  const auto may_own = [](const source_user* user) { return !user->is_guest; };
+  if (count == 0 && is_private && move_to_front(may_own) > 0)
     count = 1;
   return std::min(count, limits::member_change_max);
 }
