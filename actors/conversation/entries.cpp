@@ -108,10 +108,15 @@ void note_rights(command& made, const conv_call& call, right_set held) {
   if (auto* edit = get_if<edit_message>(&made);
       edit != nullptr && !edit->mentions)
     edit->from_text = allowed;
-  if (const auto* send = get_if<frame::msg_send>(&call.op);
-      send != nullptr && !send->mentions_nobody
-      && (send->mentions.empty() || !send->hook.empty()))
-    get<append_message>(made).from_text = allowed;
+  const auto* send = get_if<frame::msg_send>(&call.op);
+  if (send == nullptr)
+    return;
+  auto& message = get<append_message>(made);
+  if (!send->mentions_nobody && (send->mentions.empty() || !send->hook.empty()))
+    message.from_text = allowed;
+  // Most tools never retry, so post their alert without the forbidden mention.
+  if (!send->hook.empty() && allowed != text_mentions::all)
+    message.mentions_all.reset();
 }
 
 command make_command(const conv_call& call, const frame::conv_remove& request) {

@@ -41,10 +41,14 @@ struct hook_row {
   unix_ms rejected_ms = 0;
   std::string rejection{};
   std::optional<stored_secret> secret{};
+  /// Whether a payload's `channel` must name this webhook or its group. Tools
+  /// that were set up before 1.2 send any name, and must not lose their alerts.
+  bool checks_channel = false;
 
   static constexpr std::tuple added_fields{
     added_field{&hook_row::rejected_ms, 3},
-    added_field{&hook_row::rejection, 3}, added_field{&hook_row::secret, 3}};
+    added_field{&hook_row::rejection, 3}, added_field{&hook_row::secret, 3},
+    added_field{&hook_row::checks_channel, 5}};
 
   [[nodiscard]] std::string id() const { return token.substr(0, hook_id_size); }
 

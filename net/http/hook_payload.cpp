@@ -2,6 +2,7 @@
 #include "net/http/hook_payload.hpp"
 
 #include "model/accounts/display_name.hpp"
+#include "model/conversations/mentions.hpp"
 #include "model/limits/back_ends.hpp"
 #include "net/http/http_message.hpp"
 #include "net/slack/slack_text.hpp"
@@ -9,6 +10,7 @@
 #include "support/encoding/json_writer.hpp"
 #include "support/encoding/text_parts.hpp"
 #include "support/encoding/utf8.hpp"
+#include "support/folding.hpp"
 
 namespace caucus::net {
 
@@ -52,6 +54,8 @@ std::string find_payload_json(std::string_view body) {
     return json_of([body](json_fields& put) { // Mattermost's form fields
       put("text", multipart_field(body, "text"));
       put("username", multipart_field(body, "username"));
+      put("channel", multipart_field(body, "channel"));
+      put("link_names", multipart_field(body, "link_names"));
     });
   }
   if (body.find('{') <= body.find("payload="))
@@ -106,7 +110,23 @@ std::vector<std::string> make_hook_bodies(const slack_text& converted,
   return bodies;
 }
 
+/// A tag counts only if the text still reads as a mention, unlike in code.
+std::optional<mention_scope> find_tagged_scope(const slack_text& converted) {
+  if (!converted.has_here_tag && !converted.has_everyone_tag)
+    return std::nullopt;
+  const auto typed = find_mentions(converted.text, newest_version).all;
+  return typed && !converted.has_everyone_tag ? mention_scope::here : typed;
+}
+
 } // namespace
+
+bool hook_payload::is_for_users() const {
+  return channel.find('@') != channel.npos;
+}
+
+bool hook_payload::is_for_channel(std::string_view name) const {
+  return fold_words(channel) == fold_words(name);
+}
 
 expected<hook_payload> read_hook_payload(std::string_view body) {
   const auto json = repair_payload_json(find_payload_json(body));
@@ -128,6 +148,15 @@ expected<hook_payload> read_hook_payload(std::string_view body) {
   for (const auto& user : converted.mentions)
     if (payload.mentions.size() < limits::mentions_max)
       payload.mentions.emplace_back(user);
+  payload.mentions_all = find_tagged_scope(converted);
+  const auto links = message["link_names"];
+  payload.links_names = links.is_true() || links.text() == "true"
+                        || links.text_or_number() == "1";
+  const auto channel = message["channel"];
+  payload.channel
+    = channel.is(json_kind::array) || channel.is(json_kind::object)
+        ? std::string{channel.raw()}
+        : channel.text_or_number();
   return payload;
 }
 

@@ -1,7 +1,7 @@
 // Parses incoming webhook payloads in the Slack and Mattermost formats.
 #pragma once
 
-#include "model/ids.hpp"
+#include "model/conversations/entry.hpp"
 #include "support/expected.hpp"
 
 namespace caucus::net {
@@ -11,7 +11,17 @@ struct hook_payload {
   /// messages.
   std::vector<std::string> bodies{};
   std::string username{}; // a valid display name, or empty
+  // From Slack's tags, such as `<@ann>` and `<!here>`.
   std::vector<user_id> mentions{};
+  std::optional<mention_scope> mentions_all{};
+  bool links_names = false; // a plain `@ann` or `@here` is a mention too
+  std::string channel{};    // where the sender expects the message to appear
+
+  /// Whether `channel` names users, as in `@ann`.
+  [[nodiscard]] bool is_for_users() const;
+  /// Whether `channel` is `name`. Slack's channel names have no capitals or
+  /// spaces, so `#dev-ops` matches "Dev Ops".
+  [[nodiscard]] bool is_for_channel(std::string_view name) const;
 };
 
 /// `body` is JSON, or a URL-encoded or multipart form with JSON in its

@@ -83,6 +83,17 @@ std::string unescape_markup(std::string_view text) {
   return result;
 }
 
+/// Escapes mention tags. Senders do not escape the fields that Slack treats as
+/// plain text, so a tag in such a field may come from anyone.
+std::string escape_mention_tags(std::string_view text) {
+  std::string result;
+  for (; !text.empty(); text.remove_prefix(1))
+    result += text.starts_with("<@") || text.starts_with("<!")
+                ? "&lt;"
+                : text.substr(0, 1);
+  return result;
+}
+
 /// Formats a link. The URL is always kept, unless it is a mailto: or tel: URL
 /// that only repeats the label.
 std::string write_link(const std::string& address, const std::string& label) {
@@ -177,7 +188,8 @@ std::string other_markup(output_limit& limit, json_view block) {
     if (limit.has_room(result))
       append_line(result, joined_markup(limit, row, " | "));
   if (result.empty())
-    result = first_text({block["alt_text"], block["fallback"]});
+    result
+      = escape_mention_tags(first_text({block["alt_text"], block["fallback"]}));
   return write_link(escape_markup(first_text(
                       {block["url"], block["image_url"], block["video_url"]})),
                     result);
@@ -199,15 +211,17 @@ std::string block_markup(output_limit& limit, json_view block) {
   if (type == "mrkdwn")
     return value_as_text(block["text"]);
   if (type == "plain_text" || type == "raw_text")
-    return mark_as_literal(value_as_text(block["text"]));
+    return mark_as_literal(escape_mention_tags(value_as_text(block["text"])));
   if (type == "emoji")
     return emoji_markup(block);
   if (type == "user")
     return "<@" + block["user_id"].text() + '>';
   if (type == "channel")
     return "<#" + block["channel_id"].text() + '>';
-  if (type == "broadcast" || type == "usergroup")
-    return '@' + first_text({block["range"], block["usergroup_id"]});
+  if (type == "broadcast")
+    return "<!" + block["range"].text() + '>';
+  if (type == "usergroup")
+    return '@' + block["usergroup_id"].text();
   if (type == "rich_text_section")
     return joined_markup(limit, block["elements"]);
   if (type == "rich_text_preformatted")
@@ -270,10 +284,9 @@ public:
     : names_(names), source_(source), limit_(limit) {}
 
   slack_text finish(std::string text) {
-    return {std::move(text),
-            {mentions_.begin(), mentions_.end()},
-            files_,
-            limit_.is_exceeded};
+    return {std::move(text), {mentions_.begin(), mentions_.end()},
+            files_,          limit_.is_exceeded,
+            has_here_tag_,   has_everyone_tag_};
   }
 
   std::string read_message(json_view message) {
@@ -344,14 +357,18 @@ private:
   }
 
   std::string read_attachment(json_view attachment) {
+    // Gitea, for example, copies an issue's title to `title` without escaping.
     const auto field = [&](std::string_view name) {
-      return read_markup(attachment[name].text_or_number());
+      may_mention_ = false;
+      auto text = read_markup(attachment[name].text_or_number());
+      may_mention_ = true;
+      return text;
     };
     auto content = write_link(field("title_link"), field("title"));
     append_line(content, read_content(attachment));
     const bool has_plain_fields = is_plain_field(attachment, "fields");
     for (const auto pair : attachment["fields"]) {
-      const auto title = value_as_text(pair["title"]);
+      const auto title = escape_mention_tags(value_as_text(pair["title"]));
       const auto value = value_as_text(pair["value"]);
       const auto* separator = title.empty() || value.empty() ? "" : ": ";
       append_line(content,
@@ -402,13 +419,17 @@ private:
     const auto& fallback = label.empty() ? id : label;
     if (target.starts_with('@')) {
       const auto name = names_.user ? names_.user(id) : "";
-      if (!name.empty())
+      if (!name.empty() && may_mention_)
         mentions_.insert(id);
       return '@' + (name.empty() ? fallback : name);
     }
     if (target.starts_with('#')) {
       const auto name = names_.channel ? names_.channel(id) : "";
       return '#' + (name.empty() ? fallback : name);
+    }
+    if (target.starts_with('!') && may_mention_) {
+      has_here_tag_ |= id == "here";
+      has_everyone_tag_ |= id == "channel" || id == "everyone" || id == "all";
     }
     if (target.starts_with('!')) // `!here`, a user group or a date
       return label.empty() || label == id ? '@' + id : label;
@@ -418,7 +439,10 @@ private:
   const slack_names& names_;
   formatting source_;
   output_limit limit_;
+  bool may_mention_ = true; // whether tags in the current field are mentions
   std::set<std::string> mentions_;
+  bool has_here_tag_ = false;
+  bool has_everyone_tag_ = false;
   std::size_t files_ = 0;
 };
 

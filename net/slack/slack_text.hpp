@@ -22,6 +22,8 @@ struct slack_text {
   std::vector<std::string> mentions{}; // distinct Slack ids of known users
   std::size_t files = 0;               // `text` lists only their names
   bool is_cut = false;
+  bool has_here_tag = false;     // `<!here>`
+  bool has_everyone_tag = false; // `<!channel>` or a synonym
 };
 
 /// Converts a Slack message. Each part starts on a new line, and forwarded

@@ -33,7 +33,8 @@ struct hook_commands : state_machine {
   }
 
   apply_result on(const create_hook& command) {
-    const auto& hook = command.hook;
+    auto hook = command.hook;
+    hook.checks_channel = version_ >= version_1_2;
     if ((hook.secret ? hook.token.size() != hook_id_size
                      : !valid_hook_token(hook.token))
         || hook.name.empty())

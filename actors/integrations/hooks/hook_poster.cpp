@@ -15,6 +15,10 @@ namespace caucus {
 
 namespace {
 
+constexpr std::string_view other_channel_text
+  = "an incoming webhook posts only to its own group: omit `channel`, or set "
+    "it to the name of the webhook or the group";
+
 /// State shared by all incoming webhook requests on this node.
 struct hook_services {
   explicit hook_services(connection_services shared)
@@ -115,6 +119,9 @@ private:
         "the creator of this incoming webhook has exceeded a quota", wait);
     charge_cost({2 + request_.body.size() / limits::hook_bytes_per_unit, 0});
     auto payload = AWAIT(convert());
+    const bool is_addressed = AWAIT(is_for_own_group(payload));
+    if (!is_addressed)
+      co_return error_with(errc::bad_request, other_channel_text);
     AWAIT(send_messages(std::move(payload)));
     co_return net::account_response{};
   }
@@ -146,7 +153,29 @@ private:
     co_return std::move(*converted);
   }
 
+  /// False if the sender meant the message for other readers.
+  task<bool> is_for_own_group(net::hook_payload payload) {
+    if (payload.is_for_users())
+      co_return false;
+    if (!hook_.checks_channel || payload.channel.empty()
+        || payload.channel == hook_.conv.value()
+        || payload.is_for_channel(hook_.name))
+      co_return true;
+    conv_call call{hook_.conv, hook_.creator, {}, frame::conv_info{hook_.conv}};
+    call.privileged = hook_.privileged;
+    const auto group = AWAIT(ask_router(std::move(call)));
+    co_return payload.is_for_channel(
+      get<frame::conv_summary>(group).conv.title);
+  }
+
   task<> send_messages(net::hook_payload payload) {
+    const auto& settings = services_->clients.node_services->settings;
+    // A 1.1 node checks the `mention_all` permission of an incoming webhook
+    // only for mentions that it finds in the text.
+    if (payload.mentions_all && settings.cluster_version() < version_1_2) {
+      payload.mentions_all.reset();
+      payload.links_names = true;
+    }
     for (auto& body : payload.bodies) {
       frame::msg_send message{
         .conv = hook_.conv,
@@ -154,13 +183,13 @@ private:
         = std::to_string(fresh_seed()) + '-' + std::to_string(fresh_seed()),
         .body = std::move(body),
         .mentions = std::exchange(payload.mentions, {}),
-        .hook = payload.username.empty() ? hook_.name : payload.username};
+        .hook = payload.username.empty() ? hook_.name : payload.username,
+        .mentions_all = std::exchange(payload.mentions_all, {}),
+        .mentions_nobody = !payload.links_names};
       charge_cost(message.cost());
       conv_call call{
         hook_.conv, hook_author(hook_.id()), {}, std::move(message)};
-      call.rights = rights_of_user(
-        creator_,
-        services_->clients.node_services->settings.get().denied_rights);
+      call.rights = rights_of_user(creator_, settings.get().denied_rights);
       call.arrived_ms = arrived_ms_;
       const auto reply = AWAIT(ask_router(std::move(call)));
       charge_cost({reply.units, 0});
