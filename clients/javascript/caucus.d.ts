@@ -667,3 +667,10 @@ export function finishSignOn(
   end: { attempt: SignOnAttempt; url: string; invite?: string; activation?: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Login>;
+
+/**
+ * Returns one line that shows every character. Use it to display approval requests, and to print untrusted text. A line
+ * break becomes ⏎, a space that could be overlooked ␣, and an invisible character its code, such as <U+202E>.
+ * `undefined` and `null` give "", and other values are shown as JSON.
+ */
+export function visibleText(value: unknown): string;

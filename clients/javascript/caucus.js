@@ -69,6 +69,7 @@ export * from "./client/indexed_db.js";
 export * from "./client/key_value.js";
 export * from "./client/sessions.js";
 export * from "./client/sso.js";
+export { visibleText } from "./client/visible_text.js";
 export { CaucusError };
 
 const OPTION_TYPES = {

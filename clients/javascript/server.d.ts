@@ -26,7 +26,7 @@ import type {
 } from "./types.js";
 
 export * from "./types.js";
-export { click, waitForDecision } from "./caucus.js";
+export { click, visibleText, waitForDecision } from "./caucus.js";
 
 export interface ServerOptions {
   /** The server's URL, such as "http://127.0.0.1:8080", or the URLs of several nodes in the same cluster. */

@@ -218,4 +218,22 @@ std::string plain_text_of(std::string_view source,
     markdown::unmasked(markdown::replace_mentions(text, context)));
 }
 
+std::string verbatim_markdown(std::string_view text, std::size_t bytes_max) {
+  const auto line = visible_text(text.substr(0, bytes_max));
+  constexpr std::string_view frame = "\n…\n";
+  std::string fence = "```";
+  std::string shown;
+  while (shown.size() < line.size()) {
+    const auto rest = std::string_view{line}.substr(shown.size());
+    const auto next = rest.substr(0, first_piece(rest).size);
+    if (shown.size() + next.size() + 2 * (fence.size() + 1) + frame.size()
+        > bytes_max)
+      return fence + '\n' + shown + "…\n" + fence;
+    shown += next;
+    if (shown.ends_with(fence)) // only a fence of full length ends the block
+      fence += '`';
+  }
+  return line.empty() ? line : fence + '\n' + shown + '\n' + fence;
+}
+
 } // namespace caucus::net

@@ -21,4 +21,10 @@ struct markdown_context {
 [[nodiscard]] std::string plain_text_of(std::string_view source,
                                         const markdown_context& context = {});
 
+/// Returns a code block of at most `bytes_max` bytes, which every Markdown
+/// renderer displays as `visible_text(text)`, or as its beginning and an
+/// ellipsis.
+[[nodiscard]] std::string verbatim_markdown(std::string_view text,
+                                            std::size_t bytes_max);
+
 } // namespace caucus::net

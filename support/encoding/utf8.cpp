@@ -7,6 +7,7 @@
 #include <array>
 #include <bit>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <memory>
 #include <unictype.h>
@@ -26,6 +27,8 @@ constexpr char32_t zero_width_non_joiner = 0x200C;
 constexpr char32_t emoji_selector = 0xFE0F;
 constexpr char32_t keycap = 0x20E3;
 constexpr char32_t black_flag = 0x1F3F4;
+constexpr char32_t line_break_symbol = 0x23CE;
+constexpr char32_t space_symbol = 0x2423;
 
 /// Returns the text's code points after NFC normalisation.
 std::u32string points_of(std::string_view text) {
@@ -61,6 +64,15 @@ bool is_visible(char32_t point) {
   return !uc_is_general_category_withtable(point, hidden)
          && !uc_is_property_default_ignorable_code_point(point)
          && !is_blank_shape(point);
+}
+
+/// Whether a font may draw nothing for the character. Unlike in `is_visible`,
+/// unknown code points are suspect, and combining marks are not.
+bool may_be_invisible(char32_t point) {
+  return uc_is_general_category_withtable(point, UC_CATEGORY_MASK_C
+                                                   | UC_CATEGORY_MASK_Z)
+         || uc_is_property_default_ignorable_code_point(point)
+         || is_blank_shape(point);
 }
 
 bool is_joiner(char32_t point) {
@@ -146,6 +158,31 @@ bool shows_something(std::string_view text) {
     text.remove_prefix(piece.size);
   }
   return false;
+}
+
+std::string visible_text(std::string_view text) {
+  std::string result;
+  for (char32_t previous = ' '; !text.empty();) {
+    const auto [size, whole, point] = first_piece(text);
+    const bool imitates_notation = text.starts_with("<U+")
+                                   || point == line_break_symbol
+                                   || point == space_symbol;
+    text.remove_prefix(size);
+    if (point == '\n') {
+      append_utf8(result, line_break_symbol);
+    } else if (point == ' ') {
+      const bool is_alone = previous != ' ' && !text.empty() && text[0] != ' ';
+      append_utf8(result, is_alone ? point : space_symbol);
+    } else if (imitates_notation || may_be_invisible(point)) {
+      std::array<char, 16> code{};
+      std::snprintf(code.data(), code.size(), "<U+%04X>", unsigned{point});
+      result += code.data();
+    } else {
+      append_utf8(result, point);
+    }
+    previous = point;
+  }
+  return result;
 }
 
 std::string reaction_form(std::string_view text) {

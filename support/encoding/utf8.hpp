@@ -45,6 +45,12 @@ void append_utf8(std::string& out, char32_t point);
 /// bidirectional formatting character.
 [[nodiscard]] bool disturbs_line(std::string_view text);
 
+/// Returns one line that shows every character of an approval request's text.
+/// A line break becomes U+23CE, a space that could be overlooked U+2423, and an
+/// invisible character its code, such as `<U+202E>`. Different texts give
+/// different lines. The SDKs have the same function.
+[[nodiscard]] std::string visible_text(std::string_view text);
+
 /// Normalises `text`, which must be valid UTF-8, to NFC.
 [[nodiscard]] std::string composed_form(std::string_view text);
 

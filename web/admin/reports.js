@@ -9,7 +9,7 @@ import { textButton } from "../ui/dialog.js";
 import { h, orElse } from "../ui/dom.js";
 import { nameOf, shortTimeOf, textOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
-import { pieces } from "../views/formatted_text.js";
+import { approvalPieces, labelOf, pieces } from "../views/formatted_text.js";
 
 /** Closing one abuse report closes all reports about the same message, so remove them all from the list. */
 function dropReports({ conv, seq }, list) {
@@ -80,8 +80,8 @@ function rowOf(report, store, list) {
       "blockquote",
       { class: "reported", dir: "auto" },
       h("strong", {}, describeAuthor(message, profiles)),
-      pieces(textOf(message)),
-      message.actions?.map(({ label }) => h("div", {}, "• ", label)) ?? [],
+      message.once ? approvalPieces(message) : pieces(textOf(message)),
+      message.actions?.map(action => h("div", {}, "• ", labelOf(message, action))) ?? [],
       message.files &&
         h(
           "div",

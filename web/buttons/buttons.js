@@ -1,11 +1,12 @@
 // Renders a message's buttons, as an approval (the first click decides) or as a poll with vote counts.
 
 import { click } from "../client/buttons.js";
-import { bodyTextOf, isOpen } from "../client/entries.js";
+import { isOpen } from "../client/entries.js";
 import { numberText, t, tn } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, icon } from "../ui/dom.js";
 import { listNames } from "../ui/format.js";
+import { approvalPieces, labelOf } from "../views/formatted_text.js";
 import "./buttons.css";
 
 export { showPollDialog } from "./poll_dialog.js";
@@ -30,8 +31,10 @@ function mayClick(message, { me, current }) {
   );
 }
 
-function decisionText({ actions, decided, edited }, { me, profiles }) {
-  const { label } = actions.find(({ id }) => id === decided.action);
+function decisionText(message, { me, profiles }) {
+  const { actions, decided, edited } = message;
+  const action = actions.find(({ id }) => id === decided.action);
+  const label = labelOf(message, action);
   const { by, key = by, credential } = decided;
   const name = profiles.nameOf(by);
   const text =
@@ -69,14 +72,15 @@ class ButtonsView {
   #isBusy = false;
   #pause; // the timer that re-enables the buttons
 
-  constructor({ actions, once }, store) {
+  constructor(message, store) {
+    const { actions, once } = message;
     this.#store = store;
-    this.#buttons = actions.map(({ id, label }) =>
+    this.#buttons = actions.map(action =>
       h(
         "button",
-        { type: "button", onClick: () => this.#click(id) },
+        { type: "button", onClick: () => this.#click(action.id) },
         h("span", { class: "choice-mark" }, icon("check")),
-        h("bdi", {}, label),
+        h("bdi", {}, labelOf(message, action)),
         !once && h("span", { class: "choice-count" }),
       ),
     );
@@ -113,7 +117,7 @@ class ButtonsView {
     // An import has the vote counts, but not the voters.
     this.#viewVotes.hidden = sum(counts) === 0 || Boolean(message.imported);
     this.#original.hidden = !decided?.body;
-    if (decided?.body) this.#approved.textContent ||= bodyTextOf(decided) || JSON.stringify(decided.body);
+    if (decided?.body && !this.#approved.firstChild) this.#approved.append(...approvalPieces(decided));
   }
 
   #openVotes() {

@@ -4,6 +4,7 @@
 //   {text, user?}           text, or a mention if `user` is set
 //   {tag, children, href?}  an element
 
+import { visibleText } from "../client/visible_text.js";
 import { replaceEmojiCodes } from "../emoji/table.js";
 import { filesText } from "../files/kinds.js";
 import { orElse } from "./dom.js";
@@ -194,8 +195,14 @@ function isTranslated({ hook, imported, cid }) {
   return Boolean(hook || (imported && /^(slack|mm|import)-/.test(cid)));
 }
 
-/** Parses a message's text, or a part of it. */
+/** Returns an approval request's text with every character visible. A body without text is shown as JSON. */
+export function approvalTextOf({ body }) {
+  return visibleText(typeof body?.text === "string" ? body.text : body);
+}
+
+/** Parses a message's text, or a part of it. An approval request has no markup, which could hide what is approved. */
 export function parseMessage(message, text = textOf(message)) {
+  if (message.once) return [{ text: approvalTextOf(message) }];
   const isUser = id => message.mentions?.includes(id) || (message.mentions_all && MENTION_SCOPES.has(id));
   return parseText(text, isUser, isTranslated(message));
 }
@@ -242,7 +249,7 @@ export function summaryOf(message, length, nameOf) {
   return orElse(
     () => {
       let source = textOf(message);
-      if (source.length > SUMMARY_SOURCE_MAX)
+      if (source.length > SUMMARY_SOURCE_MAX && !message.once)
         source = withWholeMarkup(message, beginningOf(source, SUMMARY_SOURCE_MAX));
       return beginningOf(
         !source && message.files?.length ? filesText(message.files) : plainText(parseMessage(message, source), nameOf),

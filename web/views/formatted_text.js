@@ -1,9 +1,10 @@
 // Renders the Markdown tree from ui/markdown.js as DOM nodes.
 
+import { codeOf, visibleText } from "../client/visible_text.js";
 import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
 import { h, icon, iconButton } from "../ui/dom.js";
-import { parseMessage } from "../ui/markdown.js";
+import { approvalTextOf, parseMessage } from "../ui/markdown.js";
 import { MENTION_SCOPES } from "../ui/mentions.js";
 
 const COPIED_MS = 2000;
@@ -23,6 +24,15 @@ function flattenPile(_, kept, excess) {
 export function pieces(text) {
   return text.replace(PILED_UP, flattenPile).match(/[^]{1,500}\p{M}*/gu) ?? [];
 }
+
+/** Like `pieces`, for an approval request: it keeps its line breaks, and excess marks are shown as codes. */
+export function approvalPieces(message) {
+  const text = approvalTextOf(message).replace(PILED_UP, (_, kept, excess) => kept + excess.replace(/./gu, codeOf));
+  return pieces(text.replaceAll("⏎", "⏎\n"));
+}
+
+/** Returns the label of one of a message's buttons, for display. */
+export const labelOf = ({ once }, { label }) => (once ? visibleText(label) : label);
 
 function codeBlock(children) {
   const code = h("code", {}, children);
@@ -63,5 +73,6 @@ function build(node, buildMention) {
 
 /** Renders a message's text. `buildMention(id, typed)` returns the element for a mention. */
 export function formattedText(message, buildMention) {
+  if (message.once) return approvalPieces(message);
   return parseMessage(message).flatMap(node => build(node, buildMention));
 }

@@ -13,6 +13,10 @@ namespace {
 constexpr std::string_view hook_name_prefix = "(bot) ";
 
 outbound::notice_preview preview_of(const message_entry& message) {
+  if (message.buttons && message.buttons->is_once)
+    return {
+      net::verbatim_markdown(json_view::parse(message.body)["text"].text(),
+                             limits::push_text_bytes_max)};
   outbound::notice_preview preview{outbound::truncate_text(
     std::string{json_view::parse(message.body)["text"].text()},
     limits::push_source_bytes_max)};

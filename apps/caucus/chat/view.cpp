@@ -3,6 +3,7 @@
 
 #include "apps/caucus/chat/safe_text.hpp"
 #include "apps/caucusd/clock.hpp"
+#include "support/encoding/utf8.hpp"
 #include "support/scripts.hpp"
 
 #include <array>
@@ -28,14 +29,18 @@ std::string names(const std::vector<std::string>& users,
   return text;
 }
 
-/// Formats a message as in `Look [cat.png, 12 kB]`. The caller must sanitise
-/// the result with `safe_text`.
+/// Sanitises a part of `message`. An approval request shows every character.
+std::string shown_text(const entry& message, std::string_view part) {
+  return message.once ? visible_text(part) : safe_text(part);
+}
+
+/// Formats a message as in `Look [cat.png, 12 kB]`.
 std::string text_with_files(const entry& message) {
   auto text = message.text;
   for (const auto& file : message.files)
     text += (text.empty() ? "[" : " [") + file.name + ", "
             + std::to_string((file.size + 999) / 1000) + " kB]";
-  return text;
+  return shown_text(message, text);
 }
 
 std::string author_label(const entry& message, const name_cache& book) {
@@ -56,7 +61,7 @@ std::string decision_text(const entry& message, const name_cache& book) {
 std::string buttons_text(const entry& message, const name_cache& book) {
   std::string text;
   for (std::size_t i = 0; i < message.actions.size(); ++i) {
-    text += " <" + safe_text(message.actions[i].label);
+    text += " <" + shown_text(message, message.actions[i].label);
     if (message.actions[i].id == message.decided.action)
       text += ": " + decision_text(message, book);
     else if (i < message.counts.size())
@@ -69,7 +74,7 @@ std::string buttons_text(const entry& message, const name_cache& book) {
 std::string message_text(const entry& one, const name_cache& book) {
   if (one.removed != 0)
     return book.label(one.from) + ": (deleted)";
-  auto text = author_label(one, book) + ": " + safe_text(text_with_files(one));
+  auto text = author_label(one, book) + ": " + text_with_files(one);
   text += buttons_text(one, book);
   if (!one.stream.empty() && one.stream != "done")
     text += is_open(one) ? " (writing)" : " (" + safe_text(one.stream) + ')';
@@ -90,10 +95,10 @@ std::string event_text(const entry& one, const name_cache& book) {
   switch (one.kind) {
     case entry_kind::edited:
       return " edited " + target
-             + (one.has_body ? ": " + safe_text(one.text) : "");
+             + (one.has_body ? ": " + shown_text(one, one.text) : "");
     case entry_kind::closed:
       return " closed " + target + " as " + safe_text(one.stream)
-             + (one.has_body ? ": " + safe_text(one.text) : "");
+             + (one.has_body ? ": " + shown_text(one, one.text) : "");
     case entry_kind::deleted: return " deleted " + target;
     case entry_kind::reaction:
       return one.on ? " reacted " + reaction + " to " + target
@@ -127,7 +132,7 @@ std::string quote_text(const entry& original, const name_cache& book) {
                                                   : text_with_files(original));
   if (points.size() > quote_characters_max)
     points = points.substr(0, quote_characters_max) + U"...";
-  return author_label(original, book) + ": " + safe_text(encode_utf8(points));
+  return author_label(original, book) + ": " + encode_utf8(points);
 }
 
 /// The local time as `HH:MM`, with the date unless it is today. `ts`: ms since
@@ -159,6 +164,13 @@ std::vector<std::string> lines_of(const entry& one, const message_log& log,
                                   const name_cache& book) {
   if (one.kind == entry_kind::edited && one.target == one.seq)
     return {}; // the placeholder for a change to a hidden message
+  if (one.target != 0 && one.has_body) {
+    // An edit does not say whether its message is an approval request.
+    const auto* target = log.find(one.target);
+    auto edit = one;
+    edit.once = target == nullptr || target->once;
+    return {line_of(edit, book)};
+  }
   if (one.reply_to == 0 || one.removed != 0)
     return {line_of(one, book)};
   auto quote = "> #" + std::to_string(one.reply_to);

@@ -99,6 +99,7 @@ const MISTAKES = {
   signWebhook: [() => sdk.signWebhook(SECRET, {}, "{}"), /{id, timestamp}/],
   verifyWebhook: [() => sdk.verifyWebhook(SECRET, {}, { events: [] }), /raw request body/],
   verifyCheck: [() => sdk.verifyCheck(undefined, {}, "{}"), /secret is empty/],
+  visibleText: null, // accepts any value
   CaucusError: null, // not an entry point
   CaucusChat: null, // passes its props to the element
   CaucusChatElement: null, // see page/element_test.mjs

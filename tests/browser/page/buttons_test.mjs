@@ -111,6 +111,22 @@ withClub("buttons", [], club => {
     await zola.locator(".choices").waitFor({ state: "detached" });
   });
 
+  it("show every character of an approval request, also in its previews", async () => {
+    const conv = await club.group("olga", "Cleanup", ["ann"]);
+    const text = "rm  *cache*[.](<https://x.example/ db>) :tada: @ann\u202e\nnow";
+    const shown = "rm␣␣*cache*[.](<https://x.example/ db>) :tada: @ann<U+202E>⏎";
+    const seq = await club.say("olga", conv, text, { actions: [{ id: "yes", label: "Go ⚠\ufe0f" }], once: true });
+    const { page } = await club.visit("ann", `#/c/${conv}`);
+    const shows = selector => page.locator(selector, { hasText: shown }).first().waitFor();
+    await shows(".row-preview");
+    await showsChoices(page, "Go ⚠<U+FE0F>");
+    await club.ask("olga", "msg.pin", { conv, seq });
+    await club.say("olga", conv, "Please", { reply_to: seq });
+    await page.getByRole("searchbox", { name: "Search", exact: true }).fill("cache");
+    for (const selector of [".message .text", ".pin-bar", ".quote", ".result-text"]) await shows(selector);
+    await checkScreen(page, "approval_verbatim");
+  });
+
   it("name the API key that clicked on behalf of a user", async () => {
     const conv = await club.group("olga", "Refunds", ["ann"]);
     const seq = await club.say("olga", conv, "Pay 40?", { actions, once: true });

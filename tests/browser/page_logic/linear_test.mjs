@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { toJson } from "../../../clients/javascript/client/json.js";
+import { visibleText } from "../../../clients/javascript/client/visible_text.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
 import { closeSpans } from "../../../web/editing/formatting.js";
 import { withIds } from "../../../web/mentions/resolver.js";
@@ -36,6 +37,7 @@ const FORMATTERS = {
   namesIn,
   convOf,
   toJson,
+  visibleText,
   beginningOf: text => beginningOf(text),
   parseText: text => parseText(text, isUser),
   contextOf: text => contextOf({ files: [{ name: text }], matches: [{ file: 0, start: 0, end: text.length / 2 }] }),

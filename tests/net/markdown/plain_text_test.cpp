@@ -1,5 +1,6 @@
 // Tests how Markdown is rendered for notifications on phones.
 #include "net/markdown/plain_text.hpp"
+#include "support/encoding/utf8.hpp"
 
 #include <doctest/doctest.h>
 
@@ -26,6 +27,21 @@ TEST_CASE("plain text has no markup, shortcodes or user ids") {
   for (const auto& [source, shown] : cases)
     CHECK(plain_text_of(source, {{{"liam.byrne", "Liam *B*"}}}) == shown);
   CHECK(plain_text_of("\\*a\\* b\\_c", {.has_escapes = true}) == "*a* b_c");
+}
+
+TEST_CASE("verbatim Markdown shows every character, or ends in an ellipsis") {
+  const std::string parts[]{"*a*",  "```", "\\", " ",      "\n",     ":tada:",
+                            "&lt;", "# ",  "sh", "\u200B", "\uFDD0", "[a](b)"};
+  for (const auto& first : parts)
+    for (const auto& second : parts)
+      for (auto text = first + second; text.size() < 200; text += text) {
+        const auto source = caucus::net::verbatim_markdown(text, 100);
+        CHECK(source.size() <= 100);
+        const auto whole = caucus::visible_text(text);
+        const auto shown = plain_text_of(source);
+        const auto cut = shown.find("…");
+        CHECK(shown.substr(0, cut) == whole.substr(0, cut));
+      }
 }
 
 TEST_CASE("plain text keeps punctuation that users mean literally") {

@@ -11,6 +11,7 @@ from .client import CaucusClient
 from .cursor_file import CursorFile
 from .errors import CaucusError
 from .server import CaucusServer
+from .text import visible_text
 from .webhook import sign_webhook, verify_webhook
 
 __all__ = [
@@ -25,4 +26,5 @@ __all__ = [
     "sign_webhook",
     "types",
     "verify_webhook",
+    "visible_text",
 ]
