@@ -6773,6 +6773,10 @@ components:
           type: string
         username:
           type: string
+        channel:
+          description: If set, it must name the webhook or its group.
+        link_names:
+          description: If true or 1, a plain @name in the text is a mention.
         blocks:
           type: array
           items: {}

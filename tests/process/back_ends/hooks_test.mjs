@@ -57,6 +57,38 @@ test("each node responds with ok, and only an incoming webhook can label a messa
   assert.equal((await checkedFetch(node.http + path)).status, 405);
 });
 
+test("only a tag in a formatted field is a mention", async () => {
+  const { conv, path } = await newHook();
+  const attached = name => text => ({ attachments: [{ [name]: text }] });
+  const block = type => text => ({ blocks: [{ type: "section", text: { type, text } }] });
+  const field = name => text => attached("fields")([{ [name]: text }]);
+  const formatted = [text => ({ text }), attached("text"), attached("pretext"), field("value"), block("mrkdwn")];
+  const plain = [...["title", "footer", "fallback", "author_name"].map(attached), field("title"), block("plain_text")];
+  const relayed = "help @everyone @ann &lt;!channel&gt; &lt;@ann&gt;";
+  for (const place of [...formatted, ...plain])
+    for (const tags of ["", "<!here> <@ann> "]) {
+      const payload = { ...place(tags + relayed), link_names: 0 };
+      assert.equal(await statusOf(path, payload), 200);
+      const { mentions, mentions_all } = (await ann.ask("conv.info", { conv })).last;
+      const expected = tags && formatted.includes(place) ? [["ann"], "here"] : [undefined, undefined];
+      assert.deepEqual([mentions, mentions_all], expected, JSON.stringify(payload));
+    }
+});
+
+test("a payload for another destination is rejected", async () => {
+  const { conv, path } = await newHook();
+  await ann.ask("conv.update", { conv, title: "Dev Ops" });
+  for (const [status, channels] of [
+    [200, ["", null, "#alerts", "Alerts", "#dev-ops", "dev_ops", conv]],
+    [400, ["@ann", " @ann", "@alerts", "#hr", "#dev", "U024BE7LH", "#alerts,#hr", ["@ann"], 7]],
+  ])
+    for (const channel of channels) assert.equal(await statusOf(path, { channel, text: "hi" }), status, `${channel}`);
+  const body = new FormData();
+  body.set("channel", "@ann");
+  body.set("text", "private");
+  assert.match(await (await fetch(node.http + path, { method: "POST", body })).text(), /`channel`/);
+});
+
 test("a form with a line break is posted, also to a URL with a trailing slash", async () => {
   const { conv, path } = await newHook();
   const body = new URLSearchParams({ payload: '{"text":"a\nb"}' });

@@ -113,12 +113,14 @@ test("an incoming webhook can mention members, and still posts if it lacks a men
     [true, "everyone"],
   ]) {
     await shop.ask("user.put", { user: "ann", rights: { mention_all } });
-    await fetch(node.http + path, {
-      method: "POST",
-      body: JSON.stringify({ text: "<!channel> 请@Bob看 @5pm `@ann`" }),
-    });
-    const { mentions, mentions_all } = await newest(conv);
-    assert.deepEqual([mentions, mentions_all], [["bob"], scope]);
+    for (const payload of [
+      { text: "<!channel> <@bob> @ann" },
+      { text: "@channel 请@Bob看 @5pm `@ann`", link_names: 1 },
+    ]) {
+      assert((await fetch(node.http + path, { method: "POST", body: JSON.stringify(payload) })).ok);
+      const { mentions, mentions_all } = await newest(conv);
+      assert.deepEqual([mentions, mentions_all], [["bob"], scope]);
+    }
   }
 });
 
