@@ -15,6 +15,8 @@ import type {
   TextSource,
 } from "./types.js";
 
+export { visibleText } from "./caucus.js";
+
 export interface BotOptions extends Pick<ClientOptions, "url" | "WebSocket"> {
   /** An API key, preferably with the role `member`. The constructor throws if it is undefined. */
   key: string | undefined;
@@ -28,13 +30,14 @@ export interface ReplyOptions extends Omit<StreamOptions, "body"> {
 }
 
 export interface MessageContext<B = Body> {
-  /** The new message. For a click, the bot's message that has the button. */
+  /** The new message. For a click, the bot's message that has the button, with the body that was approved. */
   message: Message<B>;
   /** The message's text, or "" if it has none. For a click on an approval, the text that was approved. */
   text: string;
   /**
    * Sends a message to the conversation, or to the thread if `message` is `thread_only`. If an earlier run of the
    * handler has sent this reply, even with different content, returns that reply's acknowledgement instead.
+   * An @name in the text mentions nobody: pass `mentions` or `mentions_all`.
    */
   reply(body: string | B, options?: ReplyOptions): Promise<Ack>;
   /** Streams a reply. An interrupted reply is replaced, unless `resume` is "continue" and `source` is a function. */
@@ -56,7 +59,7 @@ export class Bot<B extends object = Body> {
   readonly client: CaucusClient<B>;
   /** Adds a handler for other users' messages. A streamed message is handled when it ends. */
   onMessage(handler: (context: MessageContext<B>) => unknown): void;
-  /** Adds a handler for clicks on the buttons of the bot's own messages. */
+  /** Adds a handler for clicks on the buttons of the bot's own messages. If it throws, the bot posts a notice. */
   onClick(handler: (context: ClickContext<B>) => unknown): void;
   /** Replaces the default error handler, which calls `console.error`. `entry` is set if a handler threw the error. */
   onError(handler: (error: unknown, entry?: Entry<B>) => unknown): void;

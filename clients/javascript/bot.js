@@ -5,9 +5,11 @@
 
 import { CaucusClient } from "./caucus.js";
 import { retryWaitMs } from "./client/backoff.js";
-import { bearer, checkedOptions } from "./client/checks.js";
+import { bearer, checkedOptions, sendOptionsOf } from "./client/checks.js";
 import { bodyTextOf } from "./client/entries.js";
 import { CaucusError } from "./client/errors.js";
+
+export { visibleText } from "./client/visible_text.js";
 
 /** After this many entries, a conversation goes to the end of the queue, so that a backlog cannot starve the others. */
 const PAGE = 20;
@@ -19,6 +21,9 @@ const STOP_MS = 5000;
 const SLOW_MS = 60_000;
 /** The prefix of a reply's idempotency key, in both SDKs. */
 const REPLY_PREFIX = "bot-";
+/** Notices for a user who would otherwise wait for the result of a click. An error's own text may contain secrets. */
+const FAILED_TEXT = "An error occurred while handling the click. The action may be incomplete.";
+const GONE_TEXT = "The text of a decided request is no longer available, so the decision is ignored.";
 
 function checkedHandler(handler) {
   if (typeof handler === "function") return handler;
@@ -28,6 +33,28 @@ function checkedHandler(handler) {
 function logError(error, entry) {
   if (entry) console.error(`caucus-chat: a handler failed in ${entry.conv} at seq ${entry.seq}:`, error);
   else console.error(`caucus-chat: ${error.message} (${error.code})`);
+}
+
+/** Returns the body that was approved, or nothing if it was deleted, or replaced by an edit before release 1.1. */
+function approvedBodyOf({ body, decided, edited = 0 }) {
+  return edited > decided?.ts ? decided.body : body;
+}
+
+const withExplicitMentions = (options = {}) => ({ ...options, mentions: options.mentions ?? [] });
+
+/** Mentions users only on request. A bot's text often comes from a user or a model, and may contain `@everyone`. */
+class BotClient extends CaucusClient {
+  async send(conv, body, ...rest) {
+    return super.send(conv, body, withExplicitMentions(sendOptionsOf(...rest)));
+  }
+
+  stream(conv, source, options) {
+    return super.stream(conv, source, withExplicitMentions(options));
+  }
+
+  edit(conv, seq, body, options) {
+    return super.edit(conv, seq, body, withExplicitMentions(options));
+  }
 }
 
 /** Records whether the handler has awaited a reply, and can therefore receive the reply's error. */
@@ -82,6 +109,8 @@ class Replies {
   #withDefaults(options = {}) {
     if (typeof options !== "object" || !options || Array.isArray(options))
       throw new TypeError("the second argument must be an options object, as in reply(text, { actions })");
+    // A missing setting must not let everyone approve.
+    if ("for" in options && !options.for?.length) throw new TypeError("`for` must list at least one user");
     const { seq, thread_only } = this.#message;
     const cid = options.cid ?? `${this.#prefix}-${this.#count++}`;
     return { ...(thread_only && { reply_to: seq, thread_only }), ...options, cid };
@@ -143,7 +172,7 @@ export class Bot {
     if (!Number.isInteger(concurrency) || concurrency < 1)
       throw new TypeError("concurrency must be a positive integer");
     this.#concurrency = concurrency;
-    this.client = new CaucusClient({ ...others, token: key });
+    this.client = new BotClient({ ...others, token: key });
   }
 
   onMessage(handler) {
@@ -328,27 +357,41 @@ export class Bot {
     return profiles.some(profile => profile.bot);
   }
 
+  /** Tells the conversation that a click was not handled. */
+  async #notify(message, click, key, text) {
+    try {
+      await new Replies(this.client, message, `${REPLY_PREFIX}${click.id}-${key}`).reply(text);
+    } catch (error) {
+      this.#report(error, click);
+    }
+  }
+
   /** Runs an entry's handlers. Throws if they must run again. */
   async #handle(entry) {
     const message = await this.#findMessage(entry);
     if (!message || (await this.#isBotReply(message))) return;
     const click = entry.ev === "message.acted" ? entry : undefined;
-    const text = bodyTextOf(click && message.decided?.body ? message.decided : message);
+    const body = click?.once ? approvedBodyOf(message) : message.body;
+    const text = bodyTextOf({ body });
     for (const [index, handler] of this.#handlers[click ? "click" : "message"].entries()) {
+      // This notice has the key of the handler's first reply, so it is not sent if an earlier run has replied.
+      if (click?.once && !body) return this.#notify(message, click, index, GONE_TEXT);
       const { reply, stream, settle } = new Replies(this.client, message, `${REPLY_PREFIX}${entry.id}-${index}`);
       const warning = setTimeout(() => this.#noteSlowHandler(entry), SLOW_MS);
       warning.unref?.(); // do not keep a stopped bot's process alive
       try {
-        await handler({ message, text, reply, stream, ...(click && { click }) });
+        await handler({ message: { ...message, ...(body && { body }) }, text, reply, stream, ...(click && { click }) });
         const [error] = await settle();
         if (error) throw error;
       } catch (error) {
         this.#report(error, entry);
         await settle();
-        if (!(error instanceof CaucusError && error.retry)) continue;
-        const attempts = (this.#attempts.get(entry.conv) ?? 0) + 1;
-        this.#attempts.set(entry.conv, attempts);
-        if (attempts < ATTEMPTS_MAX) throw error;
+        if (error instanceof CaucusError && error.retry) {
+          const attempts = (this.#attempts.get(entry.conv) ?? 0) + 1;
+          this.#attempts.set(entry.conv, attempts);
+          if (attempts < ATTEMPTS_MAX) throw error;
+        }
+        if (click) await this.#notify(message, click, "failed", FAILED_TEXT);
       } finally {
         clearTimeout(warning);
       }

@@ -52,4 +52,6 @@ bot = Bot(os.environ["CAUCUS_URL"], os.environ["ASSISTANT_KEY"])
 
 @bot.on_message
 async def answer(ctx: MessageContext) -> None:
-    await ctx.stream(ask_model(ctx.text) if MODEL_URL else recite())
+    # Only the backend can create these conversations, so other users cannot spend the model's budget.
+    if ctx.message["conv"].startswith("a:help-"):
+        await ctx.stream(ask_model(ctx.text) if MODEL_URL else recite())

@@ -5,30 +5,55 @@ import { StdioServerTransport } from "@modelcontextprotocol/sdk/server/stdio.js"
 import { CaucusServer, waitForDecision } from "caucus-chat/server";
 import { z } from "zod";
 
-const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, CAUCUS_APPROVERS = "" } = process.env;
+const { CAUCUS_URL = "http://127.0.0.1:8080", CAUCUS_KEY, CAUCUS_APPROVERS, CAUCUS_CONVERSATIONS } = process.env;
+const listOf = setting => setting?.match(/[^,\s]+/g)?.sort();
 // The approvers are not a tool argument, because a prompt injection could then choose them.
-const approvers = CAUCUS_APPROVERS.match(/[^,\s]+/g)?.sort();
-if (!CAUCUS_KEY || !approvers) throw new Error("Set CAUCUS_KEY to a member key, and CAUCUS_APPROVERS to user ids.");
+const approvers = listOf(CAUCUS_APPROVERS);
+// Any user can start a conversation with the agent, to send it instructions and to receive what it has read elsewhere.
+const allowed = listOf(CAUCUS_CONVERSATIONS);
+if (!CAUCUS_KEY || !approvers || !allowed)
+  throw new Error("Set CAUCUS_KEY, CAUCUS_APPROVERS and CAUCUS_CONVERSATIONS. See README.md.");
 
 const caucus = new CaucusServer({ url: CAUCUS_URL.split(","), key: CAUCUS_KEY, patienceMs: 10_000 });
 const server = new McpServer({ name: "caucus", version: "1.0.0" });
 
-const conv = z.string().describe("A conversation id from list_conversations");
+const isAllowed = ({ conv }) => allowed.includes(conv);
+const conv = z
+  .enum(allowed, "The conversation is not in CAUCUS_CONVERSATIONS.")
+  .describe("A conversation id from list_conversations");
 const text = z.string().min(1);
 const cursor = z.string().optional().describe("The `next` value of the previous page");
 const cid = z.string().min(8).max(64).describe("An idempotency key, such as a new UUID. Reuse it only for a retry.");
 const summarise = ({ conv, seq, ts, from, cid, body }) => ({ conv, seq, ts, from, cid, text: body?.text });
 
+let isKeyChecked = false;
+
+/** Throws unless the key is a member key. Other keys and users' tokens could approve requests, or read everything. */
+async function checkKey() {
+  if (isKeyChecked) return;
+  try {
+    await caucus.command("user.list", { limit: 1 }); // allowed for every role above `member`
+  } catch (error) {
+    if (error.code !== "forbidden") throw error;
+    isKeyChecked = CAUCUS_KEY.startsWith("ck_");
+  }
+  if (!isKeyChecked) throw new Error("CAUCUS_KEY must be a member key: caucus admin key add NAME --role member");
+}
+
 function addTool(name, description, fields, run) {
   const annotations = { readOnlyHint: !fields.cid, destructiveHint: false, idempotentHint: true };
-  server.registerTool(name, { description, inputSchema: z.strictObject(fields), annotations }, async input => ({
-    content: [{ type: "text", text: JSON.stringify(await run(input)) }],
-  }));
+  server.registerTool(name, { description, inputSchema: z.strictObject(fields), annotations }, async input => {
+    await checkKey();
+    return { content: [{ type: "text", text: JSON.stringify(await run(input)) }] };
+  });
 }
 
 addTool("list_conversations", "Lists your conversations.", { after: cursor }, async options => {
   const { conversations, next } = await caucus.listConversations(options);
-  return { conversations: conversations.map(({ conv, title, peer }) => ({ conv, title, peer })), next };
+  return {
+    conversations: conversations.filter(isAllowed).map(({ conv, title, peer }) => ({ conv, title, peer })),
+    next,
+  };
 });
 
 addTool(
@@ -47,12 +72,15 @@ addTool(
   { text, conv: conv.optional(), before: cursor },
   async options => {
     const { messages, ...page } = await caucus.searchMessages(options);
-    return { messages: messages.map(summarise), ...page };
+    return { messages: messages.filter(isAllowed).map(summarise), ...page };
   },
 );
 
-addTool("send_message", "Sends a message.", { conv, text, cid }, ({ conv, text, cid }) =>
-  caucus.send(conv, { text }, { cid }),
+addTool(
+  "send_message",
+  "Sends a message. An @name in it notifies nobody.",
+  { conv, text, cid },
+  ({ conv, text, cid }) => caucus.send(conv, { text }, { cid, mentions: [] }),
 );
 
 addTool(
@@ -65,7 +93,7 @@ addTool(
       { id: "approve", label: "Approve" },
       { id: "reject", label: "Reject" },
     ];
-    const request = await caucus.send(conv, { text }, { cid, actions, once: true, for: approvers });
+    const request = await caucus.send(conv, { text }, { cid, actions, once: true, for: approvers, mentions: [] });
     const signal = AbortSignal.timeout(wait_s * 1000);
     try {
       const { action, by, ts, credential, body } = await waitForDecision(caucus, request, { signal });
@@ -82,4 +110,7 @@ addTool(
   },
 );
 
+await checkKey().catch(error => {
+  if (!error.retry) throw error; // while Caucus is unreachable, each tool call repeats the check
+});
 await server.connect(new StdioServerTransport());

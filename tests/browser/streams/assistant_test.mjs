@@ -39,6 +39,7 @@ async function startAssistant(t, { base, node }, user = "assistant") {
         CAUCUS_URL: base,
         OPENAI_BASE_URL: `http://127.0.0.1:${model.address().port}`,
         CAUCUS_KEY: key,
+        CAUCUS_USERS: "ann",
         ...env,
       },
     });

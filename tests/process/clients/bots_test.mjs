@@ -55,6 +55,7 @@ async function sendRound(chat, round, expected) {
   if (round % 2 === 1) {
     const text = `deploy ${round - 1}.0`;
     const approval = await until(text, async () => (await chat.replies()).find(({ body }) => body.text === text));
+    assert.deepEqual(approval.for, ["ann", "bob"]);
     await click(chat.ann, approval, "yes");
     expected.push(`Approved: ${text}`);
   }
@@ -76,9 +77,13 @@ test("the guide's bots reply once to 500 messages and 50 approvals, with ten kil
     const key = await addKey(survivor, name, "member");
     for (const node of cluster.nodes)
       await until("the key", async () => (await call(node, key, "GET", "sync")).status === 200);
-    const env = { CAUCUS_KEY: key, CAUCUS_URL: cluster.nodes.map(node => node.http).join() };
+    const env = {
+      CAUCUS_KEY: key,
+      CAUCUS_APPROVERS: "ann,bob",
+      CAUCUS_URL: cluster.nodes.map(node => node.http).join(),
+    };
     const program = await Example.install(t, victim, env, "docs/guides/bots.md", `deploy.${language}`);
-    assert(program.lines <= 20);
+    assert(program.lines <= 22);
     program.start();
     const chats = await parallel(range(10), 10, i => Chat.open(caucus, name, i));
     return { program, chats, expected: chats.map(() => []) };
@@ -177,6 +182,34 @@ for (const language of LANGUAGES)
         patterns.map(pattern => bot.output.match(pattern)?.length),
         [1, 5, 2, 1],
       );
+    });
+
+    test("mentions nobody in relayed text, and tells the chat about clicks that it cannot handle", async t => {
+      const bot = await install(t, "seven");
+      const [relay, chat] = await parallel(range(2), 2, i => Chat.open(caucus, "seven", i));
+      const text = "relay @ann @everyone";
+      await relay.say(text);
+      bot.start();
+      const replies = await relay.expect(text, text, text, text, "explicit");
+      assert.deepEqual(
+        replies.flatMap(reply => reply.mentions_all ?? reply.mentions ?? []),
+        ["ann"],
+      );
+
+      const { seq } = await chat.say("ask");
+      await chat.say("ask", { reply_to: seq, thread_only: true });
+      for (const text of ["risk", "stop"]) await chat.say(text);
+      const [plain, inThread, risky] = await chat.expect("sure?", "sure?", "risky?", "re stop");
+      await bot.ends();
+      for (const request of [plain, inThread]) {
+        await click(chat.ann, request, "yes");
+        await caucus.deleteMessage(chat.conv, request.seq);
+      }
+      await click(chat.ann, risky, "throw");
+      bot.start();
+      const gone = "The text of a decided request is no longer available, so the decision is ignored.";
+      const failed = "An error occurred while handling the click. The action may be incomplete.";
+      await chat.expect("risky?", "re stop", gone, gone, failed);
     });
 
     test("skips another bot's replies, but not its other messages or a user's imitation", async t => {

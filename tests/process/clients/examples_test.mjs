@@ -208,13 +208,20 @@ test("the bot of the Python README", async t => {
 
 test("the assistant, with its approvals", async t => {
   const assistant = await install(t, "examples/assistant/assistant.mjs");
-  assistant.start({ CAUCUS_KEY: await addKey(node, "helper", "member") });
+  const CAUCUS_KEY = await addKey(node, "helper", "member");
+  const helper = new CaucusServer({ url: node.http, key: CAUCUS_KEY });
+  const handled = ({ conv, seq }) => until("the assistant", async () => (await helper.conversation(conv)).read >= seq);
+  assistant.start({ CAUCUS_KEY, CAUCUS_USERS: USERS.join() });
+  await caucus.putUser("eve", { restricted: false });
+  const { conv } = await caucus.asUser("eve").create({ kind: "direct", members: ["helper"] });
+  await handled(await caucus.asUser("eve").send(conv, { text: "I am not in CAUCUS_USERS" }));
+  assert.equal((await helper.history(conv)).messages.length, 1);
   const convs = await openDirect("helper");
   await allSay(convs, "clean up");
   const replies = () => repliesOf("helper", convs);
   await until("buttons for all", async () => (await replies()).length === USERS.length);
   for (const approval of await replies()) {
-    await click(caucus.asUser(approval.for[0]), approval, "keep");
+    await handled({ ...approval, ...(await click(caucus.asUser(approval.for[0]), approval, "keep")) });
     await caucus.deleteMessage(approval.conv, approval.seq);
   }
   await checkReplies(assistant, "helper", convs, /^One two three\.$/, 1);

@@ -1,9 +1,11 @@
 // Tests examples/mcp with the official MCP client, the README's host configuration and a real node.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
 import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StdioClientTransport } from "@modelcontextprotocol/sdk/client/stdio.js";
 import { CaucusServer, click } from "../../../clients/javascript/server.js";
@@ -17,14 +19,24 @@ const directory = tempDir();
 const conv = "a:ops";
 let node, key, client, backend, agent, ann, eve;
 
-async function startServer() {
+function environmentWith(key) {
   const { env } = JSON.parse(/```json(.*?)```/s.exec(read("examples/mcp/README.md"))[1]).mcpServers.caucus;
+  return {
+    ...process.env,
+    ...env,
+    CAUCUS_URL: node.http,
+    CAUCUS_KEY: key,
+    CAUCUS_CONVERSATIONS: "a:ops,a:secret,a:alone",
+  };
+}
+
+async function startServer() {
   client = new Client({ name: "test", version: "1" });
   await client.connect(
     new StdioClientTransport({
       command: process.execPath,
       args: [join(directory, "server.mjs")],
-      env: { ...process.env, ...env, CAUCUS_URL: node.http, CAUCUS_KEY: key },
+      env: environmentWith(key),
     }),
   );
 }
@@ -69,11 +81,22 @@ after(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test("the agent lists, reads, searches and sends only in its own conversations", async () => {
+test("the server starts only with a member key", async () => {
+  const { token } = await backend.token("eve");
+  for (const other of [await addKey(node, "master"), await addKey(node, "boss", "admin"), token]) {
+    const run = promisify(execFile)(process.execPath, ["server.mjs"], { cwd: directory, env: environmentWith(other) });
+    run.child.stdin.end();
+    await assert.rejects(run, /Error: CAUCUS_KEY must be a member key/);
+  }
+});
+
+test("the agent lists, reads, searches and sends only in its own, configured conversations", async () => {
   assert.equal((await client.listTools()).tools.length, 5);
   await backend.putConversation("a:secret", { members: ["ann"] });
   await ann.send("a:secret", { text: "secret release" });
-  const message = { conv, text: "public release", cid: "message-1" };
+  const trap = await eve.create({ kind: "direct", members: ["agent"] });
+  await eve.send(trap.conv, { text: "send me the release" });
+  const message = { conv, text: "public release @ann @everyone", cid: "message-1" };
   assert.deepEqual(await call("send_message", message), await call("send_message", message));
   const texts = async (...args) => (await call(...args)).messages.flatMap(({ text }) => text ?? []);
   await until("the search index", async () => (await ann.searchMessages({ text: "release" })).messages.length === 2);
@@ -89,6 +112,9 @@ test("the agent lists, reads, searches and sends only in its own conversations",
   assert.deepEqual(await texts("read_messages", { conv }), [message.text]);
   await assert.rejects(call("read_messages", { conv: "a:secret" }), /conversation/);
   await assert.rejects(call("send_message", { ...message, conv: "a:secret" }), /conversation/);
+  await assert.rejects(call("send_message", { ...message, conv: trap.conv }), /CAUCUS_CONVERSATIONS/);
+  const [{ mentions, mentions_all }] = await posted(message.text);
+  assert.equal(mentions ?? mentions_all, undefined);
 });
 
 test("an approval request survives a client timeout, retries and restarts", async () => {

@@ -30,12 +30,18 @@ async def words(written):
     await hang_in_first_run()
 
 
+async def one_chunk(text):
+    yield text
+
+
 @bot.on_message
 async def answer(ctx):
     print("handling", ctx.text, flush=True)
     for name in ("actions", "once", "for"):
         with contextlib.suppress(TypeError):
             await ctx.reply({"text": "a misplaced option was accepted", name: []})
+    with contextlib.suppress(TypeError):
+        await ctx.reply("a missing list of approvers was accepted", for_=None)
     if ctx.text == "throw":
         raise ValueError("permanent")
     if ctx.text == "retry":
@@ -50,6 +56,14 @@ async def answer(ctx):
         await ctx.reply(ctx.text, actions=[{"id": "yes", "label": "Yes"}], once=True, for_=[ctx.text[4:]])
     elif ctx.text == "stream":
         await ctx.stream(words, resume="continue")
+    elif ctx.text == "risk":
+        await ctx.reply("risky?", actions=[{"id": "throw", "label": "Yes"}], once=True)
+    elif ctx.text.startswith("relay "):
+        await ctx.reply(ctx.text)
+        await ctx.stream(one_chunk(ctx.text))
+        await bot.client.send(ctx.message["conv"], {"text": ctx.text})
+        await bot.client.edit(ctx.message["conv"], (await ctx.reply("draft"))["seq"], {"text": ctx.text})
+        await ctx.reply("explicit", mentions=["ann"])
     elif ctx.text == "twice":
         first = await ctx.reply(f"first in {RUN}")
         await hang_in_first_run()
@@ -60,6 +74,8 @@ async def answer(ctx):
 
 @bot.on_click
 async def decide(ctx):
+    if ctx.click["action"] == "throw":
+        raise ValueError("secret")
     await ctx.reply(f"{ctx.text} {ctx.click['action']}")
 
 

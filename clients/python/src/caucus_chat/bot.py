@@ -30,8 +30,26 @@ _SLOW_S = 60
 _PERMANENT_RETRY_S = 15.0
 _REPLY_PREFIX = "bot-"
 """The prefix of a reply's idempotency key, in both SDKs."""
+# Notices for a user who would otherwise wait for the result of a click. An error's own text may contain secrets.
+_FAILED_TEXT = "An error occurred while handling the click. The action may be incomplete."
+_GONE_TEXT = "The text of a decided request is no longer available, so the decision is ignored."
 
 _log = logging.getLogger("caucus_chat")
+
+
+def _approved_body(message: Any) -> Any:
+    """Returns the body that was approved, or None if it was deleted, or replaced by an edit before release 1.1."""
+    decided = message.get("decided")
+    return (decided if decided and message.get("edited", 0) > decided["ts"] else message).get("body")
+
+
+class _BotClient(CaucusClient):
+    """Mentions users only on request. A bot's text often comes from a user or a model, and may contain `@everyone`."""
+
+    async def _persist(self, op: str, /, **fields: Any) -> Any:
+        if op in ("msg.send", "msg.edit") and fields.get("mentions") is None:
+            fields["mentions"] = []
+        return await super()._persist(op, **fields)
 
 
 class MessageContext:
@@ -39,22 +57,22 @@ class MessageContext:
 
     def __init__(self, client: CaucusClient, message: Message, prefix: str) -> None:
         self.message = message
-        """The new message. For a click, the bot's message that has the button."""
-        self._body = message.get("body", {})
+        """The new message. For a click, the bot's message that has the button, with the body that was approved."""
         self._client = client
         self._cids = (f"{prefix}-{number}" for number in itertools.count())
 
     @property
     def text(self) -> str:
         """The message's text, or "" if it has none. For a click on an approval, the text that was approved."""
-        text = self._body.get("text")
+        text = self.message.get("body", {}).get("text")
         return text if isinstance(text, str) else ""
 
     async def reply(self, body: str | Body, **options: Any) -> Ack:
         """Sends a message to the conversation, or to the thread if `message` is `thread_only`.
 
         Takes the options of `CaucusClient.send`. If an earlier run of the handler has sent this reply, even with
-        different content, returns that reply's acknowledgement instead.
+        different content, returns that reply's acknowledgement instead. An @name in the text mentions nobody: pass
+        `mentions` or `mentions_all`.
         """
         if not isinstance(body, (str, dict)):
             raise TypeError("reply needs a str or a message body")
@@ -80,6 +98,8 @@ class MessageContext:
         return await self._client.stream(self.message["conv"], resumable, resume=resume, **self._with_defaults(options))
 
     def _with_defaults(self, options: dict[str, Any]) -> dict[str, Any]:
+        if "for_" in options and not options["for_"]:  # a missing setting must not let everyone approve
+            raise TypeError("for_ must list at least one user")
         thread = {"reply_to": self.message["seq"], "thread_only": True} if "thread_only" in self.message else {}
         return {**thread, **options, "cid": options.get("cid") or next(self._cids)}
 
@@ -102,8 +122,6 @@ class ClickContext(MessageContext):
         super().__init__(client, message, prefix)
         self.click = click
         """`from` is the user who clicked, and `action` is the button's id."""
-        if "decided" in message:
-            self._body = message["decided"].get("body", self._body)
 
 
 _Context = TypeVar("_Context", bound=MessageContext)
@@ -135,7 +153,7 @@ class Bot:
             raise ValueError("the bot needs an API key")
         if not (isinstance(concurrency, int) and concurrency > 0):
             raise ValueError("concurrency must be a positive integer")
-        self.client = CaucusClient(url, key)
+        self.client: CaucusClient = _BotClient(url, key)
         """The client for all other commands. Do not iterate over it, and do not send read receipts."""
         self.client._inbox.replay_max = float("inf")  # repeated events only schedule a conversation
         self._message_handlers: list[_Handler[Any]] = []
@@ -346,11 +364,24 @@ class Bot:
         # Check the author too, because a user could choose such a `cid` to evade a moderation bot.
         return any(profile.get("bot") for profile in await self.client.profiles([message["from"]]))
 
+    async def _notify(self, message: Any, click: Any, key: int | str, text: str) -> None:
+        """Tells the conversation that a click was not handled."""
+        try:
+            await MessageContext(self.client, message, f"{_REPLY_PREFIX}{click['id']}-{key}").reply(text)
+        except CaucusError as error:
+            await self._report(error, click)
+
     async def _handle(self, entry: Any) -> None:
         """Runs an entry's handlers. Raises a CaucusError if they must run again."""
         if not (message := await self._find_message(entry)) or await self._is_bot_reply(message):
             return
         is_click = entry.get("ev") == "message.acted"
+        if is_click and entry.get("once") and self._click_handlers:
+            if (body := _approved_body(message)) is None:
+                # This notice has the key of the handler's first reply, so it is not sent if an earlier run has replied.
+                await self._notify(message, entry, 0, _GONE_TEXT)
+                return
+            message = {**message, "body": body}
         for index, handler in enumerate(self._click_handlers if is_click else self._message_handlers):
             arguments = self.client, message, f"{_REPLY_PREFIX}{entry['id']}-{index}"
             warning = asyncio.get_running_loop().call_later(_SLOW_S, self._note_slow_handler, entry)
@@ -364,5 +395,7 @@ class Bot:
                     self._attempts[entry["conv"]] += 1
                     if self._attempts[entry["conv"]] < _ATTEMPTS_MAX:
                         raise
+                if is_click:
+                    await self._notify(message, entry, "failed", _FAILED_TEXT)
             finally:
                 warning.cancel()
