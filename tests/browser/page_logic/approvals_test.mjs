@@ -2,9 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { pushTextOf } from "../../../web/alerts/push_text.js";
+import { readEmoji } from "../../../web/bundler/emoji_table.js";
+import { takeCodes } from "../../../web/emoji/table.js";
 import { contextOf } from "../../../web/search/context.js";
 import { parseMessage, plainText, summaryOf } from "../../../web/ui/markdown.js";
 import { APPROVAL_TEXTS, readBack } from "../../process/lib/approval_texts.mjs";
+
+takeCodes(readEmoji());
 
 const RENDERERS = [
   message => plainText(parseMessage(message)),
@@ -24,6 +29,14 @@ test("a reader can reconstruct the text from visible characters", () => {
 
 test("a shortened preview ends in an ellipsis", () => {
   for (const text of APPROVAL_TEXTS) assert.match(summaryOf(requestWith(text.repeat(101))), /…$/);
+});
+
+test("the service worker shows the code block in a push verbatim", async () => {
+  const fence = "`".repeat(7);
+  for (const text of APPROVAL_TEXTS) {
+    const shown = summaryOf(requestWith(text));
+    assert.equal(await pushTextOf({ text: `${fence}\n${shown}\n${fence}` }), shown);
+  }
 });
 
 test("a body without text is shown as JSON", () => {

@@ -82,7 +82,7 @@ after(async () => {
 });
 
 test("the server starts only with a member key", async () => {
-  const { token } = await backend.token("eve");
+  const [{ token }] = await node.accounts("bob");
   for (const other of [await addKey(node, "master"), await addKey(node, "boss", "admin"), token]) {
     const run = promisify(execFile)(process.execPath, ["server.mjs"], { cwd: directory, env: environmentWith(other) });
     run.child.stdin.end();
