@@ -5,6 +5,7 @@
 #include "auth/issuer.hpp"
 #include "auth/jwt.hpp"
 #include "auth/key_registry.hpp"
+#include "model/accounts/sessions.hpp"
 #include "model/limits.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/file.hpp"
@@ -127,6 +128,13 @@ token_authority::token_authority(std::shared_ptr<const key_ring> ring,
 
 unix_ms token_authority::newest_key_id() const {
   return ring_->newest().id;
+}
+
+unix_ms token_authority::expiry_of(const token_facts& token,
+                                   unix_ms expires_ms) const {
+  if (token.serial == 0 || !session_max_age_)
+    return expires_ms;
+  return cap_expiry(expires_ms, token.issued_ms, session_max_age_());
 }
 
 bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
@@ -448,7 +456,9 @@ errc token_authority::open(std::string_view token, unix_ms now,
          static_cast<std::uint64_t>(number("serial")),
          text_in(found, "client_id"),
          number("unlisted") != 0};
-  return out.expires_ms <= now ? errc::token_expired : errc::none;
+  const token_facts facts{.issued_ms = out.issued_ms, .serial = out.serial};
+  return expiry_of(facts, out.expires_ms) <= now ? errc::token_expired
+                                                 : errc::none;
 }
 
 // -- the signing key file -----------------------------------------------------

@@ -113,6 +113,17 @@ public:
                   std::shared_ptr<key_registry> keys = nullptr);
 
   [[nodiscard]] unix_ms newest_key_id() const;
+  [[nodiscard]] const key_ring& signing_keys() const { return *ring_; }
+
+  /// Sets the source of `session-max-age`. Call it before sharing this object.
+  void limit_sessions(std::function<std::chrono::seconds()> max_age) {
+    session_max_age_ = std::move(max_age);
+  }
+
+  /// When a token that states `expires_ms` really expires. That is earlier for
+  /// a session token that was issued before `session-max-age` was shortened.
+  [[nodiscard]] unix_ms expiry_of(const token_facts& token,
+                                  unix_ms expires_ms) const;
 
   /// Whether a token's signing key has expired since `verify`. Call this after
   /// an asynchronous wait.
@@ -196,6 +207,7 @@ private:
 
   std::shared_ptr<const key_ring> ring_;
   std::function<bool()> is_cut_off_;
+  std::function<std::chrono::seconds()> session_max_age_; // may be null
   std::shared_ptr<const issuer_registry> others_;
   std::shared_ptr<token_rejections> rejections_;
   std::shared_ptr<key_registry> keys_;

@@ -63,7 +63,6 @@ function makeClient(session, written) {
   return new CaucusClient({
     url: socketUrls(),
     token: session.token,
-    device: "web",
     outboxStore: written,
     storage: cacheStorage,
     longestHole: LONGEST_HOLE,

@@ -187,7 +187,6 @@ function makeClient(token, written, signal) {
   const client = new CaucusClient({
     url: `${BASE.replace(/^http/, "ws")}/ws`,
     token,
-    device: "embed",
     outboxStore: written,
     longestHole: LONGEST_HOLE,
     // Ignore the redirect from a node that is shutting down, because other nodes reject this page's origin.

@@ -4,6 +4,9 @@
 
 function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, text }) {
   if (type === "test") return { title: "Caucus", body: t("Notifications work on this device.") };
+  if (type === "redacted") return { title: "Caucus", body: t("You have new messages.") };
+  if (type === "login_required")
+    return { title: "Caucus", body: t("Your session has expired. Log in to receive notifications.") };
   const count = tn("{count} new message", "{count} new messages", unread || 1);
   if (kind !== "group") return { title: from, body: text || count };
   return {
@@ -61,7 +64,7 @@ self.addEventListener("activate", event => {
 
 /** Opens the conversation or thread at its first unread message, in an existing tab if there is one. */
 async function show({ conv, thread }) {
-  const address = `./#/c/${encodeURIComponent(conv)}${thread ? `/thread/${thread}` : ""}`;
+  const address = conv ? `./#/c/${encodeURIComponent(conv)}${thread ? `/thread/${thread}` : ""}` : "./";
   const pages = await self.clients.matchAll({ type: "window", includeUncontrolled: true });
   const page = pages.find(({ frameType }) => frameType !== "nested");
   if (!page) return self.clients.openWindow(address);
@@ -85,5 +88,6 @@ self.addEventListener("pushsubscriptionchange", event => {
 
 self.addEventListener("notificationclick", event => {
   event.notification.close();
-  if (event.notification.data?.conv) event.waitUntil(show(event.notification.data));
+  if (event.notification.data?.conv || ["redacted", "login_required"].includes(event.notification.tag))
+    event.waitUntil(show(event.notification.data));
 });

@@ -299,6 +299,13 @@ private:
       co_return error_with(errc::forbidden,
                            "this token cannot be renewed here: request a new "
                            "token from its issuer");
+    // A rejection stops clients from renewing ever more often near the end.
+    if (cap_expiry(INT64_MAX, who.login_ms,
+                   services_->settings.get().session_max_age)
+        <= who.expires_ms)
+      co_return error_with(errc::forbidden,
+                           "this session cannot be extended beyond its maximum "
+                           "age: log in again");
     const auto check = two_factor_check::of_token(who.credentials, who);
     auto response
       = AWAIT(steps_.issue_token(who.credentials, check, request.from, who));

@@ -109,7 +109,11 @@ account_task make_session_token(account_steps& steps,
   const std::chrono::seconds lifetime = is_password_login
                                           ? services.settings.session_lifetime()
                                           : limits::token_lifetime;
-  who.expires_ms = whole_seconds(now + in_ms(lifetime));
+  // An SSO session is never renewed, and its `login_ms` is the provider's.
+  const auto latest = whole_seconds(
+    cap_expiry(INT64_MAX, is_password_login ? who.login_ms : now,
+               services.settings.get().session_max_age));
+  who.expires_ms = std::min(whole_seconds(now + in_ms(lifetime)), latest);
   who.key_id = steps.tokens().newest_key_id();
   const auto by = renewed ? std::optional{who.token} : std::nullopt;
   const auto serial = AWAIT_RESULT(put_into_list(steps, who, from, by));
@@ -120,6 +124,7 @@ account_task make_session_token(account_steps& steps,
     who = make_full_disk_claims(before, row.tokens, now);
   else
     co_return serial.error();
+  who.expires_ms = std::min(who.expires_ms, latest);
   co_return AWAIT(sign_session(steps, who, now));
 }
 
@@ -154,9 +159,15 @@ account_task read_sessions(account_steps& steps, auth::claims who,
   AWAIT(require_listed(steps, who, row, from));
   auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
   const auto now = steps.services().now();
-  for (auto& state : found.all)
-    if (steps.tokens().has_key_ended(state.session.key_id, now))
-      state.session.expires_ms = state.session.renewed_ms;
+  const auto max_age = steps.services().settings.get().session_max_age;
+  for (auto& [session, has_pushes] : found.all) {
+    session.expires_ms
+      = steps.tokens().has_key_ended(session.key_id, now)
+          ? session.renewed_ms
+          : cap_expiry(session.expires_ms, session.renewed_ms, max_age);
+    // Time 0 finds only the keys that a forced rotation has revoked.
+    has_pushes = has_pushes && !steps.tokens().has_key_ended(session.key_id, 0);
+  }
   std::erase_if(found.all, [now](const session_state& state) {
     return state.is_over(now);
   });

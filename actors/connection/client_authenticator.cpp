@@ -100,6 +100,7 @@ void client_authenticator::on_hello(command_ref ref, const frame::hello& hello,
   if (claims.token.issuer != 0 && client_.node().settings.map_lease_end == 0)
     return commands_.fail(ref, {errc::unavailable, {}});
   set_expiry(claims.expires_ms); // replaces `limits::hello_timeout`
+  device_ = hello.device;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
                   .user = {},
@@ -316,6 +317,7 @@ void client_authenticator::finish_hello() {
         client_)) // load the group subscriptions in the background
     recheck_token();
   commands_.respond(hello->ref, make_hello_response(*hello));
+  renew_device_lease();
   released_ = std::move(hello->held);
 }
 
@@ -425,14 +427,32 @@ void client_authenticator::retry_with_new_keys(
 
 // -- token expiry, renewal and revocation -------------------------------------
 
-/// Schedules the connection to close at `expires_ms`. Returns the seconds left.
+/// Schedules the connection to close when its token expires. Returns the
+/// seconds until `expires_ms`, even if `session-max-age` ends the token sooner,
+/// because clients derive the node's time from that number.
 std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
-  client_.expires_ms = expires_ms;
-  const auto left = std::max<unix_ms>(expires_ms - client_.node().now(), 1);
+  client_.expires_ms
+    = client_.services->tokens->expiry_of(client_.token, expires_ms);
+  const auto now = client_.node().now();
   if (client_.out)
-    client_.out->identified(std::chrono::milliseconds{left});
+    client_.out->identified(std::chrono::milliseconds{
+      std::max<unix_ms>(client_.expires_ms - now, 1)});
+  const auto left = std::max<unix_ms>(expires_ms - now, 1);
   return static_cast<std::uint32_t>(
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
+}
+
+/// Renews the lease of the push device that `hello` has named. A failure is
+/// ignored, because the device's next connection or token repeats the renewal.
+void client_authenticator::renew_device_lease() {
+  auto& node = client_.node();
+  const bool has_lease = !client_.has_key && client_.token.serial == 0;
+  if (has_lease && !device_.empty()
+      && node.settings.cluster_version() >= version_1_2)
+    propose_command(
+      client_.self, node.actors, shard_of(client_.user),
+      renew_device{client_.user, device_, client_.token, node.now()},
+      [](const apply_result&) {});
 }
 
 void client_authenticator::renew_key(command_ref ref, auth::claims key) {
@@ -498,6 +518,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
     commands_.respond(ref, frame::token_renewed{set_expiry(expires_ms)});
+    renew_device_lease();
   };
   const check_token check{.user = client_.user,
                           .token = claims.token,
@@ -543,6 +564,8 @@ void client_authenticator::close_if_key_ended() {
 
 void client_authenticator::recheck_token() {
   close_if_key_ended();
+  if (client_.token.serial != 0) // `session-max-age` may be shorter now
+    set_expiry(client_.expires_ms);
   // A backend needs this request only to refresh its chat group
   // subscriptions. API key revocations arrive through the cluster map.
   if (client_.closing || (has_privileged_key(client_) && !wants_events()))

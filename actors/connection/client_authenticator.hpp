@@ -84,6 +84,7 @@ private:
   void on_hello_check_failed(errc why, std::string text = {});
   void reject_hello(command_ref ref, errc why, std::string text = {});
   std::uint32_t set_expiry(unix_ms expires_ms);
+  void renew_device_lease();
 
   client_context& client_;
   client_commands& commands_;
@@ -91,6 +92,7 @@ private:
   std::vector<frame::command> released_;
   std::unique_ptr<pending_hello> hello_; // set while `hello` is verified
   std::unique_ptr<token_facts> renewal_; // a new token that is being verified
+  std::string device_;                   // the device name in `hello`
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_rights_ = false;
   notify_level group_level_{};      // as last sent to the client

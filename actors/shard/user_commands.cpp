@@ -140,6 +140,11 @@ task<frame::reply> user_commands::on(caller call,
   return commit_and_confirm(call, unregister_device{call.user, request.device});
 }
 
+task<frame::reply> user_commands::on(caller call, frame::device_list request) {
+  return ask(self_, services_->actors.pusher_for(shard_of(call.user)),
+             user_call{call.user, {}, request});
+}
+
 task<frame::reply> user_commands::on(caller call, frame::push_test request) {
   return ask(self_, services_->actors.pusher_for(shard_of(call.user)),
              user_call{call.user, {}, std::move(request)});

@@ -52,6 +52,7 @@ private:
   task<frame::reply> on(caller call, frame::block_list request);
   task<frame::reply> on(caller call, frame::push_register request);
   task<frame::reply> on(caller call, frame::push_unregister request);
+  task<frame::reply> on(caller call, frame::device_list request);
   task<frame::reply> on(caller call, frame::push_test request);
   task<frame::reply> on(caller call, frame::profile_set request);
   task<frame::reply> on(caller call, frame::profile_get request);

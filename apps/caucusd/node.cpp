@@ -569,7 +569,8 @@ void node::obey(const parsed_settings& values, const setting_rows& changed) {
   if (find_row(changed, "feed-days"))
     caf::anon_send(services_->actors.outbox_worker, caf::tick_atom_v);
   // Permission changes must also reach idle connections.
-  if (find_row(changed, "deny") || find_row(changed, "second-factor"))
+  if (find_row(changed, "deny") || find_row(changed, "second-factor")
+      || find_row(changed, "session-max-age"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});
   if (find_row(changed, "registration") && options_.is_exposed()

@@ -282,8 +282,11 @@ void node::load_secret() {
   const auto is_cut_off = [this] {
     return !services_->settings.are_current(mono_now(system_.get()));
   };
-  tokens_ = std::make_shared<auth::token_authority>(
+  const auto tokens = std::make_shared<auth::token_authority>(
     services_->token_keys, is_cut_off, issuers_, rejections_, keys_);
+  tokens->limit_sessions(
+    [this] { return services_->settings.get().session_max_age; });
+  tokens_ = tokens;
 }
 
 void node::load_settings() {

@@ -37,7 +37,7 @@ public:
   }
 
   void open(std::size_t connection, room_events& room) override {
-    room.send(connection, R"({"op":"hello","rid":1,"device":"load","token":")"
+    room.send(connection, R"({"op":"hello","rid":1,"token":")"
                             + accounts_[connection % accounts_.size()].token
                             + R"("})");
   }

@@ -146,8 +146,9 @@ export interface ClientOptions<B = Body> {
   url: string | string[];
   /** The access token. If omitted, the client calls `renewToken` before it connects. */
   token?: string;
-  /** `device` and `agent` identify this client to the server in the `hello` handshake. */
+  /** This installation's random name in `registerPush`. Connecting renews the lease of that push device. */
   device?: string;
+  /** Names the client software in the `hello` handshake. */
   agent?: string;
   /** The WebSocket implementation, for platforms that have none, such as Node.js before version 22. */
   WebSocket?: new (

@@ -866,7 +866,8 @@ export type OwnStatus = "online" | "away" | "busy" | "invisible";
 export interface HelloFields {
   /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** A client-chosen name for this device. */
+  /** The name under which this installation calls `push.register`. Connecting and renewing the
+   * token then renew that device's lease. */
   device?: string;
   /** The name of the client software, like an HTTP `User-Agent`. */
   agent?: string;
@@ -1287,6 +1288,30 @@ export interface PushRegisterFields {
 /** Unregisters a device from push notifications. */
 export interface PushUnregisterFields {
   device: string;
+}
+
+/** Lists the devices that receive the caller's push notifications. */
+export interface DeviceListFields {
+}
+
+/** A device that receives push notifications. */
+export interface PushDevice {
+  device: string;
+  /** The push service that delivers notifications to the device. */
+  kind: PushKind;
+  /** The host of the device's endpoint URL. */
+  host?: string;
+  /** The id of the session that registered the device, if any. */
+  login?: string;
+  /** The name of the API key that registered the device, if any. */
+  key?: string;
+  /** When the device's session or lease expires. Afterwards, the device receives no content. */
+  expires_ms?: number;
+}
+
+/** The response to `device.list`. */
+export interface PushDeviceList {
+  devices: PushDevice[];
 }
 
 /** Sends a test notification to the caller's devices. */
@@ -4139,6 +4164,7 @@ export interface Commands<B = Body> {
   "notifications.set": [NotificationsSetFields, Empty];
   "push.register": [PushRegisterFields, Empty];
   "push.unregister": [PushUnregisterFields, Empty];
+  "device.list": [DeviceListFields, PushDeviceList];
   "push.test": [PushTestFields, Empty];
   "msg.send": [MsgSendFields<B>, Ack];
   "msg.edit": [MsgEditFields<B>, Entered];
@@ -4292,8 +4318,8 @@ export interface Methods<B = Body> {
   }): Promise<Empty>;
   /** Registers a device for push notifications.
    *
-   * Replaces any device with the same name. The device is unregistered when the session that
-   * registered it logs out.
+   * Replaces any device with the same name. The device belongs to the caller's session, token
+   * or API key, and receives content only while that credential or its lease is valid.
    *
    * Fails with `too_large`: The caller has too many devices.
    * Fails with `forbidden`: This push service is not configured on the server. */
@@ -4321,6 +4347,10 @@ export interface Methods<B = Body> {
   }): Promise<Empty>;
   /** Unregisters a device from push notifications. */
   unregisterPush(device: string): Promise<Empty>;
+  /** Lists the devices that receive the caller's push notifications.
+   *
+   * The list includes the devices that a backend has registered for the caller. */
+  pushDevices(): Promise<PushDeviceList>;
   /** Sends a test notification to the caller's devices.
    *
    * The notification is sent immediately, even during quiet hours, and is not retried. The

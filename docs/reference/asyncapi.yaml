@@ -120,6 +120,10 @@ channels:
         $ref: "#/components/messages/command.push.unregister"
       reply.push.unregister:
         $ref: "#/components/messages/reply.push.unregister"
+      command.device.list:
+        $ref: "#/components/messages/command.device.list"
+      reply.device.list:
+        $ref: "#/components/messages/reply.device.list"
       command.push.test:
         $ref: "#/components/messages/command.push.test"
       reply.push.test:
@@ -703,7 +707,7 @@ operations:
       $ref: "#/channels/client"
     summary: Registers a device for push notifications.
     description: |-
-      Replaces any device with the same name. The device is unregistered when the session that registered it logs out.
+      Replaces any device with the same name. The device belongs to the caller's session, token or API key, and receives content only while that credential or its lease is valid.
 
       - `too_large`: The caller has too many devices.
       - `forbidden`: This push service is not configured on the server.
@@ -731,6 +735,21 @@ operations:
         $ref: "#/channels/client"
       messages:
         - $ref: "#/channels/client/messages/reply.push.unregister"
+        - $ref: "#/channels/client/messages/reply.error"
+  device.list:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lists the devices that receive the caller's push notifications.
+    description: The list includes the devices that a backend has registered for the caller.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.device.list"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.device.list"
         - $ref: "#/channels/client/messages/reply.error"
   push.test:
     action: receive
@@ -2246,6 +2265,16 @@ components:
         $ref: "#/components/schemas/PushUnregisterReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.device.list:
+      payload:
+        $ref: "#/components/schemas/DeviceListCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.device.list:
+      payload:
+        $ref: "#/components/schemas/DeviceListReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.push.test:
       payload:
         $ref: "#/components/schemas/PushTestCommand"
@@ -3508,6 +3537,7 @@ components:
         - $ref: "#/components/schemas/NotificationsSetCommand"
         - $ref: "#/components/schemas/PushRegisterCommand"
         - $ref: "#/components/schemas/PushUnregisterCommand"
+        - $ref: "#/components/schemas/DeviceListCommand"
         - $ref: "#/components/schemas/PushTestCommand"
         - $ref: "#/components/schemas/MsgSendCommand"
         - $ref: "#/components/schemas/MsgEditCommand"
@@ -4911,6 +4941,29 @@ components:
         body:
           $ref: "#/components/schemas/Body"
           description: The message body when a button click decided the approval. Present only if the message was edited afterwards.
+    DeviceListCommand:
+      type: object
+      description: Lists the devices that receive the caller's push notifications.
+      properties:
+        op:
+          type: string
+          const: device.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
+    DeviceListReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/PushDeviceList"
     DirectoryMode:
       type: string
       enum:
@@ -5693,7 +5746,7 @@ components:
           type: string
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
-          description: A client-chosen name for this device.
+          description: The name under which this installation calls `push.register`. Connecting and renewing the token then renew that device's lease.
         agent:
           type: string
           maxLength: 128
@@ -8812,6 +8865,40 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Profile"
+    PushDevice:
+      type: object
+      description: A device that receives push notifications.
+      required:
+        - device
+        - kind
+      properties:
+        device:
+          type: string
+        kind:
+          $ref: "#/components/schemas/PushKind"
+        host:
+          type: string
+          description: The host of the device's endpoint URL.
+        login:
+          type: string
+          description: The id of the session that registered the device, if any.
+        key:
+          type: string
+          description: The name of the API key that registered the device, if any.
+        expires_ms:
+          $ref: "#/components/schemas/Time"
+          description: When the device's session or lease expires. Afterwards, the device receives no content.
+    PushDeviceList:
+      type: object
+      description: The response to `device.list`.
+      required:
+        - devices
+      properties:
+        devices:
+          type: array
+          maxItems: 100
+          items:
+            $ref: "#/components/schemas/PushDevice"
     PushHeaders:
       type: object
       additionalProperties: true
@@ -8926,6 +9013,28 @@ components:
               type: integer
               minimum: 1
               description: The number of earlier messages that are still unread and match the notification level, if any.
+        - description: Replaces the notification about a message after the device's lease has expired.
+          type: object
+          required:
+            - type
+            - user
+          properties:
+            type:
+              type: string
+              const: redacted
+            user:
+              $ref: "#/components/schemas/UserId"
+        - description: The last notification of a device whose session has expired. Ask the user to log in, then register the device again.
+          type: object
+          required:
+            - type
+            - user
+          properties:
+            type:
+              type: string
+              const: login_required
+            user:
+              $ref: "#/components/schemas/UserId"
         - description: A test notification sent by `push.test`.
           type: object
           required:

@@ -4644,6 +4644,7 @@ components:
         - $ref: "#/components/schemas/NotificationsSetCommand"
         - $ref: "#/components/schemas/PushRegisterCommand"
         - $ref: "#/components/schemas/PushUnregisterCommand"
+        - $ref: "#/components/schemas/DeviceListCommand"
         - $ref: "#/components/schemas/PushTestCommand"
         - $ref: "#/components/schemas/MsgSendCommand"
         - $ref: "#/components/schemas/MsgEditCommand"
@@ -4732,6 +4733,7 @@ components:
           notifications.set: "#/components/schemas/NotificationsSetCommand"
           push.register: "#/components/schemas/PushRegisterCommand"
           push.unregister: "#/components/schemas/PushUnregisterCommand"
+          device.list: "#/components/schemas/DeviceListCommand"
           push.test: "#/components/schemas/PushTestCommand"
           msg.send: "#/components/schemas/MsgSendCommand"
           msg.edit: "#/components/schemas/MsgEditCommand"
@@ -5885,6 +5887,19 @@ components:
           type: number
         p99:
           type: number
+    DeviceListCommand:
+      type: object
+      description: Lists the devices that receive the caller's push notifications.
+      properties:
+        op:
+          type: string
+          const: device.list
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+      required:
+        - op
     DisableSecondFactorRequest:
       type: object
       required:

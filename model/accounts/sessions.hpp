@@ -5,6 +5,7 @@
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -15,6 +16,14 @@ namespace caucus {
 /// A placeholder id for all login sessions that began before the server started
 /// recording sessions.
 inline constexpr std::uint64_t earlier_sessions_id = 0;
+
+/// Applies `session-max-age`: returns `expires_ms`, or `max_age` after
+/// `since_ms` if that is earlier. A `max_age` of 0 means no limit.
+[[nodiscard]] inline unix_ms cap_expiry(unix_ms expires_ms, unix_ms since_ms,
+                                        std::chrono::seconds max_age) {
+  return max_age.count() == 0 ? expires_ms
+                              : std::min(expires_ms, since_ms + in_ms(max_age));
+}
 
 /// A login session. It starts with a password or SSO login, and survives token
 /// renewals.
@@ -48,10 +57,9 @@ struct session_state {
   session_info session{};
   bool has_pushes = false;
 
-  /// Whether to hide this login session from the user's session list. Push
-  /// notifications continue after a token expires, so an expired session stays
-  /// listed while it has a push device. Otherwise an attacker could keep
-  /// receiving messages unnoticed.
+  /// Whether to hide this login session from the user's session list. An
+  /// expired session stays listed until its push devices have been asked to log
+  /// in.
   [[nodiscard]] bool is_over(unix_ms now) const {
     return session.expires_ms <= now && !has_pushes;
   }

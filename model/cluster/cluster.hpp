@@ -101,10 +101,12 @@ struct cluster_map {
   store_layout files{};
   std::string settings{};           // the value of `setting_server`
   unix_ms plain_cursors_end_ms = 0; // see `setting_plain_cursors_end`
+  unix_ms device_leases_ms = 0;     // see `setting_device_leases`
 
   static constexpr std::tuple added_fields{
     added_field{&cluster_map::settings, 3},
-    added_field{&cluster_map::plain_cursors_end_ms, 4}};
+    added_field{&cluster_map::plain_cursors_end_ms, 4},
+    added_field{&cluster_map::device_leases_ms, 5}};
 
   bool operator==(const cluster_map&) const = default;
 };
@@ -120,6 +122,9 @@ inline constexpr std::string_view setting_shards = "shards";
 /// release 1.1. Absent if the cluster never issued such cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
+/// The setting that holds the time of `upgrade finish` in release 1.2, in
+/// decimal. The lease of older push devices of unknown origin starts then.
+inline constexpr std::string_view setting_device_leases = "device_leases";
 /// Each API key is stored in a setting named `key/NAME`. Setting an empty value
 /// deletes the key.
 inline constexpr std::string_view setting_key_prefix = "key/";

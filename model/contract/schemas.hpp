@@ -202,6 +202,8 @@ inline constexpr auto draft
              "The user's unsent draft: any JSON object of at most 8 KiB.");
 inline constexpr auto level = by_type.named(
   "NotifyLevel", "Which messages trigger a notification for the user.");
+inline constexpr auto push_service = by_type.named(
+  "PushKind", "The push service that delivers notifications to the device.");
 
 // -- users --------------------------------------------------------------------
 

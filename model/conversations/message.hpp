@@ -418,6 +418,24 @@ enum class push_kind : std::uint8_t {
   return name_in({"webhook", "webpush", "fcm", "apns"}, kind);
 }
 
+/// The credential that registered a push device.
+struct device_owner {
+  static constexpr version_number added_in = 5;
+
+  std::optional<key_ref> api_key{};
+  /// The token's signing key. Absent for API keys and external JWTs.
+  std::optional<unix_ms> key_id{};
+  /// The `token_facts::hash` of the token that the device used last. Logging
+  /// that token out removes the device.
+  std::uint64_t token = 0;
+  unix_ms renewed_ms = 0; // the last registration or `renew_device`
+  /// True if the device was registered before cluster version 5, so that
+  /// `api_key` and `key_id` were not recorded.
+  bool is_unknown = false;
+
+  bool operator==(const device_owner&) const = default;
+};
+
 /// A device registered for push notifications.
 struct push_device {
   /// The client-chosen device name.
@@ -440,12 +458,13 @@ struct push_device {
   /// The login session that registered the device, or 0 if the server has no
   /// record of the session.
   std::uint64_t session = 0;
+  std::optional<device_owner> owner{}; // absent before cluster version 5
 
   static constexpr std::tuple added_fields{
     added_field{&push_device::is_encrypted, 3},
     added_field{&push_device::clears, 3},
     added_field{&push_device::notification_body, 3},
-    added_field{&push_device::session, 3}};
+    added_field{&push_device::session, 3}, added_field{&push_device::owner, 5}};
 
   bool operator==(const push_device&) const = default;
 };

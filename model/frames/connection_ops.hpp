@@ -36,8 +36,10 @@ struct hello {
             "Send `hello` exactly once, as the first command, within 10 s of "
             "connecting.");
     d.required("token", token, api::token);
-    d.optional("device", device, api::text(0, limits::device_bytes_max),
-               "A client-chosen name for this device.");
+    d.optional(
+      "device", device, api::text(0, limits::device_bytes_max),
+      "The name under which this installation calls `push.register`. "
+      "Connecting and renewing the token then renew that device's lease.");
     d.optional("agent", agent, api::prose(0, limits::agent_bytes_max),
                "The name of the client software, like an HTTP `User-Agent`.");
     d.optional("quiet", quiet, api::internal);
@@ -249,15 +251,12 @@ struct push_register {
 
   void describe(auto& d) {
     d.about("Registers a device for push notifications.",
-            "Replaces any device with the same name. The device is "
-            "unregistered when the session that registered it logs out.");
+            "Replaces any device with the same name. The device "
+            "belongs to the caller's session, token or API key, and receives "
+            "content only while that credential or its lease is valid.");
     d.method("registerPush()");
     d.required("device", device.device, api::text(1, limits::device_bytes_max));
-    d.required(
-      "kind", device.kind,
-      api::by_type.named(
-        "PushKind",
-        "The push service that delivers notifications to the device."));
+    d.required("kind", device.kind, api::push_service);
     const bool is_webhook = device.kind == push_kind::webhook;
     const bool is_browser = device.kind == push_kind::webpush;
     d.required_if(is_webhook || is_browser, "url", device.target,
@@ -329,6 +328,32 @@ struct push_unregister {
   [[nodiscard]] static quota_cost cost() { return {10, 0}; }
 };
 
+struct device_list {
+  static constexpr unsigned wire_id = 151;
+  static constexpr version_number added_in = 5;
+
+  static constexpr declaration declared{.name = "device.list",
+                                        .where = runs_at::own_user,
+                                        .sender = user_role::member,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = false,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using response = struct device_page;
+
+  void describe(auto& d) {
+    d.about("Lists the devices that receive the caller's push notifications.",
+            "The list includes the devices that a backend has registered for "
+            "the caller.");
+    d.method("pushDevices()");
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {10, 0}; }
+};
+
 struct push_test {
   static constexpr unsigned wire_id = 150;
   static constexpr version_number added_in = 3;
@@ -366,6 +391,7 @@ struct push_test {
 
 using connection_ops
   = type_list<hello, session_set, token_renew, sync, notifications_get,
-              notifications_set, push_register, push_unregister, push_test>;
+              notifications_set, push_register, push_unregister, device_list,
+              push_test>;
 
 } // namespace caucus::frame

@@ -463,6 +463,43 @@ struct notification_state {
   }
 };
 
+struct listed_device {
+  static constexpr version_number added_in = 5;
+
+  std::string device{};
+  push_kind kind = push_kind::webhook;
+  std::string host{};
+  std::string session{};
+  std::string api_key{};
+  unix_ms expires_ms = 0;
+
+  void describe(auto& d) const {
+    d.object("PushDevice", "A device that receives push notifications.");
+    d.required("device", device);
+    d.required("kind", kind, api::push_service);
+    d.optional("host", host, "The host of the device's endpoint URL.");
+    d.optional("login", session,
+               "The id of the session that registered the device, if any.");
+    d.optional("key", api_key,
+               "The name of the API key that registered the device, if any.");
+    d.optional("expires_ms", expires_ms, api::time,
+               "When the device's session or lease expires. Afterwards, the "
+               "device receives no content.");
+  }
+};
+
+struct device_page {
+  static constexpr unsigned wire_id = 151;
+  static constexpr version_number added_in = 5;
+
+  std::vector<listed_device> devices{};
+
+  void describe(auto& d) const {
+    d.object("PushDeviceList", "The response to `device.list`.");
+    d.required("devices", devices, api::rows);
+  }
+};
+
 struct block_page {
   static constexpr unsigned wire_id = 31;
 
@@ -688,7 +725,7 @@ using reply_content = large_variant<type_list<
   done, hello_ok, conv_created, msg_sent, history_page, conv_page, member_page,
   sync_page, entry_made, conv_summary, presence_row, presence_list,
   contact_page, token_renewed, user_reply, user_page, token_made, event_page,
-  import_done, reset_made, block_page, notification_state, profile,
+  import_done, reset_made, block_page, notification_state, device_page, profile,
   profile_page, search_page, match_page, mention_page, thread_status,
   thread_page, group_page, invite_info, invite_page, invite_accepted,
   file_status, file_page, file_links, report_page, report_total, hook_info,

@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 /// tokens.
 inline constexpr auto token_lifetime = std::chrono::hours{24 * 7};
 /// Default and range of `session-lifetime`, the token lifetime for password
-/// logins.
+/// logins. `session-max-age` has the same range.
 inline constexpr auto session_lifetime_default = std::chrono::days{30};
 inline constexpr auto session_lifetime_min = 1h;
 inline constexpr auto session_lifetime_max = std::chrono::days{365};

@@ -707,6 +707,19 @@ struct register_device {
     added_field{&register_device::by, 3}};
 };
 
+/// Restarts the lease of a push device whose client has presented the token
+/// `by`. Does nothing if there is no such device, if the device belongs to a
+/// session or an API key, or if the token was revoked.
+struct renew_device {
+  static constexpr unsigned wire_id = 202;
+  static constexpr version_number added_in = 5;
+
+  user_id user{};
+  std::string device{};
+  token_facts by{};
+  unix_ms now_ms = 0;
+};
+
 /// Removes a push device. If it was the user's last device, the shards of the
 /// user's conversations are notified.
 struct unregister_device {
@@ -717,6 +730,11 @@ struct unregister_device {
   /// If set, the device is removed only if it still has this endpoint URL or
   /// device token.
   std::optional<std::string> target{};
+  /// If set, the device is removed only if it still has this owner.
+  std::optional<device_owner> owner{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&unregister_device::owner, 5}};
 };
 
 /// Records in the conversation's shard whether a member has a push device.
@@ -989,8 +1007,9 @@ using commands_of_accounts
   = type_list<create_user, put_user, grant_tokens, end_all_tokens, end_token,
               set_password, rehash_password, log_out_user, start_reset,
               finish_reset, sso_login, bind_identity, register_device,
-              unregister_device, fence_key, revoke_grants, reserve_names,
-              try_code, set_two_factor, remove_two_factor, set_identity>;
+              renew_device, unregister_device, fence_key, revoke_grants,
+              reserve_names, try_code, set_two_factor, remove_two_factor,
+              set_identity>;
 using commands_of_control
   = type_list<admit_node, set_node_state, set_node_address, place_shards,
               set_setting, raise_version, forget_node>;

@@ -34,6 +34,7 @@ struct server_settings {
   right_set denied_rights{};
   two_factor_rule two_factor = two_factor_rule::optional;
   std::chrono::seconds session_lifetime = limits::session_lifetime_default;
+  std::chrono::seconds session_max_age{};       // 0: no limit
   notify_level group_level = notify_level::all; // for new users
   bool restricts_provider_users = false;
   bool has_issuers = false;

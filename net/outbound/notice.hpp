@@ -6,13 +6,19 @@
 
 namespace caucus::outbound {
 
-/// `clear` dismisses the conversation's existing notification.
 enum class notice_type : std::uint8_t {
   message = 0,
-  clear = 1,
+  clear = 1, // dismisses the conversation's existing notification
   test = 2,
-  last = test,
+  redacted = 3,       // replaces `message` after the device's lease has expired
+  login_required = 4, // the device's session has expired
+  last = login_required,
 };
+
+constexpr auto added_values(notice_type) {
+  return std::array{added_value{notice_type::redacted, 5},
+                    added_value{notice_type::login_required, 5}};
+}
 
 struct notice_mention {
   static constexpr version_number added_in = 4;

@@ -41,9 +41,11 @@ std::string dump_with_preview(json payload, const notice_preview& preview) {
 }
 
 std::string to_json(const notice& notice, bool is_encrypted = false) {
-  json out{{"type", name_in({"message", "clear", "test"}, notice.type)},
-           {"user", notice.user.value()}};
-  if (notice.type != notice_type::test)
+  json out{
+    {"type", name_in({"message", "clear", "test", "redacted", "login_required"},
+                     notice.type)},
+    {"user", notice.user.value()}};
+  if (notice.type == notice_type::message || notice.type == notice_type::clear)
     out["conv"] = notice.conv.value();
   if (notice.type == notice_type::clear && notice.unread > 0)
     out["badge"] = notice.unread;
@@ -82,6 +84,10 @@ std::string body_of(const push_device& device, const notice& notice,
                     const std::string& text) {
   if (!text.empty())
     return notice.title.empty() ? text : sender_name_of(notice) + ": " + text;
+  if (notice.type == notice_type::login_required)
+    return "Your session has expired. Log in to receive notifications.";
+  if (notice.type == notice_type::redacted)
+    return "You have new messages.";
   const auto unread = std::to_string(notice.unread);
   if (auto body = device.notification_body; !body.empty()) {
     constexpr std::string_view placeholder = "{unread}";

@@ -252,6 +252,18 @@ components:
             user: { $ref: "#/components/schemas/UserId" }
             conv: { $ref: "#/components/schemas/ConvId" }
             badge: { type: integer, minimum: 1, description: "The number of earlier messages that are still unread and match the notification level, if any." }
+        - description: Replaces the notification about a message after the device's lease has expired.
+          type: object
+          required: [type, user]
+          properties:
+            type: { type: string, const: redacted }
+            user: { $ref: "#/components/schemas/UserId" }
+        - description: The last notification of a device whose session has expired. Ask the user to log in, then register the device again.
+          type: object
+          required: [type, user]
+          properties:
+            type: { type: string, const: login_required }
+            user: { $ref: "#/components/schemas/UserId" }
         - description: A test notification sent by `push.test`.
           type: object
           required: [type, user]

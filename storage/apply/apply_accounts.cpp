@@ -498,7 +498,14 @@ struct account_commands : state_machine {
       tokens.ended.push_back({command.hash, command.expires_ms});
     else
       account.end_all_tokens(command.now_ms);
-    return {.fresh = true, .outbox_rows = store(command.user, account)};
+    auto outbox_rows = store(command.user, account);
+    devices_row devices;
+    view_.read(keys_.devices(command.user), devices);
+    for (const auto& device : devices.all)
+      if (device.owner && device.owner->token == command.hash)
+        outbox_rows
+          += on(unregister_device{command.user, device.device}).outbox_rows;
+    return {.fresh = true, .outbox_rows = outbox_rows};
   }
 
   /// Changes the password. If an API key set the old password, the new one
@@ -771,13 +778,32 @@ struct account_commands : state_machine {
       });
   }
 
+  apply_result on(const renew_device& command) {
+    return change_devices(command.user, [&](account_rows& account,
+                                            devices_row& devices) {
+      const auto found
+        = std::ranges::find(devices.all, command.device, &push_device::device);
+      if (found == devices.all.end() || found->session != 0
+          || (found->owner && found->owner->api_key)
+          || !account.credentials.tokens.allows(command.by))
+        return apply_result{};
+      // `key_id` stays, so that the user's activity cannot revive a device that
+      // was registered with a forged token.
+      found->owner = found->owner.value_or(device_owner{.is_unknown = true});
+      found->owner->token = command.by.hash;
+      found->owner->renewed_ms = command.now_ms;
+      return apply_result{};
+    });
+  }
+
   apply_result on(const unregister_device& command) {
     return change_devices(command.user, [&](account_rows& account,
                                             devices_row& devices) {
       const auto found
         = std::ranges::find(devices.all, command.device, &push_device::device);
       if (found != devices.all.end()
-          && (!command.target || command.target == found->target))
+          && (!command.target || command.target == found->target)
+          && (!command.owner || command.owner == found->owner))
         erase_device(command.device, account, devices);
       return apply_result{};
     });

@@ -151,7 +151,8 @@ struct session_commands : state_machine {
     std::uint32_t outbox_rows = 0;
     for (const auto& session : ended) {
       for (const auto& device : rows.devices.all)
-        if (device.session == session.id)
+        if (device.session == session.id
+            && !(device.owner && device.owner->api_key))
           outbox_rows += run(unregister_device{rows.user, device.device});
       if (session.is_adopted
           && (version_ >= version_1_1 || !rows.credentials.tokens.only_listed))

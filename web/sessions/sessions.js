@@ -23,8 +23,7 @@ function detailsOf({ id, address, began_ms, renewed_ms, expires_ms, pushes }, no
           began_ms && t("Logged in: {time}", { time: shortTimeOf(began_ms) }),
           renewed_ms - (began_ms ?? 0) > 60_000 && t("Last renewed: {time}", { time: shortTimeOf(renewed_ms) }),
         ];
-  if (pushes)
-    lines.push(expires_ms > now ? t("Receives notifications") : t("Expired, but still receives notifications"));
+  if (pushes) lines.push(expires_ms > now ? t("Receives notifications") : t("Expired"));
   return lines.filter(Boolean).map(line => h("span", {}, line));
 }
 
@@ -40,6 +39,41 @@ function showOwnLinks(store) {
       ownHookList(store).element,
     ),
   );
+}
+
+/** Lists the push devices that belong to no session, such as those that a backend has registered. Hidden if empty. */
+function otherDevices(client) {
+  const remove = device =>
+    list.attempt(async () => {
+      await client.unregisterPush(device);
+      await list.reload();
+    });
+  const rowOf = ({ device, kind, host = kind, key }) =>
+    h(
+      "li",
+      {},
+      h(
+        "span",
+        { class: "person-text" },
+        h("strong", {}, device),
+        h("span", {}, [host, key].filter(Boolean).join(" · ")),
+      ),
+      textButton(t("Remove"), () => remove(device), "quiet danger"),
+    );
+  const label = t("Other devices that receive your notifications");
+  const list = new PagedList({
+    label,
+    empty: "",
+    rowOf,
+    load: async () => {
+      const items = (await client.pushDevices()).devices.filter(device => !device.login);
+      section.hidden = items.length === 0;
+      return { items };
+    },
+  });
+  const section = h("section", { hidden: true }, h("h3", {}, label), list.element);
+  list.reload();
+  return section;
 }
 
 export function showSessions(store, session) {
@@ -94,6 +128,7 @@ export function showSessions(store, session) {
       { class: "stacked" },
       h("p", { class: "hint" }, t("If you do not recognise a session, log it out and change your password.")),
       list.element,
+      otherDevices(client),
       textButton(t("Review invite links and webhooks"), () => showOwnLinks(store)),
     ),
   );

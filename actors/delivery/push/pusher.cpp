@@ -2,6 +2,7 @@
 #include "actors/delivery/push/pusher.hpp"
 
 #include "actors/delivery/push/delivery_queries.hpp"
+#include "actors/delivery/push/device_access.hpp"
 #include "actors/delivery/push/member_pushes.hpp"
 #include "actors/delivery/push/notices.hpp"
 #include "actors/delivery/push/push_failure.hpp"
@@ -11,6 +12,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
 #include "storage/apply/access_rules.hpp"
+#include "support/parsed_url.hpp"
 
 #include <random>
 #include <set>
@@ -56,7 +58,11 @@ public:
       [this](const offer_pushes& page) {
         return respond_with(self_, split_offers(page));
       },
-      [this](const user_call& call) {
+      [this](const user_call& call) -> caf::result<frame::reply> {
+        if (!knows_keys())
+          return error_with(errc::unavailable);
+        if (holds_alternative<frame::device_list>(call.op))
+          return frame::reply{list_devices(call.user)};
         return respond_with(
           self_, send_test(call.user, get<frame::push_test>(call.op)));
       },
@@ -96,6 +102,7 @@ private:
     std::optional<task_source<>> test{}; // receives the `push.test` result
     bool is_to_vendor = uses_vendor(device);
     mono_ms queued_at = 0;
+    bool is_withheld = false; // `authorize` allowed no notification
   };
 
   struct user_jobs {
@@ -557,9 +564,13 @@ private:
   [[nodiscard]] recipient_list
   explain_recipients(const read_recipients& query) const {
     auto list = load_recipients(*deps_.state, query, deps_.now());
-    for (auto& facts : list.users)
+    for (auto& facts : list.users) {
       if (const auto user = deps_.state->user(facts.user))
         facts.lacks_two_factor = !user->disabled && is_locked_out(*user);
+      if (knows_keys())
+        facts.devices
+          = static_cast<std::uint32_t>(list_devices(facts.user).devices.size());
+    }
     return list;
   }
 
@@ -590,7 +601,7 @@ private:
 
   void send_all(const job_key& key, const job_ptr& job,
                 const outbound::notice& notice) {
-    if (!has_room(key.user))
+    if (!has_room(key.user) || !knows_keys())
       return postpone(key, job, mono_now(self_) + in_ms(limits::push_delay));
     const bool is_clear = notice.type == outbound::notice_type::clear;
     if (std::exchange(job->is_clearing, is_clear) != is_clear)
@@ -609,6 +620,9 @@ private:
   /// notifications.
   task<frame::reply> send_test(user_id user, frame::push_test request) {
     auto devices = deps_.state->devices_of(user);
+    std::erase_if(devices, [&](const push_device& device) {
+      return !access_of(user, device).receives_pushes();
+    });
     if (!request.device.empty()) {
       std::erase_if(devices, [&request](const push_device& device) {
         return device.device != request.device;
@@ -648,6 +662,76 @@ private:
                       cause + " (push service of device " + device + ')');
   }
 
+  // -- the devices' credentials -----------------------------------------------
+
+  /// False until this node has learnt which keys were revoked while it was
+  /// down.
+  [[nodiscard]] bool knows_keys() const {
+    return deps_.settings.map_lease_end != 0 && deps_.settings.map.get();
+  }
+
+  /// Reads only the user's shard and this node's memory.
+  [[nodiscard]] device_access access_of(const user_id& user,
+                                        const push_device& device) const {
+    const auto settings = deps_.settings.get();
+    const auto& keys = deps_.tokens->signing_keys();
+    const auto now = deps_.now();
+    const device_rules rules{.now_ms = now,
+                             .lease = settings.session_lifetime,
+                             .session_max_age = settings.session_max_age,
+                             .first_unrevoked_key = keys.oldest_valid_id(0),
+                             .first_valid_key = keys.oldest_valid_id(now),
+                             .map = deps_.settings.map.get(),
+                             .is_map_current
+                             = deps_.settings.are_current(mono_now(self_))};
+    if (device.session != 0)
+      return rules.check(device, deps_.state->sessions_of(user), {});
+    return rules.check(device, {},
+                       deps_.state->user(user).value_or(user_row{}).grants);
+  }
+
+  /// Returns what the request's device may receive now, if anything. Every push
+  /// passes this check, after it has left the last queue.
+  std::optional<outbound::notice> authorize(request_row& row) {
+    const auto& user = row.key.user;
+    const auto devices = deps_.state->devices_of(user);
+    const auto current
+      = std::ranges::find(devices, row.device.device, &push_device::device);
+    if (current == devices.end())
+      return std::nullopt;
+    row.device = *current;
+    const auto access = access_of(user, row.device);
+    if (access.state == access_state::revoked)
+      remove_device(row.key, row.device);
+    auto notice = access.filter(std::move(row.notice));
+    if (notice && notice->type == outbound::notice_type::login_required
+        && !asked_to_log_in_.emplace(user, row.device.device).second)
+      return std::nullopt;
+    return notice;
+  }
+
+  /// Keeps a device that has been registered again in the meantime. If the
+  /// command fails, the next push to the device repeats it.
+  void remove_device(const job_key& key, const push_device& device) {
+    propose_command(
+      self_, deps_.actors, key.shard,
+      unregister_device{key.user, device.device, device.target, device.owner},
+      [this, name = std::pair{key.user, device.device}](const apply_result&) {
+        asked_to_log_in_.erase(name);
+      });
+  }
+
+  [[nodiscard]] frame::device_page list_devices(const user_id& user) const {
+    frame::device_page list;
+    for (const auto& device : deps_.state->devices_of(user))
+      if (const auto access = access_of(user, device); access.receives_pushes())
+        list.devices.push_back(
+          {device.device, device.kind, printable_authority(device.target),
+           device.session == 0 ? "" : std::to_string(device.session),
+           access.api_key, access.expires_ms});
+    return list;
+  }
+
   // -- requests ---------------------------------------------------------------
 
   void add_request(request_row row) {
@@ -658,7 +742,7 @@ private:
 
   void send_waiting() {
     while (const auto number = queue_.pop()) {
-      const auto& row = requests_.at(*number);
+      auto& row = requests_.at(*number);
       if (!row.job || is_current(row.key, row.job)) {
         send_one(*number, row);
       } else { // the shard's new leader will send it
@@ -704,7 +788,15 @@ private:
                                has_phone_text ? phone_text_of(notice) : "");
   }
 
-  void send_one(std::uint64_t number, const request_row& row) {
+  void send_one(std::uint64_t number, request_row& row) {
+    auto allowed = authorize(row);
+    if (!allowed) {
+      row.is_withheld = true;
+      // The job needs no retry for this device, as after a success.
+      self_->send(self_, push_done{number, {.status = 200, .text = {}}});
+      return;
+    }
+    row.notice = std::move(*allowed);
     auto request = make_request(row.device, row.notice);
     if (!request) {
       outbound::response none{.forbidden = true,
@@ -720,40 +812,48 @@ private:
   }
 
   void handle_response(push_done& done) {
-    auto row = requests_.extract(done.job);
-    if (row.empty())
+    auto entry = requests_.extract(done.job);
+    if (entry.empty())
       return;
-    const auto& [key, job, device, notice, test, is_to_vendor, queued_at]
-      = row.mapped();
-    queue_.finish(key.user, is_to_vendor);
-    const auto outcome = classify_response(done.response);
-    report_outcome(row.mapped(), outcome, done.response);
+    const auto& row = entry.mapped();
+    queue_.finish(row.key.user, row.is_to_vendor);
     auto why = done.response.status == 0 ? done.response.text
                                          : std::to_string(done.response.status);
+    if (!row.is_withheld)
+      record_response(row, done.response, why);
+    else if (row.test)
+      row.test->fail(
+        test_error(row.device.device, "the device's access ended"));
+    if (row.job)
+      row.job->handle_response(row.device.device, done.response, std::move(why),
+                               mono_now(self_), rng_);
+    if (is_current(row.key, row.job))
+      settle(row.key, row.job);
+    send_waiting();
+  }
+
+  void record_response(const request_row& row,
+                       const outbound::response& response,
+                       const std::string& why) {
+    const auto& name = row.device.device;
+    const auto outcome = classify_response(response);
+    report_outcome(row, outcome, response);
     if (outcome == push_outcome::sent)
       ++deps_.stats->sent;
     else
       ++deps_.stats->failed;
-    if (outcome == push_outcome::gone) {
+    if (outcome == push_outcome::gone)
       ++deps_.stats->gone;
-      // Unregister the device, unless it has since registered a new push
-      // endpoint or token.
-      propose_command(self_, deps_.actors, key.shard,
-                      unregister_device{key.user, device.device, device.target},
-                      [](const apply_result&) {
-                        // On failure, the next push to this device retries.
-                      });
-    } else if (!job && outcome != push_outcome::sent) {
-      deps_.stats->give_up({deps_.now(), key.user, {}, device.device, why});
-    } else if (outcome == push_outcome::rejected) {
-      give_up(key, *job, device.device, why);
-    }
-    if (job)
-      job->handle_response(device.device, done.response, std::move(why),
-                           mono_now(self_), rng_);
-    if (is_current(key, job))
-      settle(key, job);
-    send_waiting();
+    else if (!row.job && outcome != push_outcome::sent)
+      deps_.stats->give_up({deps_.now(), row.key.user, {}, name, why});
+    else if (outcome == push_outcome::rejected)
+      give_up(row.key, *row.job, name, why);
+    const bool is_last
+      = row.notice.type == outbound::notice_type::login_required;
+    if (is_last && outcome == push_outcome::later)
+      asked_to_log_in_.erase({row.key.user, name});
+    else if (is_last || outcome == push_outcome::gone)
+      remove_device(row.key, row.device);
   }
 
   void report_outcome(const request_row& row, push_outcome outcome,
@@ -910,6 +1010,9 @@ private:
   tick_timer timer_;
   std::set<conv_id> unpushed_; // conversations in progress or in cooldown
   std::map<job_key, job_ptr> jobs_;
+  /// The devices whose `login_required` notice or subsequent removal is in
+  /// flight. Other conversations' jobs must not send that notice again.
+  std::set<std::pair<user_id, std::string>> asked_to_log_in_;
   std::size_t counted_jobs_ = 0; // included in `push_stats::waiting`
   std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;

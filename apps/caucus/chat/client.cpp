@@ -120,11 +120,9 @@ void client::on_open(clock::time_point now) {
     return;
   if (unverified_.empty() && !cursor_.empty())
     unverified_ = registry_.newest_entries(unverified_max);
-  add_request({{"op", "hello"},
-               {"token", options_.token},
-               {"device", "terminal"},
-               {"agent", "caucus chat"}},
-              [this](const packet& response) { on_hello(response); });
+  add_request(
+    {{"op", "hello"}, {"token", options_.token}, {"agent", "caucus chat"}},
+    [this](const packet& response) { on_hello(response); });
 }
 
 void client::on_hello(const packet& response) {

@@ -105,7 +105,7 @@ void client::send_held(request_queue& queue) {
 void client::on_open() {
   if (client_pool_.greet)
     return client_pool_.greet(*this);
-  ask("hello", R"(,"device":"load","token":")" + who_.token + '"',
+  ask("hello", R"(,"token":")" + who_.token + '"',
       [this](const frame_item& item) {
         if (item.type == frame_item::kind::failure)
           client_pool_.lose("hello failed: " + std::string{item.text});

@@ -111,16 +111,16 @@ setting_type keep_messages_type() {
                  limits::keep_messages_max, {{"forever", tr("Forever")}}));
 }
 
-setting_type replace_after_type() {
+/// A duration, or `off`, which is stored as 0.
+setting_type optional_time_type(std::chrono::seconds server_settings::*member,
+                                std::chrono::seconds min,
+                                std::chrono::seconds max,
+                                const ui_text& off_label) {
   return scalar_type(
-    "DURATION", &server_settings::replace_after,
-    [](auto& text) {
-      return text == "off" ? 0s
-                           : parse_time(text, 1s, limits::replace_after_max);
-    },
+    "DURATION", member,
+    [=](auto& text) { return text == "off" ? 0s : parse_time(text, min, max); },
     [](auto time) { return time == 0s ? "off" : time_text(time); },
-    time_control(time_units, 1s, limits::replace_after_max,
-                 {{"off", tr("Paused")}}));
+    time_control(time_units, min, max, {{"off", off_label}}));
 }
 
 setting_type feed_days_type() {
@@ -461,6 +461,16 @@ const std::vector<setting> setting_table = {
                limits::session_lifetime_max),
    .usage = "Examples: 12h, 90d",
    .added_in = 4},
+  {.name = "session-max-age",
+   .section = section::login,
+   .label = tr("Maximum session age"),
+   .description = tr("Time after which users must log in again, with a "
+                     "password or SSO, even if they are active"),
+   .type = optional_time_type(&server_settings::session_max_age,
+                              limits::session_lifetime_min,
+                              limits::session_lifetime_max, tr("No limit")),
+   .usage = "Examples: 12h, 30d, off",
+   .added_in = 5},
   {"invites", section::permissions, tr("Invite links"),
    tr("Who can create invite links that allow new users to register"),
    choice_type(&invite_policy::members_invite, {"admins", "members"},
@@ -576,7 +586,8 @@ const std::vector<setting> setting_table = {
   {"replace-after", section::cluster, tr("Self-healing delay"),
    tr("How long a node can be down before its shards are re-replicated to "
       "other nodes"),
-   replace_after_type()},
+   optional_time_type(&server_settings::replace_after, 1s,
+                      limits::replace_after_max, tr("Paused"))},
 
   {"commands-per-second", section::rate_limits, tr("Commands per connection"),
    tr("Maximum commands per second per connection"),

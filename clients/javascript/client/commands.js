@@ -40,6 +40,10 @@ export class Commands {
     return this._write("push.unregister", { device });
   }
 
+  async pushDevices() {
+    return this._read("device.list", {});
+  }
+
   async testPush(options = {}) {
     return this._write("push.test", {},
       checkedOptions(options, "device"));
@@ -411,6 +415,7 @@ export const COMMAND_SIGNATURES = {
   setNotifications: { options: "object?" },
   registerPush: { options: "object?" },
   unregisterPush: { device: "string" },
+  pushDevices: {},
   testPush: { options: "object?" },
   send: { conv: "string", body: "object", options: "object?" },
   edit: { conv: "string", seq: "number", body: "object", options: "object?" },

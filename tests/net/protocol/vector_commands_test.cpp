@@ -338,6 +338,10 @@ struct meaning {
     return result;
   }
 
+  json operator()(const frame::device_list&) const {
+    return {{"op", "device.list"}};
+  }
+
   json operator()(const frame::push_test& request) const {
     return {{"op", "push.test"}, {"device", request.device}};
   }

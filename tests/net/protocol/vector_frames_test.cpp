@@ -586,6 +586,9 @@ frame::reply reply_of(const std::string& op, const json& from) {
     return presence(from);
   if (op == "block.list")
     return frame::block_page{users(from.at("users")), text(from, "next")};
+  if (op == "device.list")
+    return frame::device_page{
+      {{text(from.at("devices").at(0), "device"), push_kind::fcm}}};
   if (op == "notifications.get")
     return frame::notification_state{
       {.hides_text = from.value("hide_text", false)},

@@ -155,6 +155,7 @@ const cases = {
       secret: "s".repeat(16),
     }),
   },
+  "device.list": { fields: () => ({}) },
   "push.test": { fields: () => ({}) },
   "push.unregister": { fields: () => ({ device: "phone" }), undo: "push.register" },
   "user.put": {

@@ -72,6 +72,25 @@ struct from_rc1 : of_ann {
 
 } // namespace
 
+TEST_CASE_FIXTURE(of_ann,
+                  "a lease follows the valid tokens of its own device") {
+  const device_owner first{.key_id = 3, .token = 1, .renewed_ms = 10};
+  const auto owner_of = [this](std::size_t device) {
+    return row<devices_row>(keys.devices(ann)).value().all.at(device).owner;
+  };
+  for (const auto* name : {"phone", "pad"})
+    run(register_device{ann, {.device = name, .owner = first}});
+  run(end_token{ann, 3, week, 15});
+  run(renew_device{ann, "phone", {2}, 20});
+  run(renew_device{ann, "pad", {3}, 20});
+  CHECK(owner_of(0) == device_owner{.key_id = 3, .token = 2, .renewed_ms = 20});
+  CHECK(owner_of(1) == first);
+  run(unregister_device{ann, "phone", {}, first});
+  CHECK(devices().size() == 2);
+  run(end_token{ann, 2, week, 30});
+  CHECK(devices() == std::vector<std::string>{"pad"});
+}
+
 TEST_CASE_FIXTURE(of_ann, "a token refresh renews its session, and adds none") {
   const auto first = log_in(1, 10);
   log_in(2, 20);

@@ -91,8 +91,9 @@ class Commands(Sender):
     ) -> types.Empty:
         """Registers a device for push notifications.
 
-        Replaces any device with the same name. The device is unregistered when the session
-        that registered it logs out.
+        Replaces any device with the same name. The device belongs to the caller's session,
+        token or API key, and receives content only while that credential or its lease is
+        valid.
 
         Fails with `too_large`: The caller has too many devices.
         Fails with `forbidden`: This push service is not configured on the server.
@@ -128,6 +129,15 @@ class Commands(Sender):
         """Unregisters a device from push notifications."""
         return cast(types.Empty, await self._persist("push.unregister", **{
             "device": device,
+        }))
+
+    async def push_devices(
+        self,
+    ) -> types.PushDeviceList:
+        """Lists the devices that receive the caller's push notifications.
+
+        The list includes the devices that a backend has registered for the caller."""
+        return cast(types.PushDeviceList, await self._persist("device.list", **{
         }))
 
     async def test_push(

@@ -1454,6 +1454,28 @@ NotificationSettings = TypedDict("NotificationSettings", {
 `paused`: True if notifications are currently paused by quiet hours or the `busy`
 status."""
 
+PushDevice = TypedDict("PushDevice", {
+    "device": str,
+    "kind": PushKind,
+    "host": NotRequired[str],
+    "login": NotRequired[str],
+    "key": NotRequired[str],
+    "expires_ms": NotRequired[int],
+})
+"""A device that receives push notifications.
+
+`kind`: The push service that delivers notifications to the device.
+`host`: The host of the device's endpoint URL.
+`login`: The id of the session that registered the device, if any.
+`key`: The name of the API key that registered the device, if any.
+`expires_ms`: When the device's session or lease expires. Afterwards, the device
+receives no content."""
+
+PushDeviceList = TypedDict("PushDeviceList", {
+    "devices": list[PushDevice],
+})
+"""The response to `device.list`."""
+
 Ack = TypedDict("Ack", {
     "conv": str,
     "seq": int,

@@ -37,6 +37,7 @@ struct pusher_fixture : replica_node {
       if (!replicas->contains(shard))
         add(shard);
     services->now = [this] { return wall_ms; };
+    services->settings.map.put({});
     services->actors.relays.push_back(spawn<fake_relay_impl>(frames));
     outbox_worker = keep(spawn_outbox_worker(system(), services, 1U));
     start();

@@ -149,6 +149,42 @@ TEST_CASE_FIXTURE(pusher_fixture, "a failed device does not delay the others") {
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
+                  "an expired session gets one notice for many conversations, "
+                  "also if the push service fails at first") {
+  const auto rooms = make_rooms(3);
+  run_at(shard_of(bob), record_session{bob, {7, 1, 1, wall_ms}});
+  const auto phone = disk.db->state().devices_of(bob).at(0);
+  run_at(shard_of(bob), register_device{bob, phone, {}, 0, token_facts{7}});
+  for (const auto& room : rooms)
+    say(room);
+  for (const int status : {503, 200}) {
+    advance(limits::push_retry_max);
+    settle();
+    REQUIRE(sender->requests.size() == 1);
+    CHECK(sender->requests[0].first.body
+          == R"({"type":"login_required","user":"bob"})");
+    respond(status);
+  }
+  settle();
+  CHECK(sender->requests.empty());
+  CHECK(disk.db->state().devices_of(bob).empty());
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture,
+                  "a restarted node delays pushes until it knows which keys "
+                  "were revoked") {
+  services->settings.map_lease_end = 0;
+  say();
+  settle();
+  advance(limits::push_first_attempt_wait);
+  CHECK(sender->requests.empty());
+  services->settings.map_lease_end = INT64_MAX;
+  settle();
+  CHECK(sender->requests.size() == 1);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture,
                   "a device that no longer exists is unregistered, and its "
                   "conversations are updated") {
   say();

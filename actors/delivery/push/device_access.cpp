@@ -1,0 +1,104 @@
+// Decides what a push device may receive.
+#include "actors/delivery/push/device_access.hpp"
+
+#include "model/limits.hpp"
+
+#include <algorithm>
+
+namespace caucus {
+
+namespace {
+
+/// Returns the API key that registered a device under release 1.1, if that is
+/// certain. A device grant also names a key that only let the user log in, but
+/// such a key has left another grant.
+std::optional<key_ref> infer_api_key(const push_device& device,
+                                     const key_grants& grants) {
+  const auto grant
+    = std::ranges::find(grants, device.device, &key_grant::device);
+  if (grant == grants.end()
+      || has_key(keys_behind_rights(grants), grant->key.name))
+    return std::nullopt;
+  return grant->key;
+}
+
+} // namespace
+
+std::optional<outbound::notice>
+device_access::filter(outbound::notice notice) const {
+  using outbound::notice_type;
+  if (state == access_state::valid)
+    return notice;
+  if (!receives_pushes() || notice.type == notice_type::clear)
+    return std::nullopt;
+  if (state == access_state::session_expired)
+    notice.type = notice_type::login_required;
+  else if (notice.type == notice_type::message)
+    notice.type = notice_type::redacted;
+  // Build a new notice, so that a field that is added later cannot leak.
+  return outbound::notice{.user = notice.user, .type = notice.type};
+}
+
+device_access device_rules::check(const push_device& device,
+                                  const user_sessions& sessions,
+                                  const key_grants& grants) const {
+  auto owner = device.owner.value_or(device_owner{.is_unknown = true});
+  if (owner.key_id && *owner.key_id < first_unrevoked_key)
+    return {access_state::revoked};
+  if (device.session != 0) {
+    for (const auto& listed : sessions.all)
+      if (listed.session.id == device.session)
+        return check_session(listed.session);
+    return {access_state::revoked};
+  }
+  if (owner.is_unknown)
+    owner.api_key = infer_api_key(device, grants);
+  return owner.api_key ? check_api_key(*owner.api_key) : check_lease(owner);
+}
+
+device_access device_rules::check_session(const session_info& session) const {
+  // 1.0.0 recorded no signing key. A key's id is its creation time.
+  const auto key_id = session.key_id.value_or(session.renewed_ms);
+  if (key_id < first_unrevoked_key)
+    return {access_state::revoked};
+  const auto end
+    = key_id < first_valid_key
+        ? std::min(session.expires_ms, now_ms)
+        : cap_expiry(session.expires_ms, session.renewed_ms, session_max_age);
+  return {now_ms < end ? access_state::valid : access_state::session_expired,
+          end};
+}
+
+device_access device_rules::check_api_key(const key_ref& owner) const {
+  const auto key = std::ranges::find(map->keys, owner.name, &service_key::name);
+  // A rotation keeps `created_ms`. A new key that reuses the name of a removed
+  // key must not revive that key's devices.
+  if (key == map->keys.end() || key->created_ms != owner.created_ms) {
+    // Otherwise the key may be too new for this node's cluster map.
+    const bool is_removed
+      = is_map_current && now_ms - owner.created_ms > in_ms(limits::key_spread);
+    return {is_removed ? access_state::revoked : access_state::suspended};
+  }
+  const auto is_valid = [this](const auto& secret) {
+    return secret.expires_ms == 0 || now_ms < secret.expires_ms;
+  };
+  if (!is_valid(*key) && std::ranges::none_of(key->old_secrets, is_valid))
+    return {access_state::suspended};
+  return {.state = access_state::valid, .api_key = owner.name};
+}
+
+device_access device_rules::check_lease(const device_owner& owner) const {
+  auto start = owner.renewed_ms;
+  if (owner.is_unknown) {
+    if (map->device_leases_ms == 0) // the upgrade is not finished
+      return {access_state::valid};
+    if (map->device_leases_ms < first_unrevoked_key)
+      return {access_state::revoked};
+    start = std::max(start, map->device_leases_ms);
+  }
+  const auto end = start + in_ms(lease);
+  return {now_ms < end ? access_state::valid : access_state::lease_expired,
+          end};
+}
+
+} // namespace caucus
