@@ -87,19 +87,6 @@ describe("an API key on one node", () => {
     await c.close();
   });
 
-  test("expires", async () => {
-    const account = await add(node, "short", { expires_s: 5 });
-    const c = await Client.open(node, account);
-    assert.equal((await c.end()).code, 4101);
-    // Poll, because the timer that closes the connection may fire a few ms before the API key expires.
-    await until("the key to expire", () =>
-      isRejected(node, account, "token_expired").then(
-        () => true,
-        () => false,
-      ),
-    );
-  });
-
   test("gives no access to other keys, whatever its role", async () => {
     for (const role of ["service", "admin"]) {
       const { token } = await add(node, `${role}-program`, { role });

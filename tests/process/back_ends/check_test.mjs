@@ -52,6 +52,37 @@ const outcomeOf = sent =>
   );
 const putCheck = check => backEnd(node, key)("PUT", "webhooks/rules", { url: receiver.url, check });
 
+test("a webhook works while the key that set its URL exists, or once another caller has put it again", async () => {
+  const operator = backEnd(node, adminToken(node));
+  const endpoint = await WebhookReceiver.start();
+  endpoint.decide = () => allow;
+  const conv = await makeGroup("owners", "vendor");
+  const put = (caller, path = "") => caller("PUT", "webhooks/vendor", { url: endpoint.url + path, check: {} });
+  const addVendor = async () => backEnd(node, await addKey(node, "vendor"));
+  const removeVendor = () => operator("DELETE", "admin/keys/vendor");
+  const steps = [
+    ["ok", async () => put(await addVendor())],
+    ["ok", () => operator("POST", "admin/keys/vendor/rotate", {})],
+    ["ok", () => backEnd(node, key)("POST", "webhooks/vendor/rotate", {})],
+    ["refused", removeVendor],
+    ["ok", addVendor],
+    ["refused", removeVendor],
+    ["ok", () => put(operator)],
+    ["ok", async () => put(await addVendor(), "/moved")],
+    ["refused", removeVendor],
+    ["ok", () => put(backEnd(node, key), "/moved")],
+  ];
+  try {
+    for (const [i, [expected, step]] of steps.entries()) {
+      await step();
+      assert.equal(await outcomeOf(ann.send(conv, "hi")), expected, `step ${i}`);
+    }
+  } finally {
+    await endpoint.stop();
+    await operator("DELETE", "webhooks/vendor");
+  }
+});
+
 test("a moderation webhook receives text reactions, titles, topics and group data", async () => {
   const conv = await makeGroup("texts");
   await shop.ask("conv.update", { conv, members: ["ann"], role: "admin" });

@@ -309,7 +309,7 @@ export class Node {
 
   /// The text of /metrics.
   async metrics() {
-    const token = adminToken(this, 7 * 86400); // some tests set the node's clock ahead
+    const token = adminToken(this, 365 * 86400); // some tests set the node's clock ahead
     const reply = await fetch(`${this.http}/metrics`, {
       headers: { authorization: `Bearer ${token}` },
       signal: AbortSignal.timeout(longMs),

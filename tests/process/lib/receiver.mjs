@@ -28,6 +28,8 @@ export class Receiver {
   got = [];
   /// Determines the response: (path) => an HTTP status, or a promise of one.
   respond = () => 201;
+  /// The node's time, against which signatures are checked.
+  now = Date.now;
 
   static async start(port = 0) {
     const receiver = new Receiver();
@@ -99,14 +101,14 @@ export class Receiver {
   /// Checks a webhook's signature and returns the content.
   #check(headers, body) {
     const [, time, sum] = /^t=(\d+),v1=([0-9a-f]{64})$/.exec(headers["caucus-signature"]);
-    assert(Math.abs(Date.now() / 1000 - time) < 60);
+    assert(Math.abs(this.now() / 1000 - time) < 60);
     const wanted = createHmac("sha256", secret).update(`${time}.`).update(body);
     assert(timingSafeEqual(wanted.digest(), Buffer.from(sum, "hex")));
     return JSON.parse(body);
   }
 
   #open(headers, body) {
-    this.vapid = vapidOf(headers.authorization, this.url);
+    this.vapid = vapidOf(headers.authorization, this.url, this.now() / 1000);
     assert(Number(headers.ttl) > 0);
     assert(/^[\w-]{1,32}$/.test(headers.topic));
     const salt = body.subarray(0, 16);
@@ -125,7 +127,7 @@ export class Receiver {
 }
 
 /// Checks an `Authorization` header. Returns the public key in base64url.
-function vapidOf(header, origin) {
+function vapidOf(header, origin, nowS) {
   const [, head, claims, signature, key] = /^vapid t=([\w-]+)\.([\w-]+)\.([\w-]+), k=([\w-]+)$/.exec(header);
   const point = Buffer.from(key, "base64url");
   const jwk = {
@@ -147,6 +149,6 @@ function vapidOf(header, origin) {
   );
   const said = JSON.parse(Buffer.from(claims, "base64url"));
   assert.equal(said.aud, origin);
-  assert(said.exp > Date.now() / 1000 && said.exp < Date.now() / 1000 + 86400);
+  assert(said.exp > nowS && said.exp < nowS + 86400);
   return key;
 }
