@@ -13,12 +13,18 @@ namespace {
 /// certain. A device grant also names a key that only let the user log in, but
 /// such a key has left another grant.
 std::optional<key_ref> infer_api_key(const push_device& device,
-                                     const key_grants& grants) {
+                                     const key_grants& grants,
+                                     const cluster_map& map) {
   const auto grant
     = std::ranges::find(grants, device.device, &key_grant::device);
   if (grant == grants.end()
       || has_key(keys_behind_rights(grants), grant->key.name))
     return std::nullopt;
+  // Under 1.1, devices survived when a key was removed and added again.
+  for (const auto& key : map.keys)
+    if (key.name == grant->key.name
+        && (map.device_leases_ms == 0 || key.created_ms < map.device_leases_ms))
+      return key_ref{key.name, key.created_ms};
   return grant->key;
 }
 
@@ -52,7 +58,7 @@ device_access device_rules::check(const push_device& device,
     return {access_state::revoked};
   }
   if (owner.is_unknown)
-    owner.api_key = infer_api_key(device, grants);
+    owner.api_key = infer_api_key(device, grants, *map);
   return owner.api_key ? check_api_key(*owner.api_key) : check_lease(owner);
 }
 

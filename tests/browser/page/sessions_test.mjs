@@ -5,7 +5,7 @@ import { it } from "node:test";
 
 import { login } from "../../../clients/javascript/caucus.js";
 import { codeOf, enroll } from "../../process/lib/authenticator.mjs";
-import { backEnd } from "../../process/lib/back_end.mjs";
+import { addKey, backEnd } from "../../process/lib/back_end.mjs";
 import { aged } from "../../process/lib/token.mjs";
 import { until } from "../../process/lib/wait.mjs";
 import { PASSWORD, User } from "../support/user.mjs";
@@ -55,6 +55,22 @@ withNode("active sessions", scene => {
     await anna.page.reload();
     await anna.connected();
     await scene.leave(anna, phone);
+  });
+
+  it("are followed by the push devices that have no session", { timeout: LIMIT_MS }, async () => {
+    const pia = await User.arrive(scene.browser, scene.node.url, "pia");
+    await pia.register();
+    const shop = backEnd(scene.node, await addKey(scene.node, "crm"));
+    const device = { device: "mail", kind: "webhook", url: "https://crm.example/secret", secret: PASSWORD };
+    await shop("POST", "commands", { op: "push.register", as: "pia", ...device });
+    await pia.chooseSetting("Active sessions");
+    const list = pia.page.getByRole("list", { name: "Other devices that receive your notifications" });
+    await list.getByText("crm.example · crm", { exact: true }).waitFor();
+    await checkScreen(pia.page, "push-devices");
+    await list.getByRole("button", { name: "Remove" }).click();
+    await list.waitFor({ state: "hidden" });
+    assert.deepEqual((await shop("POST", "commands", { op: "device.list", as: "pia" })).ok.devices, []);
+    await scene.leave(pia);
   });
 
   const listSessions = token =>
