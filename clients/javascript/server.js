@@ -27,8 +27,8 @@ import { checkCalls, checkOptionTypes, checkSuperseded, warnOnce } from "./clien
 
 export { CaucusError };
 export { click, waitForDecision } from "./client/buttons.js";
-// `verifyCheck` differs only in the type of its result.
 export { visibleText } from "./client/visible_text.js";
+// `verifyCheck` differs only in the type of its result.
 export { signWebhook, verifyWebhook, verifyWebhook as verifyCheck } from "./webhook.js";
 
 /** Import batch sizes, within the server's limits of 64 messages and 128 KiB for one request. */
