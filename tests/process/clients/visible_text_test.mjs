@@ -20,7 +20,7 @@ let node, ann;
 
 before(async () => {
   node = await Node.start({ args: ["--push-private"] });
-  ann = await Client.open(node, await node.register("ann"));
+  ann = await Client.open(node, (await node.accounts("ann"))[0]);
 });
 after(() => node?.remove());
 
@@ -52,7 +52,7 @@ test("the terminal client, also in an edit and a quote", async t => {
 test("a Web Push notification", async t => {
   const receiver = await Receiver.start();
   t.after(() => receiver.stop());
-  const cyd = await Client.open(node, await node.register("cyd"));
+  const cyd = await Client.open(node, (await node.accounts("cyd"))[0]);
   await cyd.ask("push.register", receiver.browser());
   await cyd.close();
   const { conv } = await ann.ask("conv.create", { kind: "direct", members: ["cyd"] });
