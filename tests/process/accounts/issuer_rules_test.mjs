@@ -136,7 +136,7 @@ describe("issuer rules", () => {
       const subs = [1, 2, 3, 4].map(n => `${owner.sub}-${n}`);
       const results = await Promise.all(subs.map(sub => entryPoints.rest({ ...owner, sub })));
       assert.equal(results.filter(Boolean).length, 1, "concurrent first logins");
-      await admin("sso", "link", owner.login, "--issuer", issuer, "--sub", owner.sub);
+      await admin("sso", "link", owner.login, "--issuer", issuer, "--sub", owner.sub, "--replace");
       await check(owner, jwtEntries, [...others, [{ sub: subs[results.indexOf(true)] }, false], [{}, true]]);
     });
 
