@@ -158,7 +158,7 @@ withNode("active sessions", scene => {
     await enterPassword(PASSWORD);
     await page.getByLabel("Code from your authenticator app").fill(codeOf(secret, 1));
     await page.keyboard.press("Enter");
-    await olga.member("anna").getByText("admin", { exact: true }).waitFor();
+    await olga.member("anna").getByText("Admin", { exact: true }).waitFor();
     await scene.leave(olga);
   });
 
