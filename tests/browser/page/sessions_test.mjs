@@ -57,22 +57,6 @@ withNode("active sessions", scene => {
     await scene.leave(anna, phone);
   });
 
-  it("are followed by the push devices that have no session", { timeout: LIMIT_MS }, async () => {
-    const pia = await User.arrive(scene.browser, scene.node.url, "pia");
-    await pia.register();
-    const shop = backEnd(scene.node, await addKey(scene.node, "crm"));
-    const device = { device: "mail", kind: "webhook", url: "https://crm.example/secret", secret: PASSWORD };
-    await shop("POST", "commands", { op: "push.register", as: "pia", ...device });
-    await pia.chooseSetting("Active sessions");
-    const list = pia.page.getByRole("list", { name: "Other devices that receive your notifications" });
-    await list.getByText("crm.example · crm", { exact: true }).waitFor();
-    await checkScreen(pia.page, "push-devices");
-    await list.getByRole("button", { name: "Remove" }).click();
-    await list.waitFor({ state: "hidden" });
-    assert.deepEqual((await shop("POST", "commands", { op: "device.list", as: "pia" })).ok.devices, []);
-    await scene.leave(pia);
-  });
-
   const listSessions = token =>
     fetch(`${scene.node.url}api/v1/logins`, { headers: { Authorization: `Bearer ${token}` } });
 
@@ -160,6 +144,22 @@ withNode("active sessions", scene => {
     await page.keyboard.press("Enter");
     await olga.member("anna").getByText("Admin", { exact: true }).waitFor();
     await scene.leave(olga);
+  });
+
+  it("are followed by the push devices that have no session", { timeout: LIMIT_MS }, async () => {
+    const pia = await User.arrive(scene.browser, scene.node.url, "pia");
+    await pia.register();
+    const shop = backEnd(scene.node, await addKey(scene.node, "crm"));
+    const device = { device: "mail", kind: "webhook", url: "https://crm.example/secret", secret: "s".repeat(16) };
+    await shop("POST", "commands", { op: "push.register", as: "pia", ...device });
+    await pia.chooseSetting("Active sessions");
+    const list = pia.page.getByRole("list", { name: "Other devices that receive your notifications" });
+    await list.getByText("crm.example · crm", { exact: true }).waitFor();
+    await checkScreen(pia.page, "push-devices");
+    await list.getByRole("button", { name: "Remove" }).click();
+    await list.waitFor({ state: "hidden" });
+    assert.deepEqual((await shop("POST", "commands", { op: "device.list", as: "pia" })).ok.devices, []);
+    await scene.leave(pia);
   });
 
   it("are revoked on reconnect after an offline logout", { timeout: LIMIT_MS }, async () => {
