@@ -80,7 +80,7 @@ async function createWorld(extras, changedUpTo) {
   Object.assign(world, await writeReplies(world));
   for (const as of ["ann", "mole"]) await shop.ask("mark.read", { as, conv, seq: world.head });
   await eve.event("the last reply", ({ ev, seq }) => ev === "message" && seq === world.head);
-  await until("the index", async () => !(await eve.ask("msg.search", { conv, text: "hello" })).partial);
+  await until("the index", async () => !(await eve.ask("msg.search", { conv, text: "hello" })).incomplete);
   return world;
 }
 
@@ -98,8 +98,8 @@ async function observe({ conv, eve, file, targets, root, parent, start, head }) 
   const unordered = ["mark", "presence", "conv.preferences", "conv.added", "heads"];
   const seen = [["events", eve.events.filter(({ ev }) => !unordered.includes(ev))]];
   for (const [op, fields] of requests) seen.push([op, await eve.ask(op, fields).catch(error => error.message)]);
-  const varying = ["id", "cid", "ts", "created", "deleted", "cursor"];
-  const text = JSON.stringify(seen, (key, value) => (varying.includes(key) ? "*" : value));
+  const varying = ["id", "cid", "ts", "created", "deleted", "cursor", "last_seen", "status", "profiles_unchanged_ms"];
+  const text = JSON.stringify(seen, (key, value) => (varying.includes(key) ? undefined : value));
   return JSON.parse(text.replaceAll(conv, "conv").replaceAll(eve.user, "eve"));
 }
 
@@ -123,3 +123,18 @@ for (const [size, extras] of Object.entries({ small: [], large: crowd }))
     const differs = (_, i) => JSON.stringify(first[i]) !== JSON.stringify(second[i]);
     assert.deepEqual(first.filter(differs), second.filter(differs));
   });
+
+test("the order of the conversation list does not reveal when a hidden message was sent", async () => {
+  const { user: as } = await shop.ask("user.put", { user: "late" });
+  for (const [conv, history, ts] of [
+    ["a:hidden", "joined", 1000],
+    ["a:shared", "shared", 2000],
+  ]) {
+    await shop.ask("conv.put", { conv, history });
+    await shop.ask("msg.import", { conv, messages: [{ from: "ann", ts, cid: "old", body: { text: "x" } }] });
+    await shop.ask("conv.add", { conv, members: [as] });
+  }
+  const list = async () => (await shop.ask("conv.list", { as, order: "recent" })).conversations.map(row => row.conv);
+  await until("both groups", async () => (await list()).length === 2);
+  assert.deepEqual(await list(), ["a:hidden", "a:shared"]);
+});

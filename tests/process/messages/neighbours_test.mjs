@@ -2,6 +2,8 @@
 // itself again in a network namespace, where it can set up such addresses.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:net";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Client } from "../lib/client.mjs";
@@ -21,6 +23,13 @@ const FAR = inAllForms(["2a01:1:0:1::9", "2a01:4::9", "93.1.4.9", "93.4.0.9"]);
 async function checkHosts(t) {
   const sites = await WebSites.start();
   sites.pages["/"] = article({ title: "Reached" });
+  let pushes = 0;
+  const pushService = createServer(socket => {
+    ++pushes;
+    socket.destroy();
+  });
+  await once(pushService.listen(0, "127.0.0.1").unref(), "listening");
+  sites.variables.HTTPS_PORT = pushService.address().port;
   const node = await Node.start({ wrap: sites.wrap });
   t.after(() => node.remove());
   const hosts = [...NEAR, ...FAR];
@@ -30,14 +39,15 @@ async function checkHosts(t) {
     const client = await Client.open(node, accounts[i]);
     const { conv } = await client.ask("conv.create", { kind: "direct", members: [] });
     if ((await client.ask("link.preview", { conv, url: `http://${host}/` })).card) reached.push(host);
-    if (reached.includes(host)) continue;
+    if (i > NEAR.length) continue; // one allowed push proves that pushes are counted
     await client.ask("push.register", {
       device: "d",
       kind: "webhook",
       url: `https://${host}/`,
       secret: "s".repeat(16),
     });
-    await assert.rejects(client.ask("push.test"), /deny list/);
+    assert.equal(await client.rejection("push.test"), "refused");
+    assert.equal(pushes > 0, FAR.includes(host), `a push to ${host}`);
   }
   assert.deepEqual(reached, FAR);
 }
