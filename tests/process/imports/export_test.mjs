@@ -562,6 +562,7 @@ test("a second import from Slack shows no new messages to a private channel's fo
   await fresh.service.ask("conv.remove", { conv, members: ["vic"] });
   await expectRun(importChannel(["una"], ["hi", "secret"]), 0, /new: 0 users and 1 message(?!.*warning)/s);
   // Another source may use the same id for an unrelated channel.
+  await fresh.service.ask("conv.unban", { conv, user: "vic" });
   await expectRun(importChannel(["vic"], []), 0, /1  new members of the private group/);
   assert.deepEqual(await rolesAt(fresh, conv), ["una owner"]);
 });

@@ -43,7 +43,9 @@ test("a new node on all interfaces gives an anonymous client only public informa
     "options /api/v1/uploads",
   ]);
 
-  const examples = JSON.parse(readText("tests/vectors/commands.json")).flatMap(({ means }) => means ?? []);
+  const examples = JSON.parse(readText("tests/vectors/commands.json"))
+    .filter(({ json, means }) => json && means?.[0]?.op)
+    .flatMap(({ json }) => JSON.parse(json));
   for (const name of named("command").filter(op => !["hello", "ping"].includes(op))) {
     const { op, rid, ...fields } = examples.find(({ op }) => op === name) ?? assert.fail(`no example of ${name}`);
     const client = await Client.connect(node);
@@ -64,13 +66,13 @@ test("a new node behind a reverse proxy requires invitations", async t => {
 
 test("a node that is exposed later stays open, and warns until the operator chooses", async t => {
   const node = await startBare(t, { args: ["--client-url=http://localhost:8080"] });
-  const status = async () => (await adminAt(node, "status")).text;
+  const status = async () => (await adminAt(node, "status", "--allow-remote")).text;
   assert.equal(await register(node, "ann"), 201);
   assert.doesNotMatch(await status(), /registration/);
   await restartAt(node, "0.0.0.0");
   assert.equal(await register(node, "bob"), 201);
   assert.match(await status(), /registration is open by default/);
-  await adminAt(node, "settings", "registration", "open");
+  await adminAt(node, "settings", "registration", "open", "--allow-remote");
   assert.doesNotMatch(await status(), /registration/);
 });
 
