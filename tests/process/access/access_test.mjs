@@ -75,8 +75,9 @@ describe("when access ends", { concurrency: 4 }, () => {
 
       await scene.publish(); // its push is still queued when access ends
       const leaks = await findLeaks(scene, probes, ending.endsAt, ending.end);
-      // The last round, long after all bounds, shows that access does not return.
-      const times = new Set(probes.map(({ deadline }) => Math.min(deadline, ending.endsAt + 75 * day)));
+      const times = new Set(probes.map(({ deadline }) => deadline).filter(time => time !== Infinity));
+      // If nothing was revoked, also show that access does not return long after all bounds.
+      if (bounds.HTTP === "expiry") times.add(ending.endsAt + 75 * day);
       times.delete(ending.endsAt);
       for (const time of [...times].sort((a, b) => a - b))
         leaks.push(...(await findLeaks(scene, probes, time, () => scene.advanceTo(time))));

@@ -37,9 +37,9 @@ async function add(node, name, more = {}) {
   return { user: name, token: body.key };
 }
 
-async function isRejected(node, { token }, code = "bad_token") {
+async function isRejected(node, { token }) {
   const c = await Client.connect(node);
-  assert.equal(await c.rejection("hello", { token }), code);
+  assert.equal(await c.rejection("hello", { token }), "bad_token");
   assert.equal((await c.end()).code, 4101);
 }
 
