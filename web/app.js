@@ -160,13 +160,14 @@ function showConversations(remembered) {
   const notifications = new Notifications(client);
   const alerts = new Alerts(store, notifications, ended.signal);
   const session = new Session(remembered, client, {
+    onReplaced: () => notifications.keepOn().catch(() => {}), // a push device ends with its session
     onEnd: (expired, finalScreen) => {
       ended.abort();
       client.cache.erase();
       clearAppBadge();
       // The next user of this browser must not get notifications about this
       // user's messages.
-      notifications.turnOff().catch(() => {});
+      (expired ? notifications.suspend(remembered.user) : notifications.turnOff()).catch(() => {});
       if (!expired) {
         written.forget();
         forgetFilesOf(remembered.user);

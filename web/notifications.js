@@ -7,6 +7,7 @@ import { t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const DEVICE_KEY = keyOf("device");
+const RESUME_KEY = keyOf("resume-pushes"); // the user whose subscription `suspend` has ended
 const WORKER = `${BASE}/push_worker.js`;
 
 const unsupported = () => new Error(t("This browser cannot show notifications for this page."));
@@ -146,7 +147,17 @@ export class Notifications {
    */
   async keepOn() {
     const subscription = await this.#subscription();
-    if (subscription) await this.#register(subscription);
+    if (subscription) return this.#register(subscription);
+    const user = this.#storage.getItem(RESUME_KEY);
+    if (!user) return;
+    this.#storage.setItem(RESUME_KEY, "");
+    if (user === this.#client.me) await this.turnOn();
+  }
+
+  /** Like `turnOff`, for an expired session: `keepOn` subscribes again if the same user logs in next. */
+  async suspend(user) {
+    if (await this.isOn()) this.#storage.setItem(RESUME_KEY, user);
+    await this.turnOff();
   }
 
   /** Unsubscribes. This also works offline: the push service then informs the server at its next push. */

@@ -19,15 +19,17 @@ export class Session {
   #session;
   #client;
   #onEnd;
+  #onReplaced;
   #changing = null; // an in-flight request that revokes tokens
   #ended = false;
 
   /** `onEnd(expired)` is called when the session has ended; `expired` is false
-   * if the user has logged out. */
-  constructor(session, client, { onEnd }) {
+   * if the user has logged out. `onReplaced()` is called when an SSO login has replaced the session. */
+  constructor(session, client, { onEnd, onReplaced }) {
     this.#session = session;
     this.#client = client;
     this.#onEnd = onEnd;
+    this.#onReplaced = onReplaced;
     client.on("unauthorized", () => this.#onUnauthorized());
     client.on("token", session => this.#renewed(session));
   }
@@ -77,6 +79,7 @@ export class Session {
   /** Like `reauthenticate`, with the identity provider's response from `signOnInPopup`. */
   async reauthenticateBySignOn(response) {
     await this.#useRecentLogin(await finishSignOn(response, this.#session.user));
+    this.#onReplaced();
   }
 
   async #useRecentLogin(session) {

@@ -444,15 +444,17 @@ std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
 
 /// Renews the lease of the push device that `hello` has named. A failure is
 /// ignored, because the device's next connection or token repeats the renewal.
-void client_authenticator::renew_device_lease() {
+/// Returns false if there is no lease to renew.
+bool client_authenticator::renew_device_lease() {
   auto& node = client_.node();
-  const bool has_lease = !client_.has_key && client_.token.serial == 0;
-  if (has_lease && !device_.empty()
-      && node.settings.cluster_version() >= version_1_2)
-    propose_command(
-      client_.self, node.actors, shard_of(client_.user),
-      renew_device{client_.user, device_, client_.token, node.now()},
-      [](const apply_result&) {});
+  if (client_.has_key || client_.token.serial != 0 || device_.empty()
+      || node.settings.cluster_version() < version_1_2)
+    return false;
+  propose_command(
+    client_.self, node.actors, shard_of(client_.user),
+    renew_device{client_.user, device_, client_.token, node.now()},
+    [](const apply_result&) {});
+  return true;
 }
 
 void client_authenticator::renew_key(command_ref ref, auth::claims key) {
@@ -509,7 +511,7 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
     close_if_key_ended();
     if (client_.closing)
       return;
-    client_.token = *token;
+    const bool is_new = std::exchange(client_.token, *token) != *token;
     client_.login_ms = login_ms;
     client_.token_created_by = created_by;
     // Update the list of API keys that granted this client its access, because
@@ -518,7 +520,8 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
         own != nullptr && client_.role != user_role::member)
       merge_keys(client_.provenance, keys_behind_rights(own->row.grants));
     commands_.respond(ref, frame::token_renewed{set_expiry(expires_ms)});
-    renew_device_lease();
+    if (is_new && renew_device_lease())
+      client_.charge(frame::push_register::cost().units);
   };
   const check_token check{.user = client_.user,
                           .token = claims.token,

@@ -84,7 +84,7 @@ private:
   void on_hello_check_failed(errc why, std::string text = {});
   void reject_hello(command_ref ref, errc why, std::string text = {});
   std::uint32_t set_expiry(unix_ms expires_ms);
-  void renew_device_lease();
+  bool renew_device_lease();
 
   client_context& client_;
   client_commands& commands_;

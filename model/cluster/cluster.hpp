@@ -8,6 +8,8 @@
 #include "model/time.hpp"
 #include "model/version.hpp"
 
+#include <algorithm>
+
 namespace caucus {
 
 /// The lifecycle state of a node. The values are stored on disk, so never
@@ -83,6 +85,14 @@ struct service_key {
   static constexpr std::tuple added_fields{
     added_field{&service_key::old_secrets, 3}};
 
+  /// Whether the current secret or an old one has not expired.
+  [[nodiscard]] bool is_valid_at(unix_ms now) const {
+    const auto is_valid = [now](const auto& secret) {
+      return secret.expires_ms == 0 || now < secret.expires_ms;
+    };
+    return is_valid(*this) || std::ranges::any_of(old_secrets, is_valid);
+  }
+
   bool operator==(const service_key&) const = default;
 };
 
@@ -99,14 +109,14 @@ struct cluster_map {
   cluster_format format{};
   std::string setup{}; // the value of `setting_setup`
   store_layout files{};
-  std::string settings{};           // the value of `setting_server`
-  unix_ms plain_cursors_end_ms = 0; // see `setting_plain_cursors_end`
-  unix_ms device_leases_ms = 0;     // see `setting_device_leases`
+  std::string settings{};             // the value of `setting_server`
+  unix_ms plain_cursors_end_ms = 0;   // see `setting_plain_cursors_end`
+  unix_ms device_leases_start_ms = 0; // see `setting_device_leases`
 
   static constexpr std::tuple added_fields{
     added_field{&cluster_map::settings, 3},
     added_field{&cluster_map::plain_cursors_end_ms, 4},
-    added_field{&cluster_map::device_leases_ms, 5}};
+    added_field{&cluster_map::device_leases_start_ms, 5}};
 
   bool operator==(const cluster_map&) const = default;
 };

@@ -46,7 +46,7 @@ inline constexpr auto control_interval = 2s;
 inline constexpr auto map_lease = 3 * control_interval;
 /// A current cluster map lists every API key that is older than this, with a
 /// margin for clock skew. Until then, push devices of an unlisted key are kept.
-inline constexpr auto key_spread = 10min;
+inline constexpr auto api_key_spread_time = 10min;
 /// How often the rebalancer checks the Raft groups that its node leads.
 inline constexpr auto rebalancer_tick = 250ms;
 /// Maximum concurrent shard moves per node.

@@ -40,7 +40,7 @@ void* allocate_counted(std::size_t size, const char* file, int line) {
 
 /// OpenSSL accepts the functions only before its first allocation, so this runs
 /// before all static initialisers.
-[[gnu::constructor(101)]] void count_tls_memory() {
+[[gnu::constructor(101)]] void install_counting_allocator() {
   CRYPTO_set_mem_functions(allocate_counted, resize_counted, free_counted);
 }
 

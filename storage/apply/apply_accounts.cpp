@@ -865,7 +865,9 @@ struct account_commands : state_machine {
     if (devices.since_ms == 0 && version_ >= version_1_0)
       devices.since_ms = command.now_ms;
     devices.all.push_back(command.device);
-    if (command.by && rule.lists(*command.by))
+    // A JWT is listed once it has read the session list, but keeps its lease.
+    if (command.by && rule.lists(*command.by)
+        && (version_ < version_1_2 || !command.by->is_unlisted))
       devices.all.back().session = command.by->hash;
     return {};
   }

@@ -23,7 +23,8 @@ std::optional<key_ref> infer_api_key(const push_device& device,
   // Under 1.1, devices survived when a key was removed and added again.
   for (const auto& key : map.keys)
     if (key.name == grant->key.name
-        && (map.device_leases_ms == 0 || key.created_ms < map.device_leases_ms))
+        && (map.device_leases_start_ms == 0
+            || key.created_ms < map.device_leases_start_ms))
       return key_ref{key.name, key.created_ms};
   return grant->key;
 }
@@ -82,13 +83,11 @@ device_access device_rules::check_api_key(const key_ref& owner) const {
   if (key == map->keys.end() || key->created_ms != owner.created_ms) {
     // Otherwise the key may be too new for this node's cluster map.
     const bool is_removed
-      = is_map_current && now_ms - owner.created_ms > in_ms(limits::key_spread);
+      = is_map_current
+        && now_ms - owner.created_ms > in_ms(limits::api_key_spread_time);
     return {is_removed ? access_state::revoked : access_state::suspended};
   }
-  const auto is_valid = [this](const auto& secret) {
-    return secret.expires_ms == 0 || now_ms < secret.expires_ms;
-  };
-  if (!is_valid(*key) && std::ranges::none_of(key->old_secrets, is_valid))
+  if (!key->is_valid_at(now_ms))
     return {access_state::suspended};
   return {.state = access_state::valid, .api_key = owner.name};
 }
@@ -96,11 +95,11 @@ device_access device_rules::check_api_key(const key_ref& owner) const {
 device_access device_rules::check_lease(const device_owner& owner) const {
   auto start = owner.renewed_ms;
   if (owner.is_unknown) {
-    if (map->device_leases_ms == 0) // the upgrade is not finished
+    if (map->device_leases_start_ms == 0) // the upgrade is not finished
       return {access_state::valid};
-    if (map->device_leases_ms < first_unrevoked_key)
+    if (map->device_leases_start_ms < first_unrevoked_key)
       return {access_state::revoked};
-    start = std::max(start, map->device_leases_ms);
+    start = std::max(start, map->device_leases_start_ms);
   }
   const auto end = start + in_ms(lease);
   return {now_ms < end ? access_state::valid : access_state::lease_expired,

@@ -519,7 +519,7 @@ expected<void> check_webhook_owner(const node_services& services,
   const auto owner = webhook_owner(definition).name;
   const auto is_valid = [&](const service_key& key) {
     return key.name == owner && key.role == user_role::service
-           && (key.expires_ms == 0 || key.expires_ms > services.now());
+           && key.is_valid_at(services.now());
   };
   const auto map = services.settings.map.get();
   if (owner.empty() || (map && std::ranges::any_of(map->keys, is_valid)))

@@ -48,7 +48,7 @@ std::vector<command> make_control_commands(const restored_control& control) {
     if (!value.empty())
       commands.emplace_back(set_setting{std::string{name}, std::move(value)});
   };
-  if (const auto start = control.map.device_leases_ms; start != 0)
+  if (const auto start = control.map.device_leases_start_ms; start != 0)
     set(setting_device_leases, std::to_string(start));
   for (const auto& key : control.map.keys)
     commands.emplace_back(cluster::store_key(key));

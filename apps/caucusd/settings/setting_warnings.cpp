@@ -47,9 +47,9 @@ std::vector<node_problem> find_setting_warnings(const parsed_settings& values,
   std::vector<node_problem> found;
   if (is_open_by_default)
     found.push_back(
-      {"registration is open by default, so anyone who can reach this node can "
-       "create an account",
-       "run `caucus admin settings registration invite`, or choose `open`"});
+      {.advice = "registration is open by default, so anyone who can reach "
+                 "this node can create an account: run `caucus admin settings "
+                 "registration invite`, or choose `open`"});
   for (const auto& issuer : values.issuers)
     add_issuer_warnings(issuer, found);
   return found;

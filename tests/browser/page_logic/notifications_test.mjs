@@ -27,6 +27,7 @@ function fakeBrowser({ permission = "granted", refuses = false } = {}) {
   };
   const kept = new Map();
   const client = {
+    me: "ann",
     request: async (op, fields) => {
       asked.push([op, fields]);
       if (refuses) throw new Error("no");
@@ -62,6 +63,17 @@ test("a device can turn notifications on and off", async () => {
   assert.equal(await notifications.toggle(), false);
   assert.equal(subscribed(), null);
   assert.deepEqual(asked[1], ["push.unregister", { device }]);
+});
+
+test("after a session has expired, notifications resume only for the same user", async () => {
+  for (const user of ["ann", "bob"]) {
+    const { notifications } = fakeBrowser();
+    await notifications.turnOn();
+    await notifications.suspend(user);
+    assert.equal(await notifications.isOn(), false);
+    await notifications.keepOn();
+    assert.equal(await notifications.isOn(), user === "ann");
+  }
 });
 
 test("without the user's permission, nothing is registered", async () => {

@@ -12,7 +12,7 @@ import { until } from "../lib/wait.mjs";
 
 const minuteMs = 60_000;
 const clocks = new WrongClocks();
-let node, receiver, key, anna;
+let node, receiver, key, anna, hook;
 let sent = 0;
 
 const operate = (...request) => backEnd(node, adminToken(node, 86400))(...request);
@@ -47,6 +47,17 @@ after(async () => {
   clocks.remove();
 });
 
+const postToHook = payload => fetch(node.http + hook.path, { method: "POST", body: JSON.stringify(payload) });
+
+test("before the upgrade, an incoming webhook's tag still mentions everyone", async () => {
+  const conv = "a:alerts";
+  const owner = await addKey(node, "monitor");
+  await run(owner, "conv.put", { conv });
+  hook = await run(owner, "hook.create", { conv, name: "Alerts" });
+  await postToHook({ text: "<!here> down" });
+  assert.equal((await run(key, "msg.history", { conv })).messages.at(-1).mentions_all, "here");
+});
+
 test("an upgrade and routine rotations silence no device", async () => {
   anna = await node.register("anna");
   await register(anna.token, "old-session");
@@ -72,6 +83,11 @@ test("an upgrade and routine rotations silence no device", async () => {
   await expectPushes("anna", { "old-session": "message", "old-key": "message" });
   const all = ["old-active", "old-idle", "active", "idle", "key"];
   await expectPushes("ben", Object.fromEntries(all.map(device => [device, "message"])));
+});
+
+test("an incoming webhook from before the upgrade accepts any channel except a user", async () => {
+  assert.equal((await postToHook({ channel: "#other", text: "up" })).status, 200);
+  assert.equal((await postToHook({ channel: "@anna", text: "up" })).status, 400);
 });
 
 test("only a device's own activity extends its lease or session", async () => {

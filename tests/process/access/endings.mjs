@@ -91,6 +91,8 @@ export const endings = {
   "A JWT expires": expired(jwt),
   "The SSO provider removes the user": revoked(ssoSession, () => {}), // providers do not notify Caucus
   Logout: revoked(session, byHolder("logout")),
+  "Logout, for a backend token": revoked(tokenFrom(serviceKey), byHolder("logout")),
+  "Logout, for a JWT": revoked(jwt, byHolder("logout")),
   "Logout from another session": revoked(session, byOtherSession("DELETE", "logins/others")),
   "Logout everywhere": revoked(session, byOtherSession("POST", "logout", { everywhere: true })),
   "Logout everywhere, for a JWT": revoked(jwt, byHolder("logout", { everywhere: true })),

@@ -37,9 +37,9 @@ async function add(node, name, more = {}) {
   return { user: name, token: body.key };
 }
 
-async function isRejected(node, { token }) {
+async function isRejected(node, { token }, code = "bad_token") {
   const c = await Client.connect(node);
-  assert.equal(await c.rejection("hello", { token }), "bad_token");
+  assert.equal(await c.rejection("hello", { token }), code);
   assert.equal((await c.end()).code, 4101);
 }
 
@@ -85,6 +85,19 @@ describe("an API key on one node", () => {
     assert(Date.now() - used < 2 * 86400000);
     await c.ask("conv.list"); // proves that updating the API key's last-used time left the connection open
     await c.close();
+  });
+
+  test("expires", async () => {
+    const account = await add(node, "short", { expires_s: 5 });
+    const c = await Client.open(node, account);
+    assert.equal((await c.end()).code, 4101);
+    // Poll, because the timer that closes the connection may fire a few ms before the API key expires.
+    await until("the key to expire", () =>
+      isRejected(node, account, "token_expired").then(
+        () => true,
+        () => false,
+      ),
+    );
   });
 
   test("gives no access to other keys, whatever its role", async () => {

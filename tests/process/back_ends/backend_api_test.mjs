@@ -153,6 +153,13 @@ test("a request with an empty on-behalf-of user does not run as the service", as
   );
 });
 
+test("a long poll for events fails when its API key is removed", async () => {
+  const key = await keyOf("short", "service");
+  const waiting = call(key, "GET", "/api/v1/events?wait_s=30");
+  assert.equal((await call(adminToken(node), "DELETE", "/api/v1/admin/keys/short")).status, 200);
+  assert.equal((await waiting).status, 401);
+});
+
 describe("conversations", () => {
   const fields = { title: "Order", members: [eva, "bob"], data: { order: 1234 } };
 

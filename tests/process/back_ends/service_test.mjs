@@ -212,6 +212,17 @@ test("an admin's key manages users and groups, but acts for nobody", async () =>
   await admin.close();
 });
 
+test("removing an API key closes its connections, but no others", async () => {
+  const robot = await openWithKey("robot", "service");
+  const reply = await fetch(`${node.http}/api/v1/admin/keys/robot`, {
+    method: "DELETE",
+    headers: { authorization: `Bearer ${adminToken(node)}` },
+  });
+  assert(reply.ok, `status ${reply.status}`);
+  await robot.end();
+  assert.equal((await service.ask("user.info", { user: "robot" })).role, "service");
+});
+
 test("a retry of conv.create with the same cid makes no second group", async () => {
   const create = (client, cid) => client.ask("conv.create", { kind: "group", members: [], title: "once", cid });
   const { conv } = await create(ann, "c1");

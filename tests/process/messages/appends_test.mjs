@@ -158,7 +158,7 @@ test("with hidden history, a new member receives no appends to an older message"
   const row = await until("Bob's list", async () => rowOf(await bob.ask("sync"), conv));
   assert.equal(await bob.rejection("msg.close", message), "message_not_found");
   await bot.ask("msg.close", message);
-  await bob.event("the placeholder", event => event.conv === conv && event.ev === "message.edited");
+  await bob.event("the placeholder", event => event.conv === conv && event.from === "~" && event.target === event.seq);
   assert.doesNotMatch(JSON.stringify([row, bob.events]), /secret/);
 });
 

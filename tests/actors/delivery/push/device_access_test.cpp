@@ -31,7 +31,7 @@ enum event : unsigned {
 };
 
 device_rules rules_after(unsigned events) {
-  cluster_map map{.device_leases_ms = start};
+  cluster_map map{.device_leases_start_ms = start};
   service_key key{.name = shop.name, .created_ms = shop.created_ms};
   key.expires_ms = events & api_key_expired ? start + day : 0;
   if (events & api_key_rotated)

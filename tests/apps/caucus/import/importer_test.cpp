@@ -229,7 +229,7 @@ TEST_CASE("no kind of private room gets unlisted members without the flag") {
     }
 }
 
-TEST_CASE_FIXTURE(with_node, "a private channel always gets an owner") {
+TEST_CASE_FIXTURE(with_node, "a private channel without an owner gets one") {
   from.rooms[0].kind = room_kind::private_channel;
   from.rooms[0].owners = {"bob"};
   run(from);
