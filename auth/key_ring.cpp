@@ -3,6 +3,7 @@
 // (`older_end_ms`).
 #include "auth/key_ring.hpp"
 
+#include "auth/key_registry.hpp"
 #include "model/limits/accounts.hpp"
 #include "support/bytes.hpp"
 
@@ -90,6 +91,10 @@ token_key key_ring::first() const {
 token_key key_ring::newest() const {
   std::lock_guard lock{mutex_};
   return keys_.at(keys_.size() - 1);
+}
+
+std::uint64_t key_ring::fingerprint() const {
+  return stable_hash(hash_of_key(first().bytes));
 }
 
 std::vector<token_key> key_ring::all() const {

@@ -61,6 +61,10 @@ public:
   [[nodiscard]] token_key first() const;
   [[nodiscard]] token_key newest() const;
 
+  /// A hash that survives rotations, and changes if `token.key` is replaced. It
+  /// reveals nothing about the keys.
+  [[nodiscard]] std::uint64_t fingerprint() const;
+
   /// `all` and `valid` return the newest key first.
   [[nodiscard]] std::vector<token_key> all() const;
   [[nodiscard]] std::vector<token_key> valid(unix_ms now) const;

@@ -425,6 +425,7 @@ struct device_owner {
   std::optional<key_ref> api_key{};
   /// The token's signing key. Absent for API keys and external JWTs.
   std::optional<unix_ms> key_id{};
+  std::uint64_t key_ring = 0; // the fingerprint of the ring that has `key_id`
   /// The `token_facts::hash` of the token that the device used last. Logging
   /// that token out removes the device.
   std::uint64_t token = 0;

@@ -203,12 +203,12 @@ std::string block_markup(output_limit& limit, json_view block) {
         append_line(result, block_markup(limit, element));
     return result;
   }
-  if (!block.is(json_kind::object))
-    return block.text();
+  if (!block.is(json_kind::object)) // such as a title, or a button's label
+    return escape_mention_tags(block.text());
   const auto type = block["type"].text();
   if (type == "text")
     return styled_markup(block);
-  if (type == "mrkdwn")
+  if (type == "mrkdwn" || type == "markdown")
     return value_as_text(block["text"]);
   if (type == "plain_text" || type == "raw_text")
     return mark_as_literal(escape_mention_tags(value_as_text(block["text"])));

@@ -6,6 +6,15 @@ namespace caucus {
 
 namespace {
 
+/// Whether the caller has an old login, and their webhook could mention
+/// everyone although a member's could not. As with `invite_needs_login`, a
+/// webhook gets its permissions from its creator's role at the time when it is
+/// used.
+bool hook_needs_login(const command_context& context) {
+  return context.by.has_old_login
+         && !own_rights(context.client.member_rights).has(right::mention_all);
+}
+
 task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
   const auto reply = AWAIT(context.call_list(
     {.query = hooks_query{.conv = conv, .viewer = context.by.user},
@@ -16,7 +25,8 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
                          hook.token);
     // The URL grants access. With an old login, an admin gets it only if their
     // role in the group is what keeps the webhook active.
-    if (context.by.has_old_login && (hook.privileged || !is_active))
+    if (hook_needs_login(context)
+        || (context.by.has_old_login && (hook.privileged || !is_active)))
       hook.token = hook.id();
   }
   co_return page;
@@ -26,6 +36,8 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
 
 reply_task run_in_connection(command_context context,
                              frame::hook_create request) {
+  if (hook_needs_login(context))
+    co_return error_with(errc::login_too_old);
   const auto creator = AWAIT(read_account(context, context.by.user));
   hook_row hook{.token = auth::new_hook_token(request.conv),
                 .conv = request.conv,

@@ -17,8 +17,13 @@ std::optional<key_ref> infer_api_key(const push_device& device,
                                      const cluster_map& map) {
   const auto grant
     = std::ranges::find(grants, device.device, &key_grant::device);
-  if (grant == grants.end()
-      || has_key(keys_behind_rights(grants), grant->key.name))
+  if (grant == grants.end())
+    return std::nullopt;
+  const auto claim
+    = std::ranges::find(grants, grant_kind::claim, &key_grant::kind);
+  const bool predates_logins
+    = claim != grants.end() && grant->at_ms < claim->at_ms;
+  if (!predates_logins && has_key(keys_behind_rights(grants), grant->key.name))
     return std::nullopt;
   // Under 1.1, devices survived when a key was removed and added again.
   for (const auto& key : map.keys)
@@ -50,7 +55,8 @@ device_access device_rules::check(const push_device& device,
                                   const user_sessions& sessions,
                                   const key_grants& grants) const {
   auto owner = device.owner.value_or(device_owner{.is_unknown = true});
-  if (owner.key_id && *owner.key_id < first_unrevoked_key)
+  if (owner.key_id
+      && (owner.key_ring != key_ring || *owner.key_id < first_unrevoked_key))
     return {access_state::revoked};
   if (device.session != 0) {
     for (const auto& listed : sessions.all)

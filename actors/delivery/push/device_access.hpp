@@ -38,6 +38,7 @@ struct device_rules {
   unix_ms now_ms = 0;
   std::chrono::seconds lease{};
   std::chrono::seconds session_max_age{};
+  std::uint64_t key_ring = 0; // `auth::key_ring::fingerprint`
   /// Signing keys with a lower id were revoked by a forced rotation.
   unix_ms first_unrevoked_key = 0;
   /// Signing keys with a lower id were revoked, or have expired.

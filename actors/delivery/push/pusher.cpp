@@ -679,6 +679,7 @@ private:
     const device_rules rules{.now_ms = now,
                              .lease = settings.session_lifetime,
                              .session_max_age = settings.session_max_age,
+                             .key_ring = keys.fingerprint(),
                              .first_unrevoked_key = keys.oldest_valid_id(0),
                              .first_valid_key = keys.oldest_valid_id(now),
                              .map = deps_.settings.map.get(),

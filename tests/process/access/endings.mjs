@@ -86,7 +86,7 @@ async function capOldSession(scene) {
 export const endings = {
   "A session expires": expired(session),
   "A session reaches `session-max-age`": expired(cappedSession),
-  "`session-max-age` is set, for an older session": capOldSession,
+  "`session-max-age` is set, for a session idle for that long": capOldSession,
   "A backend token expires": expired(tokenFrom(serviceKey)),
   "A JWT expires": expired(jwt),
   "The SSO provider removes the user": revoked(ssoSession, () => {}), // providers do not notify Caucus

@@ -64,6 +64,10 @@ test("only a tag in a formatted field is a mention", async () => {
   const field = name => text => attached("fields")([{ [name]: text }]);
   const formatted = [text => ({ text }), attached("text"), attached("pretext"), field("value"), block("mrkdwn")];
   const plain = [...["title", "footer", "fallback", "author_name"].map(attached), field("title"), block("plain_text")];
+  plain.push(
+    text => attached("actions")([{ text }]),
+    title => ({ blocks: [{ type: "image", title }] }),
+  );
   const relayed = "help @everyone @ann &lt;!channel&gt; &lt;@ann&gt;";
   for (const place of [...formatted, ...plain])
     for (const tags of ["", "<!here> <@ann> "]) {

@@ -141,6 +141,12 @@ test("with an old login, no read returns a secret that depends on the admin role
   await assert.rejects(old.ask("invite.create", { conv }), { reason: "login_too_old" });
 });
 
+test("a webhook that only an admin could use to mention everyone needs a recent login", async () => {
+  const old = await logIn(await newUser({ role: "admin", rights: { mention_all: false } }), true);
+  const { conv } = await newConversation(old, { isOwner: true });
+  await assert.rejects(old.ask("hook.create", { conv, name: "Alerts" }), { reason: "login_too_old" });
+});
+
 test("the terminal client explains the rejection, and the node audits it", async t => {
   const old = await logIn(await newUser({ role: "admin" }), true);
   const { conv } = await newConversation(old, { isOutside: true });

@@ -92,6 +92,10 @@ TEST_CASE("only the end of its own credential affects a device") {
     {"session of 1.1", of_session, phone({}, 1)},
     {"session of 1.0", of_session, phone({}, 2)},
     {"API key of 1.1", of_api_key, phone({}), {registered}},
+    {"API key of 1.1, before the first token",
+     of_api_key,
+     phone({}),
+     {registered, {shop, grant_kind::claim, "", 1}, issued_tokens}},
     {"key or token of 1.1", of_token, phone({}), {issued_tokens, registered}},
     {"unknown", of_token, phone({})}};
   for (const auto& owner : owners)
@@ -114,6 +118,16 @@ TEST_CASE("activity extends an old device's lease, but cannot undo a forced "
     = phone(device_owner{.renewed_ms = start + 2 * day, .is_unknown = true});
   CHECK(rules_after(idle).check(active, {}, {}).state == valid);
   CHECK(rules_after(forced_rotation).check(active, {}, {}).state == revoked);
+}
+
+TEST_CASE(
+  "a new token.key revokes the devices of tokens that the old one signed") {
+  auto rules = rules_after(0);
+  rules.key_ring = 1;
+  device_owner owner{.renewed_ms = start};
+  CHECK(rules.check(phone(owner), {}, {}).state == valid);
+  owner.key_id = signing_key;
+  CHECK(rules.check(phone(owner), {}, {}).state == revoked);
 }
 
 TEST_CASE("a cluster map that may be stale removes no device") {
