@@ -109,6 +109,7 @@ private:
     webhooks_.clear();
     jobs_.clear();
     failures_.clear_all();
+    report_missing_owners();
     update_lag();
     for (auto& [call, caller] : std::exchange(waiting_, {}))
       caller.deliver(reject(errc::unavailable, not_here));
@@ -141,6 +142,7 @@ private:
     load<std::vector<webhook>>(
       std::string{setting_webhooks}, [this](std::vector<webhook> webhooks) {
         webhooks_ = std::move(webhooks);
+        report_missing_owners();
         for (const auto& definition : webhooks_)
           load<webhook_progress>(progress_setting(definition.name),
                                  [this, definition](webhook_progress progress) {
@@ -311,6 +313,7 @@ private:
     const bool done = error == errc::none;
     if (done)
       webhooks_ = std::move(change.all);
+    report_missing_owners();
     if (const auto definition = find_hook(webhooks_, change.name);
         definition != webhooks_.end())
       start(*definition, done || !change.before
@@ -377,6 +380,29 @@ private:
     const auto all = jobs_;
     for (const auto& [name, job] : all)
       run(job);
+    report_missing_owners();
+  }
+
+  /// Shows paused webhooks in `status` before any request has failed. Repeats
+  /// while API keys own webhooks, because those keys can end at any time.
+  void report_missing_owners() {
+    std::string text;
+    for (const auto& definition : webhooks_) {
+      if (!definition.provenance.empty())
+        timer_.arm(self_, mono_now(self_) + in_ms(limits::failure_recheck));
+      if (const auto owned = check_webhook_owner(*deps_.services, definition);
+          !owned)
+        text += (text.empty() ? "the webhook " : "; the webhook ")
+                + definition.name + " is paused: " + owned.error();
+    }
+    constexpr auto subject = "webhook owners";
+    auto& problems = deps_.services->status.problems;
+    if (text.empty())
+      problems.clear(subject);
+    else
+      problems.set(
+        subject,
+        {text, "add a service key with that name, or delete the webhook"});
   }
 
   /// Updates the webhook lag reported by /metrics.
@@ -524,9 +550,7 @@ expected<void> check_webhook_owner(const node_services& services,
   const auto map = services.settings.map.get();
   if (owner.empty() || (map && std::ranges::any_of(map->keys, is_valid)))
     return {};
-  return unexpected{
-    "its API key " + owner
-    + " was removed or has expired; add the key or the webhook again"};
+  return unexpected{"its API key " + owner + " was removed or has expired"};
 }
 
 webhooks_actor spawn_webhooks(caf::actor_system& system, webhooks_deps deps) {

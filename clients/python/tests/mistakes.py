@@ -144,6 +144,7 @@ class Mistakes(unittest.IsolatedAsyncioTestCase):
             "account": functions_of(account),
             "sign_webhook": [],
             "verify_webhook": [],
+            "visible_text": [],  # accepts any value
         }
         results = ["CaucusError", "ClickContext", "MessageContext", "types"]  # only the SDK creates these
         self.assertCountEqual(caucus_chat.__all__, [*members, *results])

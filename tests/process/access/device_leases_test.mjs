@@ -59,7 +59,7 @@ test("before the upgrade, an incoming webhook's tag still mentions everyone", as
 });
 
 test("an upgrade and routine rotations silence no device", async () => {
-  anna = await node.register("anna");
+  [anna] = await node.accounts("anna");
   await register(anna.token, "old-session");
   await register(key, "old-key", { as: "anna" });
   await operate("DELETE", "admin/keys/shop"); // the previous release kept the key's devices

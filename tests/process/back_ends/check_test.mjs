@@ -60,11 +60,12 @@ test("a webhook works while the key that set its URL exists, or once another cal
   const put = (caller, path = "") => caller("PUT", "webhooks/vendor", { url: endpoint.url + path, check: {} });
   const addVendor = async () => backEnd(node, await addKey(node, "vendor"));
   const removeVendor = () => operator("DELETE", "admin/keys/vendor");
+  const isReported = async () => /webhook vendor is paused/.test((await adminAt(node, "status")).text);
   const steps = [
     ["ok", async () => put(await addVendor())],
     ["ok", () => operator("POST", "admin/keys/vendor/rotate", {})],
     ["ok", () => backEnd(node, key)("POST", "webhooks/vendor/rotate", {})],
-    ["refused", removeVendor],
+    ["refused", () => removeVendor().then(() => until("the warning", isReported))],
     ["ok", addVendor],
     ["refused", removeVendor],
     ["ok", () => put(operator)],
