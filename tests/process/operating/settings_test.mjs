@@ -187,6 +187,7 @@ describe("a cluster whose third node has other options", () => {
       "server-name": "Chess club",
       "default-groups": "a:hall,a:news",
       "keep-messages": "9d",
+      "session-max-age": "9d",
       "push-contact": "mailto:a@b.example",
     };
     for (const { name, value: old, choices } of settings.filter(one => !one.takes_files)) {
