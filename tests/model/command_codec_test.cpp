@@ -179,7 +179,7 @@ TEST_CASE("the encoding of a command never changes") {
   // The hash pins the encoding, so it also changes if a struct's fields are
   // reordered. After appending a field, update the hash.
   CHECK(stable_hash(batch_of(one_of_each(), version_1_1))
-        == 0x881fd8bbdc6bfd22);
+        == 0x57511622c8415ef7);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

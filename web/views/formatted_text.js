@@ -28,7 +28,8 @@ export function pieces(text) {
 /** Like `pieces`, for an approval request: it keeps its line breaks, and excess marks are shown as codes. */
 export function approvalPieces(message) {
   const text = approvalTextOf(message).replace(PILED_UP, (_, kept, excess) => kept + excess.replace(/./gu, codeOf));
-  return pieces(text.replaceAll("⏎", "⏎\n"));
+  // Some letters, such as Hangul jamo, form one unbreakable grapheme of any length, which would push text off the screen.
+  return pieces(text.replaceAll("⏎", "⏎\n").replace(/[^\s!-~]{16}(?=\P{M})/gu, "$&\u200b"));
 }
 
 /** Returns the label of one of a message's buttons, for display. */

@@ -41,23 +41,27 @@ on_response ensure_response(on_response done) {
   };
 }
 
-/// Verifies an operator token or an API key without contacting any shard. API
-/// keys work only once the node has reached a quorum since startup.
+/// Verifies an operator token or an API key without contacting any shard.
 errc check_privilege(api_context& at, std::string_view token, access needed) {
   const auto& tokens = *at.parts->tokens;
   const auto now = at.services().now();
   const bool is_key = token.starts_with(auth::key_prefix);
+  // The API key or the signing key may have been revoked while this node was
+  // down. Operators may still read, to find out why there is no quorum. Check
+  // first, because the revocation may arrive during the verification.
+  const bool is_read
+    = !at.request || at.request->declared.does == effect::reads;
+  const bool must_wait
+    = at.services().settings.map_lease_end == 0 && (is_key || !is_read);
   auto code = is_key && needed == access::service_keys
                 ? errc::none
                 : tokens.verify_admin(token, now);
   if (is_key && code == errc::none)
     code = tokens.verify(token, now, at.sender);
+  if (code == errc::none && must_wait)
+    return errc::unavailable;
   if (!is_key || code != errc::none)
     return code;
-  // Reject API keys until this node has contacted the cluster, because the key
-  // may have been deleted while the node was down.
-  if (at.services().settings.map_lease_end == 0)
-    return errc::unavailable;
   if (at.sender.role == user_role::member)
     return errc::forbidden;
   const auto given = at.sender.role == user_role::service ? access::service_keys

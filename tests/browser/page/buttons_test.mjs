@@ -125,6 +125,15 @@ withClub("buttons", [], club => {
     await page.getByRole("searchbox", { name: "Search", exact: true }).fill("cache");
     for (const selector of [".message .text", ".pin-bar", ".quote", ".result-text"]) await shows(selector);
     await checkScreen(page, "approval_verbatim");
+
+    const wide = `ls ${"\u0d4e".repeat(600)};${"\u1100".repeat(600)}rm`;
+    await club.say("olga", conv, wide, { actions: [{ id: "yes", label: "Go" }], once: true });
+    const overflow = await page.locator(".message .text", { hasText: "\u1100" }).evaluate(element => {
+      const range = document.createRange();
+      range.selectNodeContents(element);
+      return range.getBoundingClientRect().right - element.getBoundingClientRect().right;
+    });
+    assert(overflow < 10, `${overflow} px are cut off`);
   });
 
   it("name the API key that clicked on behalf of a user", async () => {

@@ -258,6 +258,15 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of the keys") {
   CHECK(script->asked[1].key.name == "c");
 }
 
+TEST_CASE_FIXTURE(frontend_node, "an operator can only read until the node "
+                                 "knows which signing keys were revoked") {
+  services->settings.map_lease_end = 0;
+  CHECK(administrate("nodes/1/drain", http_method::post).value().error
+        == errc::unavailable);
+  CHECK(script->asked.empty());
+  CHECK(administrate("keys").value().error == errc::none);
+}
+
 TEST_CASE_FIXTURE(frontend_node, "a refusal keeps its code and text") {
   script->rejection
     = caf::make_error(errc::conflict, std::string{"node 1 is the last one"});
