@@ -423,9 +423,10 @@ private:
       result = *response;
     else
       result.error = to_errc(response.error());
-    // Reload the cluster map after a write. Also do so after `unavailable`,
-    // which may mean that this node's copy is out of date.
-    if (result.error == errc::none || result.error == errc::unavailable) {
+    // Reload the cluster map after a write. Also do so after the errors
+    // that may mean that this node's copy is out of date.
+    if (result.error == errc::none || result.error == errc::unavailable
+        || result.error == errc::conflict) {
       const auto found
         = AWAIT_RESULT(ask(self_, actors.background_reader, read_cluster{}));
       if (found) // on failure, the next write reloads the map

@@ -76,8 +76,14 @@ task<admin_response> operator_commands::change_key(admin_call call) {
   if (call.op == admin_op::remove_key)
     co_return AWAIT(commit(cluster::remove_key(call.key.name)));
   if (call.op != admin_op::add_key) {
-    const auto result
+    auto result
       = AWAIT(core_.write(cluster::change_key(call.op, call.key, core_.map())));
+    // Recording the key's last use causes a conflict, at most once a day.
+    if (result.error == errc::conflict
+        && cluster::validate_key_change(call.op, call.key, core_.map()).code
+             == errc::none)
+      result = AWAIT(
+        core_.write(cluster::change_key(call.op, call.key, core_.map())));
     // A conflict means that the key was changed concurrently, so report a
     // retryable error.
     const auto code
