@@ -356,7 +356,23 @@ private:
         }
       }
       if (found.size() < limits::push_page)
-        return;
+        return drop_jobs_without_devices(shard);
+    }
+  }
+
+  /// Erasing an account deletes its `push` rows, so no scan would end the jobs
+  /// that were waiting for a retry.
+  void drop_jobs_without_devices(shard_id shard) {
+    const auto now = mono_now(self_);
+    for (auto at = jobs_.lower_bound({shard, {}, {}});
+         at != jobs_.end() && at->first.shard == shard;) {
+      const auto [key, job] = *at++;
+      if (job->busy())
+        continue;
+      if (now < job->due())
+        schedule_check(shard, job->due());
+      else if (deps_.state->devices_of(key.user).empty())
+        erase_job(key);
     }
   }
 

@@ -185,6 +185,21 @@ TEST_CASE_FIXTURE(pusher_fixture,
 }
 
 TEST_CASE_FIXTURE(pusher_fixture,
+                  "a retry ends if its user's rows are erased") {
+  say();
+  settle();
+  respond(503);
+  settle();
+  respond(503);
+  const auto row = disk.db->state().queued_push(bob, tea).value();
+  set_device("phone", false);
+  run_at(shard_of(bob), finish_push{bob, tea, row.seq, {}, row.round});
+  for (int i = 0; i < 3; ++i)
+    advance(limits::push_retry_max);
+  CHECK(stats->waiting == 0);
+}
+
+TEST_CASE_FIXTURE(pusher_fixture,
                   "a device that no longer exists is unregistered, and its "
                   "conversations are updated") {
   say();
