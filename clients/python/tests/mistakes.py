@@ -60,7 +60,7 @@ DEVICES = [
 # 1.5 is a wrong value for every parameter except these.
 WRONG = {"patience": "30", "now": "today"}
 # These parameters accept any value.
-UNTYPED = {"command.repeat", "sign_webhook.id", "sign_webhook.timestamp"}
+UNTYPED = {"command.repeat", "sign_webhook.id", "sign_webhook.timestamp", "visible_text.value"}
 
 
 def functions_of(owner: object) -> list[Any]:
@@ -144,7 +144,7 @@ class Mistakes(unittest.IsolatedAsyncioTestCase):
             "account": functions_of(account),
             "sign_webhook": [],
             "verify_webhook": [],
-            "visible_text": [],  # accepts any value
+            "visible_text": [],
         }
         results = ["CaucusError", "ClickContext", "MessageContext", "types"]  # only the SDK creates these
         self.assertCountEqual(caucus_chat.__all__, [*members, *results])

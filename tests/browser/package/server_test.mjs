@@ -180,6 +180,7 @@ describe("an invalid argument to the backend client", () => {
             "listMentions",
             "listThreads",
             "testPush",
+            "pushDevices",
             "users",
             "events",
             "command",

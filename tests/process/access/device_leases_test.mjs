@@ -25,7 +25,8 @@ const devicesOf = async as => (await run(key, "device.list", { as })).devices;
 async function expectPushes(user, expected) {
   assert.deepEqual((await devicesOf(user)).map(({ device }) => device).sort(), Object.keys(expected).sort());
   receiver.got.length = 0;
-  await run(key, "msg.send", { to: user, cid: `${++sent}`, body: { text: "secret" } });
+  const { conv } = await run(key, "conv.put", { conv: `a:${user}`, members: [user] });
+  await run(key, "msg.send", { conv, cid: `${++sent}`, body: { text: "secret" } });
   for (const [device, type] of Object.entries(expected)) {
     const push = await receiver.hears(`a push to ${device}`, () => true, device);
     assert.deepEqual([device, push.type, push.text], [device, type, type === "message" ? "secret" : undefined]);

@@ -77,9 +77,10 @@ before(async () => {
   ({ conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"] }));
   file = await upload(first, logins[0].token, "Soup", { conv, filename: "menu.txt" });
   address = await addressOf(first, logins[0].token, file);
-  const cat = await Client.open(first, logins[2]);
-  for (const device of [phone.webhook(), phone.browser()]) await cat.ask("push.register", device);
-  await cat.close();
+  // The devices of an API key survive every rotation below.
+  const billing = await Client.open(first, { user: "billing", token: key });
+  for (const device of [phone.webhook(), phone.browser()]) await billing.ask("push.register", { as: "cat", ...device });
+  await billing.close();
 });
 after(async () => {
   await Promise.all([cluster.remove(), crm.stop(), phone.stop()]);

@@ -231,9 +231,9 @@ void web_page::skip_wait() {
 // -- simulated SDK behaviour --------------------------------------------------
 
 void web_page::on_open() {
-  const auto fields
-    = fmt::format(R"(,"token":"{}","agent":"caucus load","active":{})",
-                  run_.accounts[connection_.number].token, is_looking_);
+  const auto fields = fmt::format(
+    R"(,"token":"{}","device":"","agent":"caucus load","active":{})",
+    run_.accounts[connection_.number].token, is_looking_);
   ask("hello", fields, [this](std::string_view) {
     if (cursor_.empty())
       names_since_ = loop::clock::now();
