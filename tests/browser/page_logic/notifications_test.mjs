@@ -171,7 +171,7 @@ test("concurrent pushes update the app badge, starting from the page's counts", 
 
 test("a rejected test notification shows the push service's response", async () => {
   const client = { request: () => Promise.reject({ code: "refused", message: "HTTP 403" }) };
-  const notifications = new Notifications(client, { workers: null, storage: { getItem: () => "web" } });
+  const notifications = new Notifications(client, { workers: null, storage: { getItem: () => "web", setItem() {} } });
   await assert.rejects(notifications.sendTest(), /test notification failed: .?HTTP 403/);
 });
 
