@@ -137,7 +137,8 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     await shows(frame, "Assam.");
     await until("the answer to end", async () => (await button(frame, "Stop").count()) === 0);
     await restart();
-    await button(frame, "Delete them").click();
+    // Use the keyboard, because the click that focuses the frame can move the timeline (KI-143).
+    await button(frame, "Delete them").and(frame.locator("[aria-disabled=false]")).press("Enter");
     await shows(frame, "You chose “Delete them”.");
     await frame.getByText("Assam.").first().waitFor({ state: "detached" });
     assert.equal(await button(frame, "Delete them").count(), 1);
