@@ -150,7 +150,7 @@ test("two nodes are upgraded, one crashes after its first start, and the cluster
 test("a node rolls back after all were upgraded, and reads what they wrote", async () => {
   await install(nodes[2], current);
   assert.equal(await servedVersion(nodes[2]), version);
-  assert.equal((await ask(nodes[2], "device.list", {})).error.code, "upgrade_pending");
+  assert.equal((await ask(nodes[2], "device.list", {})).err.code, "upgrade_pending");
   const sent = await ask(nodes[1], "msg.send", { conv, cid: "plain", body: { text: "Hi" } });
   await install(nodes[1], previous);
   const { ok } = await ask(nodes[1], "msg.get", { conv, seqs: [sent.ok.seq] });
