@@ -1,0 +1,70 @@
+// Pages through each conversation's log and each user's lists.
+#include "tests/simulator/clients/audit.hpp"
+
+namespace caucus::simulator {
+
+audit::audit(population& all) : all_(all) {
+  for (const auto& user : all.record.users) {
+    read_rows(user, {});
+    auto& own = state.users[user];
+    requests_.push_back({"contact.list", {{"as", user}}, [&](const json& page) {
+                           for (const auto& row : page["contacts"].items())
+                             own.contacts.insert(row["user"].text());
+                         }});
+    requests_.push_back({"block.list", {{"as", user}}, [&](const json& page) {
+                           own.blocked = page["users"];
+                         }});
+  }
+  for (const auto& [conv, plan] : all.record.conversations)
+    read_log(conv, 0);
+  requests_.push_back(
+    {"presence.get", {{"users", all.record.users}}, [this](const json& page) {
+       for (const auto& row : page["presence"].items())
+         state.users[row["user"].text()].status = row["status"].text();
+     }});
+  send_next();
+}
+
+void audit::read_log(const std::string& conv, const json& after) {
+  const json args{{"conv", conv},
+                  {"after", after},
+                  {"limit", 100},
+                  {"entries", true},
+                  {"linearizable", true}};
+  requests_.push_back({"msg.history", args, [this, conv](const json& page) {
+                         auto& log = state.logs[conv];
+                         for (const auto& entry : page["messages"].items())
+                           log.push_back(entry);
+                         if (page["more"])
+                           read_log(conv, page["to_seq"]);
+                       }});
+}
+
+void audit::read_rows(const std::string& user, const json& after) {
+  const json args{{"as", user},
+                  {"after", after},
+                  {"limit", all_.cluster.random().one_of({4, 100})}};
+  requests_.push_back({"conv.list", args, [this, user](const json& page) {
+                         for (const auto& row : page["conversations"].items())
+                           state.users[user].rows[row["conv"].text()] = row;
+                         if (page["next"])
+                           read_rows(user, page["next"]);
+                       }});
+}
+
+void audit::send_next() {
+  const auto& next = requests_.front();
+  all_.backend.call(next.op, next.args, [this](const operation& op) {
+    if (op.error() == "forbidden")
+      all_.enable(op.user);
+    // A direct conversation may never have received its first message.
+    if (op.result ? bool(op.result["partial"]) : op.error() != "conv_not_found")
+      failure = concat("expected a complete response, saw ", op);
+    requests_.front().take(op.result);
+    requests_.pop_front();
+    if (!is_done())
+      send_next();
+  });
+}
+
+} // namespace caucus::simulator

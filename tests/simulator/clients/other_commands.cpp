@@ -1,0 +1,163 @@
+// Generates the commands that only need to run. Those that would invalidate the
+// model's predictions use the scratch group, or an account of their own.
+#include "tests/simulator/clients/commands.hpp"
+
+namespace caucus::simulator {
+
+namespace {
+
+void stream_message(turn& t) {
+  t.conv = t.all.scratch;
+  const json args{
+    {"cid", t.all.make_name("c")}, {"stream", true}, {"body", {{"text", ""}}}};
+  t.run_in_conv(args, [t](const operation& op) {
+    if (!op.result)
+      return;
+    const json message{{"conv", op.conv}, {"seq", op.result["seq"]}};
+    for (const auto offset : {0, 4, 4, 8})
+      t.self.call("msg.append",
+                  message.with("offset", offset).with("text", "word"));
+    t.self.call("msg.close", message);
+  });
+}
+
+void hold_vote(turn& t) {
+  t.conv = t.all.scratch;
+  const json button{{"id", "yes"}, {"label", "Yes"}};
+  const json args{{"cid", t.all.make_name("c")},
+                  {"once", t.maybe(50, true)},
+                  {"actions", json::array({button})},
+                  {"body", t.make_body()}};
+  t.run_in_conv(args, [t](const operation& op) {
+    if (!op.result)
+      return;
+    const json message{{"conv", op.conv}, {"seq", op.result["seq"]}};
+    for (int i = 0; i < 3; ++i)
+      t.random.pick(t.all.devices)
+        .call("msg.act",
+              message.with("action", "yes").with("cid", t.all.make_name("c")));
+    t.self.call("msg.votes", message);
+  });
+}
+
+void import_message(turn& t) {
+  const json message{{"from", t.other},
+                     {"cid", t.all.make_name("c")},
+                     {"ts", t.all.cluster.unix_time_ms() - 86'400'000},
+                     {"body", t.make_body()}};
+  t.all.backend.call(
+    t.op, {{"conv", t.all.scratch}, {"messages", json::array({message})}});
+}
+
+void recreate_group(turn& t) {
+  const json group{{"conv", t.all.scratch}};
+  t.all.backend.call(t.op, group);
+  t.all.backend.call("conv.put", group.with("members", t.all.record.users));
+}
+
+void remove_account(turn& t) {
+  const auto user = t.all.make_busy_name("guest");
+  const json group{{"conv", t.all.scratch}};
+  const auto remove = [t, user](const operation&) {
+    t.all.backend.call(t.op,
+                       {{t.op == "user.remove" ? "user" : "as", user},
+                        {"messages", t.random.one_of({"keep", "erase"})}});
+  };
+  const auto message
+    = group.with("as", user).with("cid", user).with("body", t.make_body());
+  t.all.backend.call("user.put", {{"user", user}}, [=](const operation&) {
+    t.all.backend.call("conv.add", group.with("members", std::vector{user}));
+    t.all.backend.call("msg.send", message, remove);
+  });
+}
+
+void manage_hook(turn& t) {
+  t.run_in_conv({{"name", t.all.make_name("hook")}}, [t](const operation& op) {
+    if (op.result)
+      t.self.call("hook.revoke", {{"conv", op.conv}, {"id", op.result["id"]}});
+  });
+}
+
+void report_message(turn& t) {
+  t.run_in_conv({{"seq", t.pick_message()}}, [t](const operation& op) {
+    if (t.random.percent(50))
+      t.all.backend.call("report.close", op.args);
+  });
+}
+
+} // namespace
+
+const std::vector<generator> other_commands{
+  {{"msg.send"}, 5, stream_message, {"msg.append", "msg.close"}},
+  {{"msg.send"}, 4, hold_vote, {"msg.act", "msg.votes"}},
+  {{"msg.import"}, 3, import_message},
+  {{"conv.delete"}, 2, recreate_group, {"conv.put"}},
+  {{"user.remove", "account.remove"}, 1, remove_account},
+  {{"hook.create"}, 3, manage_hook, {"hook.revoke"}},
+  {{"msg.report"}, 3, report_message, {"report.close"}},
+  {{"conv.update"},
+   1,
+   [](turn& t) {
+     t.all.backend.call(t.op,
+                        {{"conv", t.all.scratch}, {"keep_messages_s", 10}});
+   }},
+  {{"thread.follow", "thread.unfollow"},
+   6,
+   [](turn& t) {
+     t.run_in_conv({{"thread", t.pick_message()}});
+   }},
+  {{"conv.move"},
+   3,
+   [](turn& t) {
+     t.run_in_conv({{"folder", t.random.one_of({"main", "archive"})}});
+   }},
+  {{"conv.unban"},
+   3,
+   [](turn& t) {
+     t.run_in_conv({{"user", t.other}});
+   }},
+  {{"presence.watch", "presence.watch", "presence.unwatch"},
+   8,
+   [](turn& t) {
+     if (t.conv != t.all.lobby)
+       t.run_in_conv({});
+   }},
+  {{"profile.set"},
+   3,
+   [](turn& t) {
+     t.run({{"name", t.all.make_name("Name")}});
+   }},
+  {{"profile.get"},
+   2,
+   [](turn& t) {
+     t.run({{"users", t.all.record.users}});
+   }},
+  {{"notifications.set"},
+   2,
+   [](turn& t) {
+     t.run({{"hide_text", t.random.percent(50)}});
+   }},
+  {{"token.renew"},
+   3,
+   [](turn& t) {
+     if (t.self.is_ready())
+       t.self.call_once(t.op, {{"token", t.self.login()->token}});
+   }},
+  {{"conv.bans", "hook.list", "invite.list", "user.search"},
+   4,
+   [](turn& t) { t.run_in_conv({}); }},
+  {{"block.list", "contact.list", "group.list", "notifications.get",
+    "push.test"},
+   5,
+   [](turn& t) { t.self.call_once(t.op, {}); }},
+  {{"report.list", "report.count", "user.list", "event.list"},
+   2,
+   [](turn& t) { t.all.backend.call(t.op, {}); }},
+  {{"user.info", "user.reset"},
+   2,
+   [](turn& t) {
+     t.all.backend.call(t.op, {{"user", t.other}});
+   }},
+};
+
+} // namespace caucus::simulator

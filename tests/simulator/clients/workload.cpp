@@ -1,0 +1,213 @@
+// Draws a seed's mix of commands, runs it, and has the model check the result.
+//
+// The run must converge twice. The first time, nothing is written after the
+// faults, because a new event would reveal a lost one and hide the bug. Then
+// every conversation and user changes once more, which finds lost subscriptions
+// and stuck actors.
+#include "tests/simulator/clients/audit.hpp"
+#include "tests/simulator/clients/commands.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+namespace caucus::simulator {
+
+namespace {
+
+/// Commands run for this long before the first fault, under the strictest
+/// rules.
+constexpr micros warm_up_time = 3 * second;
+constexpr micros convergence_time_max = 60 * second;
+
+class chat_workload final : public workload {
+public:
+  explicit chat_workload(world& cluster)
+    : world_(cluster), random_(cluster.random()), all_(cluster) {
+    // Leaving whole generators out reaches states that a uniform mix does not.
+    for (const auto* table : {&modelled_commands, &other_commands})
+      for (const auto& row : *table) {
+        const auto factor = mix_.empty() ? 2 : random_.one_of({0, 1, 1, 4});
+        mix_.insert(mix_.end(), row.weight * factor, &row);
+      }
+  }
+
+  std::map<std::string, std::string> choose_settings() override {
+    return {{"registration", "open"},
+            {"directory", "all"},
+            {"group-notifications", "all"},
+            {"logins-per-minute", "0"},
+            {"commands-per-second", random_.percent(15) ? "40" : "2000"}};
+  }
+
+  void set_up(std::function<void()> done) override {
+    check_command_coverage(world_);
+    all_.set_up([this, done] {
+      generate();
+      world_.after(warm_up_time, done);
+    });
+  }
+
+  void start(micros duration) override {
+    started_ = world_.now();
+    mean_pause_ = duration / random_.between(400, 900);
+  }
+
+  void stop() override {
+    stopped_ = world_.now();
+    begin_converging();
+  }
+
+  std::string find_unconverged() override {
+    if (audit_ && audit_->is_done())
+      evaluate_audit();
+    if (waiting_for_.empty())
+      return {};
+    const auto unfinished = all_.find_unfinished();
+    if (!unfinished.empty() && world_.now() > deadline_ + 30 * second)
+      world_.fail("long after the faults ended: " + unfinished);
+    if (!audit_ && unfinished.empty() && world_.now() >= next_audit_)
+      audit_.emplace(all_);
+    return waiting_for_;
+  }
+
+  void finish() override { all_.finish(); }
+
+  http_response serve(const outbound_request& request) override {
+    return all_.serve(request);
+  }
+
+  /// Counts the distinct entries of commands that began while faults ran.
+  [[nodiscard]] std::size_t acknowledged_writes() const override {
+    std::set<std::string> ids;
+    for (const auto& op : all_.record.operations)
+      if (op.result["seq"] && op.began() >= started_ && op.began() < stopped_)
+        ids.insert(op.result["id"].text());
+    return ids.size();
+  }
+
+private:
+  turn make_turn(device& self, const std::string& conv) {
+    auto other = self.user;
+    while (other == self.user)
+      other = random_.pick(all_.record.users);
+    return {all_, random_, self, other, conv, large_body_percent_};
+  }
+
+  /// Runs actions in clusters on one conversation, so that they race.
+  void generate() {
+    if (stopped_ != never)
+      return;
+    retire_on_fault();
+    std::vector<std::string> convs;
+    for (const auto& [conv, plan] : all_.record.conversations)
+      if (!retired_.contains(conv))
+        convs.insert(convs.end(), conv.starts_with("a:") ? 4 : 1, conv);
+    last_conv_ = random_.pick(convs);
+    const auto count = random_.one_of({1, 1, 2, 5});
+    for (int i = 0; i < count; ++i)
+      world_.after(random_.between(0, 5 * millisecond),
+                   [this, conv = last_conv_] { act(conv); });
+    world_.after(random_.between(0, 2 * count * mean_pause_),
+                 [this] { generate(); });
+  }
+
+  /// Often makes the last write before a fault a conversation's last write.
+  void retire_on_fault() {
+    const auto count = world_.faults().size();
+    if (std::exchange(fault_count_, count) != count && last_conv_ != all_.lobby
+        && retired_.size() < all_.record.conversations.size() / 2
+        && random_.percent(50))
+      retired_.insert(last_conv_);
+  }
+
+  void act(const std::string& conv) {
+    constexpr std::size_t backlog_max = 40;
+    for (int tries = 0; tries < 8; ++tries) {
+      auto& self = random_.pick(all_.devices);
+      if (!self.wants_connection() || self.backlog() > backlog_max
+          || (!self.conversations.contains(conv) && random_.percent(85)))
+        continue;
+      const auto& row = *random_.pick(mix_);
+      auto now = make_turn(self, conv);
+      now.op = random_.pick(row.commands);
+      return row.generate(now);
+    }
+  }
+
+  void begin_converging() {
+    waiting_for_ = "the final state has not been read";
+    audit_pause_ = second;
+    next_audit_ = world_.now() + 4 * second; // outlasts the generators' timers
+    deadline_ = world_.now() + convergence_time_max;
+  }
+
+  void evaluate_audit() {
+    const bool is_late = world_.now() > deadline_;
+    waiting_for_ = audit_->failure;
+    try {
+      if (waiting_for_.empty()) {
+        const model facts{all_.record, audit_->state, world_};
+        waiting_for_ = find_divergence(facts, all_.devices);
+        if (is_late || (waiting_for_.empty() && has_probed_))
+          check_history(facts);
+      }
+    } catch (const violation& found) {
+      world_.fail(found.what);
+    }
+    audit_.reset();
+    next_audit_ = world_.now() + audit_pause_;
+    audit_pause_ += second;
+    if (!waiting_for_.empty() && is_late)
+      world_.fail("no convergence: " + waiting_for_);
+    world_.trace(waiting_for_.empty() ? "converged"
+                                      : "waiting: " + waiting_for_);
+    if (waiting_for_.empty() && !std::exchange(has_probed_, true))
+      probe();
+  }
+
+  void probe() {
+    std::set<std::string> written;
+    for (auto& one : all_.devices) {
+      // Closing the active devices makes the deferred pushes due.
+      if (one.is_active || random_.percent(15)) {
+        one.go_offline();
+        continue;
+      }
+      one.call("presence.set",
+               {{"status", random_.one_of({"online", "away"})}});
+      for (const auto& [conv, cache] : one.conversations)
+        if (random_.percent(40) && written.insert(conv).second) {
+          auto now = make_turn(one, conv);
+          send_message(now);
+        }
+    }
+    begin_converging();
+  }
+
+  world& world_;
+  random_source& random_;
+  population all_;
+  std::vector<const generator*> mix_; // each as often as its weight
+  const std::size_t large_body_percent_ = random_.one_of({0, 0, 3, 40});
+  micros mean_pause_ = 25 * millisecond;
+  micros started_ = never;
+  micros stopped_ = never;
+  std::string last_conv_;
+  std::set<std::string> retired_;
+  std::size_t fault_count_ = 0;
+  std::optional<audit> audit_;
+  std::string waiting_for_;
+  micros next_audit_ = 0;
+  micros audit_pause_ = 0;
+  micros deadline_ = never;
+  bool has_probed_ = false;
+};
+
+} // namespace
+
+std::unique_ptr<workload> make_workload(world& cluster) {
+  return std::make_unique<chat_workload>(cluster);
+}
+
+} // namespace caucus::simulator
