@@ -3,6 +3,7 @@
 #pragma once
 
 #include "actors/runtime/backoff.hpp"
+#include "support/random.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -14,7 +15,7 @@ namespace caucus {
 /// actors created together would get nearly the same delays. Thread safe. Only
 /// the first call on each thread reads the system's entropy source.
 [[nodiscard]] inline std::uint32_t fresh_seed() {
-  thread_local std::mt19937 source{std::random_device{}()};
+  thread_local std::mt19937 source{random_number()};
   return static_cast<std::uint32_t>(source());
 }
 

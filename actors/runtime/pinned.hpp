@@ -12,7 +12,9 @@
 #include <caf/all.hpp>
 #include <caf/scheduler/abstract_coordinator.hpp>
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <cstdlib>
 #include <functional>
 #include <mutex>
@@ -64,7 +66,8 @@ private:
     std::function<void()> f_;
   };
 
-  void add(caf::resumable* job) {
+  /// Virtual, so that the simulator can run one message at a time.
+  virtual void add(caf::resumable* job) {
     bool wake = false;
     {
       std::lock_guard guard{mutex_};
@@ -100,7 +103,7 @@ private:
   /// CAF adds a reference when it schedules a job. Keep the reference if the
   /// job is requeued, and release it otherwise.
   void run(caf::resumable* job) {
-    switch (job->resume(this, limits::actor_messages_per_turn)) {
+    switch (job->resume(this, SIZE_MAX)) { // `pinned` limits the turn
       case caf::resumable::resume_later: add(job); break;
       case caf::resumable::shutdown_execution_unit: break;
       default: caf::intrusive_ptr_release(job);
@@ -137,8 +140,8 @@ public:
   }
 
   caf::resumable::resume_result resume(caf::execution_unit* unit,
-                                       std::size_t) override {
-    return Base::resume(unit, MessagesPerTurn);
+                                       std::size_t messages) override {
+    return Base::resume(unit, std::min(messages, MessagesPerTurn));
   }
 
   caf::resumable::subtype_t subtype() const override {

@@ -1,16 +1,11 @@
-// The composition root: creates the node's components, and shuts them down in
-// order.
+// The composition root: gives `node_core` its sockets, threads and data
+// directory, and shuts them down in order.
 #pragma once
 
-#include "actors/cluster/control/controller.hpp"
 #include "actors/cluster/link/link_manager.hpp"
 #include "actors/cluster/link/remoting.hpp"
-#include "actors/connection/connection.hpp"
-#include "actors/delivery/push/push_stats.hpp"
 #include "actors/messages/interfaces.hpp"
 #include "actors/runtime/pinned.hpp"
-#include "actors/runtime/supervisor.hpp"
-#include "actors/services/disk_stats.hpp"
 #include "actors/services/services.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
 #include "apps/caucusd/bootstrap/neighbours.hpp"
@@ -19,16 +14,11 @@
 #include "apps/caucusd/destination_filter.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
-#include "apps/caucusd/settings/node_settings.hpp"
-#include "auth/issuer.hpp"
-#include "auth/key_registry.hpp"
-#include "auth/token.hpp"
+#include "apps/caucusd/node_core.hpp"
 #include "cluster/control_planner.hpp"
 #include "net/discovery/discovery.hpp"
-#include "net/outbound/request_maker.hpp"
 #include "net/socket/server.hpp"
 #include "storage/rocks/database.hpp"
-#include "storage/search/node_index.hpp"
 #include "support/expected.hpp"
 
 #include <caf/actor_system.hpp>
@@ -101,11 +91,6 @@ public:
   [[nodiscard]] bool removed() const noexcept { return removed_; }
 
 private:
-  struct core_actor {
-    caf::strong_actor_ptr handle;
-    std::string name;
-  };
-
   // Defined in node_join.cpp.
   void find_identity(const wait_hooks& hooks);
   expected<void> check_directory();
@@ -116,55 +101,22 @@ private:
   void complete_proposal(cluster::initial_cluster& proposal) const;
   void bootstrap_cluster(const cluster::bootstrap_vote& vote);
   void begin_cluster(node_id self, cluster_id id);
-  [[nodiscard]] std::shared_ptr<node_settings>
-  make_settings(std::shared_ptr<const auth::token_authority> tokens,
-                cluster_map map) const;
-  void load_secret();
-  void load_settings();
-  [[nodiscard]] std::string data_directory() const;
+  [[nodiscard]] std::string load_secret();
   /// This node's advertised addresses, which discovery may update. Thread safe.
   [[nodiscard]] cluster::node_address address() const;
   [[nodiscard]] std::string page_url() const;
 
   [[nodiscard]] net::server_options make_server_options() const;
-  struct found_on_disk;
-  void load(found_on_disk& out) const;
-  // Startup steps, run by `start_all`.
-  void start_all(found_on_disk found);
-  void start_disk(unix_ms high_water_mark_ms);
-  void start_backups();
-  void start_search();
-  void start_pushers();
-  void start_webhooks();
-  void start_shards(std::vector<shard_log> logs);
-  void start_jobs();
-  void start_sockets();
-  void start_cluster(unix_ms high_water_mark_ms);
-  void connect_metrics(controller_deps& deps);
-  void start_store_monitor();
-  void start_disk_guard();
-  void start_accounts();
-  void start_health_monitor(bool is_empty);
-  void obey(const parsed_settings& values, const setting_rows& changed);
-  void replace_relying_party(const std::optional<auth::oidc::options>& oidc);
+  [[nodiscard]] environment make_environment();
   void open_cluster();
-  void leave(std::string_view event = "removed",
-             std::string_view reason = "the cluster has removed this node");
-
-  /// Registers a supervised actor that lives as long as the node.
-  template <class Handle>
-  Handle keep(Handle handle) {
-    core_.push_back(
-      {caf::actor_cast<caf::strong_actor_ptr>(handle), name_of(handle)});
-    return handle;
-  }
+  void leave(std::string_view event, std::string_view reason);
 
   // Defined in node_rollback.cpp.
-  void start_rollback_detector();
   void write_disk_reports(std::stop_token stop);
 
   // Defined in node_metrics.cpp.
   void start_metrics();
+  void connect_metrics(environment& outside);
   void append_identity(std::string& out) const;
   void append_state(std::string& out) const;
   [[nodiscard]] std::string metrics_text();
@@ -178,7 +130,6 @@ private:
   remoting_options remoting_;
   expected<void> remoting_configured_; // `start` reports the error
   std::unique_ptr<storage::database> db_;
-  std::unique_ptr<search::node_index> index_;
   std::optional<refreshed_text> store_sizes_; // set by `start`
   cluster_gauges gauges_;
   synchronized<std::string> health_metrics_; // empty before the first report
@@ -187,40 +138,17 @@ private:
   std::uint64_t min_free_ = 0; // bytes
   http_frontend frontend_;
   std::unique_ptr<net::server> server_;
-  std::shared_ptr<auth::issuer_registry> issuers_
-    = std::make_shared<auth::issuer_registry>();
-  std::shared_ptr<auth::key_registry> keys_
-    = std::make_shared<auth::key_registry>();
-  std::shared_ptr<auth::token_rejections> rejections_; // null before `start`
-  std::shared_ptr<const auth::token_authority> tokens_;
-  std::shared_ptr<disk_stats> log_stats_ = std::make_shared<disk_stats>();
-  std::vector<std::shared_ptr<disk_stats>> apply_stats_; // by applier
-  std::shared_ptr<disk_stats> high_water_mark_stats_
-    = std::make_shared<disk_stats>();
-  std::shared_ptr<push_stats> push_stats_ = std::make_shared<push_stats>();
-  std::shared_ptr<node_settings> settings_;
-  synchronized<std::shared_ptr<const outbound::request_maker>> push_maker_;
-  synchronized<std::shared_ptr<const outbound::fcm_account>> fcm_account_;
   destination_filter destinations_{options_.outbound_deny,
                                    options_.cluster.client_url};
   caf::actor_system_config caf_config_;
   std::unique_ptr<caf::actor_system> system_;
   std::vector<std::unique_ptr<io_unit>> units_;
   services_ptr services_ = std::make_shared<node_services>();
-  std::shared_ptr<user_quotas> user_quotas_
-    = std::make_shared<user_quotas>(net::quota{});
-  std::vector<std::shared_ptr<net::connection_acceptor>> acceptors_;
-  /// Long-lived actors in start order. They are stopped in reverse order.
-  std::vector<core_actor> core_;
-  supervisor_actor supervisor_;
-  accounts_actor accounts_;
-  relying_party_actor relying_party_;         // null: no single sign-on
+  std::optional<node_core> core_;             // set by the constructor
   std::unique_ptr<net::discovery> discovery_; // null: no cluster port
   std::optional<neighbours> neighbours_;      // empty: no cluster port
   std::jthread neighbour_watch_;
   std::jthread disk_report_writer_;
-  link_manager_actor link_manager_;
-  store_monitor_actor store_monitor_;
   gate_actor gate_;
   synchronized<gate_parts> gate_parts_;
   std::uint16_t gate_port_ = 0; // 0 while the cluster port is closed

@@ -1,7 +1,6 @@
 // Determines the node's id and its cluster, before any actor starts.
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
-#include "actors/runtime/actor_clock.hpp"
 #include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/bootstrap/cluster_search.hpp"
 #include "apps/caucusd/bootstrap/startup_server.hpp"
@@ -58,9 +57,10 @@ given_settings find_required_options(const config& options) {
 void node::find_identity(const wait_hooks& hooks) {
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     stop_on_error(frontend_.load_metrics_token(file));
-  stop_on_error(check_directory(), data_directory());
+  stop_on_error(check_directory(), directory_label(options_.data));
   // Validate the options before the node joins a cluster. `dry_run` repeats
-  // these checks for --check-config, and `load_settings` for an existing node.
+  // these checks for --check-config, and `node_core::load` for an existing
+  // node.
   if (!identity_.node)
     (void)load_options(find_required_options(options_),
                        net::is_loopback(options_.host));
@@ -81,13 +81,6 @@ void node::find_identity(const wait_hooks& hooks) {
                  "ignored: a node id stays bound to one data directory, "
                  "even after that directory is lost\"",
                  *options_.node, self);
-  load_secret();
-  load_settings();
-}
-
-/// The prefix for error messages about the data directory.
-std::string node::data_directory() const {
-  return "data directory " + options_.data.string() + ": ";
 }
 
 /// Loads the stored identity. Returns an error if the options conflict with it.
@@ -147,7 +140,7 @@ void node::open_cluster_port() {
   lock_down(*system_);
   const auto directory_id = join_attempt(db_->node());
   if (directory_id == 0)
-    stop_with(data_directory() + "cannot be written");
+    stop_with(directory_label(options_.data) + "cannot be written");
   cluster::greeting own{
     .cluster_name = options_.cluster.name,
     .cluster = identity_.node ? identity_.cluster : cluster_id{},
@@ -232,7 +225,8 @@ void node::complete_proposal(cluster::initial_cluster& proposal) const {
   // node skips this, because it uses its options directly.
   if (proposal.directory_ids.size() > 1)
     proposal.map.settings
-      = make_settings(std::make_shared<auth::token_authority>(secret), {})
+      = make_settings(options_, {},
+                      std::make_shared<auth::token_authority>(secret), {})
           ->find_update({});
 }
 
@@ -246,67 +240,25 @@ void node::bootstrap_cluster(const cluster::bootstrap_vote& vote) {
     return begin_cluster(self, initial.map.cluster);
   identity_ = {self, initial.map.cluster, initial.map};
   stop_on_error(begin_initial_groups(db_->log(), initial, self),
-                data_directory());
+                directory_label(options_.data));
   stop_on_error(save_identity(db_->node(), identity_));
 }
 
 void node::begin_cluster(node_id self, cluster_id id) {
   identity_ = {self, id};
-  stop_on_error(begin_raft_groups(db_->log(), self), data_directory());
+  stop_on_error(begin_raft_groups(db_->log(), self),
+                directory_label(options_.data));
   stop_on_error(save_identity(db_->node(), identity_));
 }
 
 /// Loads the token signing key, which all nodes of a cluster share.
-void node::load_secret() {
+std::string node::load_secret() {
   const auto file = token_key_file(options_.data);
   if (knows_others(identity_.map, *identity_.node)
       && !std::filesystem::exists(file))
     stop_with("signing key file " + file.string()
               + " is missing; copy it from another node of the cluster");
-  const auto secret = auth::load_or_create_secret(file).value();
-  (void)services_->token_keys->merge(secret); // already validated
-  rejections_ = std::make_shared<auth::token_rejections>(
-    [services = services_](const auth::token_rejection& rejection) {
-      // Use a separate log event for each JWT claim that can fail validation,
-      // so that a flood of invalid tokens cannot hide other kinds of token
-      // error.
-      const auto claim
-        = auth::token_fault_names[static_cast<std::size_t>(rejection.fault)];
-      services->events.add(log_level::warning,
-                           "token_refused claim=" + std::string{claim}, {},
-                           rejection.why);
-    });
-  // Load the API keys. Revocations can be ignored, because no client is
-  // connected yet.
-  (void)keys_->take(identity_.map.keys);
-  const auto is_cut_off = [this] {
-    return !services_->settings.are_current(mono_now(system_.get()));
-  };
-  const auto tokens = std::make_shared<auth::token_authority>(
-    services_->token_keys, is_cut_off, issuers_, rejections_, keys_);
-  tokens->limit_sessions(
-    [this] { return services_->settings.get().session_max_age; });
-  tokens_ = tokens;
-}
-
-void node::load_settings() {
-  // After a crash or repair, the cluster metadata in the Raft state machine can
-  // be newer than the cached copy.
-  const auto applied = db_->state().cluster();
-  const bool is_ahead
-    = applied.version > identity_.map.version && !applied.settings.empty();
-  settings_ = make_settings(tokens_, is_ahead ? applied : identity_.map);
-}
-
-std::shared_ptr<node_settings>
-node::make_settings(std::shared_ptr<const auth::token_authority> tokens,
-                    cluster_map map) const {
-  return std::make_shared<node_settings>(
-    node_settings::machine{
-      identity_.node.value_or(node_id{}), options_.cluster.listen.has_value(),
-      net::is_loopback(options_.host), std::move(tokens),
-      options_.initial_registration, options_.is_exposed()},
-    options_.settings, std::move(map));
+  return auth::load_or_create_secret(file).value();
 }
 
 bool node::reload() {
@@ -329,13 +281,14 @@ bool node::reload() {
     tell("metrics_token", frontend_.load_metrics_token(file));
   if (const auto& secrets = remoting_.tls.secrets)
     tell("cluster_secret", secrets->load());
-  if (settings_ // null while the node waits for a cluster
-      && std::ranges::any_of(settings_->get().options, [](const auto& row) {
+  auto* settings = core_->settings();
+  if (settings // null while the node waits for a cluster
+      && std::ranges::any_of(settings->get().options, [](const auto& row) {
            return !row.files.empty();
          }))
     try {
-      settings_->reload();
-      if (settings_->get().is_single)
+      settings->reload();
+      if (settings->get().is_single)
         tell("key_files", {});
       else
         tell("key_files",
@@ -376,8 +329,8 @@ bool node::announce_setup() const {
   if (const auto map = services_->settings.map.get();
       frontend_.awaits_setup() && map
       && logs_setup_links(*map, services_->settings.get().has_issuers))
-    write_audit("msg=setup link=" + page_url()
-                + "/#setup=" + auth::make_setup_code(*tokens_, services_->now())
+    write_audit("msg=setup link=" + page_url() + "/#setup="
+                + auth::make_setup_code(core_->tokens(), services_->now())
                 + " reason=\"open this link within a day to become the "
                   "server's operator; it works once\"");
   return true;

@@ -1,7 +1,6 @@
 // Collects /metrics from the node's components.
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_directory/disk_space.hpp"
-#include "apps/caucusd/health/health_monitor.hpp"
 #include "apps/caucusd/node.hpp"
 #include "apps/caucusd/release.hpp"
 #include "model/limits.hpp"
@@ -84,14 +83,18 @@ void node::start_metrics() {
   store_sizes_.emplace(measure, limits::store_sizes_interval);
 }
 
-void node::start_health_monitor(bool is_empty) {
-  const auto on_report = [this](const cluster::health_report& report) {
+void node::connect_metrics(environment& outside) {
+  outside.metrics = [this] { return metrics_text(); };
+  outside.count_connections
+    = [this] { return static_cast<std::uint32_t>(server_->counts().open); };
+  outside.on_report = [this](const node_report& mine, const cluster_map& map) {
+    gauges_.update(mine, map);
+  };
+  outside.on_health = [this](const cluster::health_report& report) {
     health_metrics_.set(format_health_metrics(report));
     destinations_.refresh(std::chrono::steady_clock::now().time_since_epoch()
                           / std::chrono::milliseconds{1});
   };
-  keep(spawn_health_monitor(*system_,
-                            {services_, settings_, is_empty, on_report}));
 }
 
 void node::append_identity(std::string& out) const {
@@ -157,19 +160,19 @@ std::string node::metrics_text() {
   append_command_metrics(out, services_->metrics.commands);
   append_hook_metrics(out, services_->metrics.hook_posts);
   if (services_->settings.get().has_search)
-    append_search_metrics(out, *index_);
-  append_token_metrics(out, *rejections_);
+    append_search_metrics(out, core_->index());
+  append_token_metrics(out, *core_->stats().rejections);
   append_frame_metrics(out, services_->metrics.frames);
   append_transfer_metrics(out, services_->metrics.transferred);
-  append_push_metrics(out, *push_stats_);
+  append_push_metrics(out, *core_->stats().pushes);
   append_webhook_metrics(out, services_->metrics.webhooks, services_->now());
   append_check_metrics(out, services_->metrics.checks);
   append_job_metrics(out, services_->metrics.maintenance);
   gauges_.append(out, services_->actors.links);
   append_server_metrics(out, server_->counts());
-  append_disk_metrics(out, "caucus_log_writer", *log_stats_);
+  append_disk_metrics(out, "caucus_log_writer", *core_->stats().log);
   disk_stats appliers;
-  for (const auto& one : apply_stats_)
+  for (const auto& one : core_->stats().appliers)
     appliers.merge_histograms(*one);
   append_disk_metrics(out, "caucus_applier", appliers);
   out += store_sizes_->get();

@@ -13,22 +13,6 @@
 
 namespace caucus::node {
 
-void node::start_rollback_detector() {
-  auto stored = load_disk_report(db_->node());
-  stored.own.node = identity_.node.value();
-  stored.own.directory_id = join_attempt(db_->node());
-  auto& detector = services_->status.rollback;
-  detector.start(std::move(stored),
-                 {random_number(), db_->log().last_sequence()},
-                 [log = &db_->log()] { return log->synced_sequence(); });
-  stop_on_error(save_disk_report(db_->node(), detector.report(), true),
-                data_directory());
-  if (!options_.cluster.listen)
-    return; // there are no peers whose progress needs saving
-  disk_report_writer_
-    = std::jthread{std::bind_front(&node::write_disk_reports, this)};
-}
-
 /// Periodically saves the state used to detect reverted disks. Runs on its own
 /// thread, so that traffic between nodes never waits for a stalled disk. Exits
 /// with a final save on `stop`, or once this node is permanently quarantined.

@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "net/socket/connection_monitor.hpp"
 #include "net/socket/server_counters.hpp"
+#include "net/socket/stall_detector.hpp"
 #include "net/socket/timer_wheel.hpp"
 #include "support/encoding/cbor.hpp"
 
@@ -121,17 +122,14 @@ public:
   /// `timer_wheel::step_ms`.
   void start_ticker() {
     is_ticking_ = true;
-    ticked_at_ = boot_ms();
+    stalls_.tick(monotonic_ms(), boot_ms());
     ticker_.expires_after(std::chrono::milliseconds{timer_wheel::step_ms});
     ticker_.async_wait([this](boost::system::error_code error) {
       // A tick that was due before the cancellation arrives without an error.
       if (error || stopping_)
         return;
       const auto time = monotonic_ms();
-      if (is_tick_older_than(limits::hang_time_max))
-        hang_end_ = time;
-      if (is_tick_older_than(limits::stall_time_max))
-        stall_end_ = time;
+      stalls_.tick(time, boot_ms());
       wheel_.advance(time);
       start_ticker();
     });
@@ -142,15 +140,15 @@ public:
   /// failed over to another node, so a buffered command could undo a newer one,
   /// such as disabling an account.
   [[nodiscard]] bool has_hung_since(mono_ms opened) const {
-    return opened < hang_end_ || is_tick_older_than(limits::hang_time_max);
+    return stalls_.has_hung_since(opened, boot_ms());
   }
 
   /// Whether a stall of over limits::stall_time_max ended in the last `period`.
   [[nodiscard]] bool
   has_stalled_within(std::chrono::milliseconds period) const {
-    const auto end = stall_end_ + period.count();
+    const auto end = stalls_.stall_end() + period.count();
     return (now() < end && monotonic_ms() < end)
-           || is_tick_older_than(limits::stall_time_max);
+           || stalls_.is_stalled(boot_ms());
   }
 
   /// Closes idle HTTP connections now, and the others after their next
@@ -188,10 +186,6 @@ private:
     return mono_ms{time.tv_sec} * 1000 + time.tv_nsec / 1'000'000;
   }
 
-  [[nodiscard]] bool is_tick_older_than(std::chrono::milliseconds age) const {
-    return is_ticking_ && boot_ms() - ticked_at_ > age.count();
-  }
-
   void schedule_sweep() {
     if (!is_ticking_ || stopping_)
       return;
@@ -222,10 +216,8 @@ private:
   std::vector<std::shared_ptr<flushable>> flushing_;
   timer_wheel wheel_;
   std::minstd_rand random_;
-  mono_ms hang_end_ = INT64_MIN;  // see limits::hang_time_max
-  mono_ms stall_end_ = INT64_MIN; // see limits::stall_time_max
-  mono_ms ticked_at_ = 0;         // by `boot_ms`
-  bool is_ticking_ = false;       // false in tests that advance time manually
+  stall_detector stalls_;
+  bool is_ticking_ = false; // false in tests that advance time manually
   bool draining_ = false;
   bool stopping_ = false;
 };

@@ -12,7 +12,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <random>
 #include <string_view>
 #include <system_error>
 #include <vector>
@@ -47,12 +46,6 @@ std::string encode_initial_commands(const cluster::initial_cluster& initial) {
 }
 
 } // namespace
-
-std::uint64_t random_number() {
-  std::random_device source;
-  const auto number = (std::uint64_t{source()} << 32) | source();
-  return number == 0 ? 1 : number;
-}
 
 bool was_single(const identity& self) {
   const auto* row

@@ -6,6 +6,7 @@
 #include "model/cluster/cluster.hpp"
 #include "storage/rocks/database.hpp"
 #include "support/expected.hpp"
+#include "support/random.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -17,6 +18,11 @@ namespace caucus::node {
 [[nodiscard]] inline std::filesystem::path
 token_key_file(const std::filesystem::path& data) {
   return data / "token.key";
+}
+
+/// The prefix for error messages about the data directory.
+inline std::string directory_label(const std::filesystem::path& data) {
+  return "data directory " + data.string() + ": ";
 }
 
 /// The prefix for error messages about a shard.
@@ -88,8 +94,5 @@ load_vote(const std::filesystem::path& data, std::uint64_t directory_id);
 /// Syncs this node's vote on bootstrapping a new cluster to disk.
 expected<void> save_vote(const std::filesystem::path& data,
                          const cluster::bootstrap_vote& vote);
-
-/// A random, non-zero 64-bit number. Do not use it for secrets.
-[[nodiscard]] std::uint64_t random_number();
 
 } // namespace caucus::node
