@@ -1,5 +1,9 @@
 // Includes the most widely used limits. Each file in model/limits/ covers one
 // subject, and documents what happens when a limit is exceeded.
+//
+// The simulator lowers the limits that are `constinit`, so that a short run
+// reaches them (tests/simulator/cluster/small_limits.cpp). Nothing else writes
+// to them.
 #pragma once
 
 #include "model/limits/accounts.hpp"

@@ -24,14 +24,14 @@ inline constexpr std::size_t json_fields_max = 32;
 /// Maximum size of a socket's write queue. Above this limit, messages are
 /// replaced with a `heads` event, which holds only each conversation's latest
 /// sequence number.
-inline constexpr std::size_t write_queue_bytes_max = 256 * 1024;
+inline constinit std::size_t write_queue_bytes_max = 256 * 1024;
 /// Extra write queue space for `conv.added` and `conv.removed` events. When it
 /// is full, these events are also replaced with a `heads` event, which holds
 /// only each conversation's latest sequence number.
 inline constexpr std::size_t write_queue_membership_bytes = 64 * 1024;
 /// Maximum number and total size of the events and responses that are coalesced
 /// into one outgoing WebSocket message.
-inline constexpr std::size_t coalesce_frames_max = 64;
+inline constinit std::size_t coalesce_frames_max = 64;
 inline constexpr std::size_t coalesce_bytes_max = 64 * 1024;
 /// Maximum receipt, typing and presence updates held for a slow client. Further
 /// updates are dropped.

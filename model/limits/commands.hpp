@@ -76,7 +76,7 @@ inline constexpr std::size_t page_bytes_max = 256 * 1024;
 /// When a client fetches what it has missed, a page of results ends early after
 /// this many edits, deletions, reactions, pins and button clicks.
 inline constexpr std::size_t page_changes_max = 1000;
-inline constexpr std::size_t sync_messages_max = 500;
+inline constinit std::size_t sync_messages_max = 500;
 inline constexpr std::size_t sync_bytes_max = 512 * 1024;
 /// One page of a `sync` response ends after scanning this many conversations,
 /// even if it is empty. Only a backend can add a user to this many
@@ -85,7 +85,7 @@ inline constexpr std::size_t sync_conversations_max = 10'000;
 /// The batch size for scanning a user's conversation list when few
 /// conversations are expected to match. One page of a `sync` response also ends
 /// once it lists this many conversations that the user has left.
-inline constexpr std::size_t sync_step_rows = 500;
+inline constinit std::size_t sync_step_rows = 500;
 /// The hash table size of a shard's `change_filter`, which tracks when each
 /// conversation last changed. Collisions between conversations cause
 /// unnecessary reads.

@@ -20,7 +20,7 @@ inline constexpr std::size_t conversation_pending_max = 4096;
 /// once in this many hours. Further attempts return `forbidden`.
 inline constexpr changed_limit read_only_return_hours{0, 3, 24};
 /// An idle conversation is evicted from memory after this time.
-inline constexpr auto conversation_idle_timeout = 60s;
+inline constinit auto conversation_idle_timeout = 60s;
 /// How long an idempotency key (`cid`) deduplicates retries. Measured by a
 /// per-shard clock that only Raft log entries advance (`log_clock`). That clock
 /// never runs faster than real time, and runs slower if there are few writes.
@@ -43,7 +43,7 @@ inline constexpr auto log_step_max = std::chrono::minutes{1};
 inline constexpr auto mark_pause_per_member = 5ms;
 inline constexpr auto mark_pause_max = 1250ms;
 /// Maximum receipts per Raft command. A full batch is proposed immediately.
-inline constexpr std::size_t mark_batch_max = 512;
+inline constinit std::size_t mark_batch_max = 512;
 /// Maximum pending receipts per conversation. The other half of its queue stays
 /// free for other commands. Exceeding the limit returns `unavailable`.
 inline constexpr std::size_t marks_pending_max = conversation_pending_max / 2;
@@ -80,7 +80,7 @@ inline constexpr std::size_t watched_streams_max = 1024;
 
 /// Maximum message ids that a conversation leases from the id generator
 /// (sequencer) at once.
-inline constexpr std::uint32_t lease_ids_max = 64;
+inline constinit std::uint32_t lease_ids_max = 64;
 /// Unused message ids that a conversation has leased are discarded after this
 /// time, which keeps their timestamps accurate. Tests that compare the
 /// timestamps of two commands pause for 10 ms between them, so raise those
@@ -91,12 +91,12 @@ inline constexpr auto lease_age_max = 5ms;
 inline constexpr auto high_water_mark_lead = 1s;
 /// Maximum cross-shard updates that one shard's transactional outbox has in
 /// flight.
-inline constexpr std::size_t outbox_worker_window = 512;
+inline constinit std::size_t outbox_worker_window = 512;
 /// Maximum cross-shard updates in flight from the transactional outboxes of all
 /// shards together. Each busy shard is still guaranteed
 /// `outbox_worker_window_min` updates.
-inline constexpr std::size_t outbox_worker_rows_max = 1024;
-inline constexpr std::size_t outbox_worker_window_min = 32;
+inline constinit std::size_t outbox_worker_rows_max = 1024;
+inline constinit std::size_t outbox_worker_window_min = 32;
 inline constexpr auto outbox_worker_retry_min = 50ms;
 inline constexpr auto outbox_worker_retry_max = 5s;
 

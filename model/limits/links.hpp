@@ -10,7 +10,7 @@ namespace caucus::limits {
 using namespace std::chrono_literals;
 
 /// Maximum items and bytes in one batch sent to another node.
-inline constexpr std::size_t link_batch_items_max = 256;
+inline constinit std::size_t link_batch_items_max = 256;
 inline constexpr std::size_t link_batch_bytes_max = 1024 * 1024;
 /// Maximum size of a batch from another node: a full batch plus one last item,
 /// such as a result page or a Raft message. A larger batch closes the
@@ -23,7 +23,7 @@ inline constexpr std::size_t link_batch_bytes_hard = 8 * 1024 * 1024;
 inline constexpr std::size_t link_item_bytes_max = 5 * 1024 * 1024;
 /// While a peer node has yet to acknowledge this many batches, it is sent only
 /// full batches.
-inline constexpr std::size_t link_batches_in_flight_max = 8;
+inline constinit std::size_t link_batches_in_flight_max = 8;
 /// The flow control window between two nodes, in unacknowledged bytes. When it
 /// is full, the sender rejects requests with `unavailable`, drops Raft messages
 /// (Raft resends them), and replaces client events with each conversation's
@@ -48,7 +48,7 @@ inline constexpr std::size_t link_small_response_bytes = 4 * 1024;
 inline constexpr std::size_t link_heads_max = 4096;
 /// Maximum in-flight requests per peer. Exceeding the limit returns
 /// `unavailable`.
-inline constexpr std::size_t link_requests_max = 16 * 1024;
+inline constinit std::size_t link_requests_max = 16 * 1024;
 inline constexpr auto link_ping_interval = 500ms;
 /// A peer that sends nothing for this long is considered down.
 inline constexpr auto link_timeout = 3s;

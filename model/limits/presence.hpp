@@ -28,7 +28,7 @@ inline constexpr auto presence_batch_time = 1s;
 inline constexpr auto presence_batch_time_per_watcher = 100ms;
 inline constexpr auto presence_batch_time_max = 3s;
 /// Maximum members per `presence.batch` event. The rest go into the next event.
-inline constexpr std::size_t presence_batch_max = 500;
+inline constinit std::size_t presence_batch_max = 500;
 /// Rate limits on `presence.batch` events and on the user statuses in them,
 /// summed over a chat group's subscribers on one I/O thread. At the limit,
 /// batches become smaller and then less frequent, which delays updates.

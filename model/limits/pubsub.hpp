@@ -16,12 +16,12 @@ inline constexpr std::size_t cached_channels_max = 16 * 1024;
 inline constexpr auto channel_sweep_interval = 1s;
 /// Maximum pub/sub channels listed in one subscription or lookup message
 /// between nodes. More are split across several messages.
-inline constexpr std::size_t channels_per_mail_max = 1024;
+inline constinit std::size_t channels_per_mail_max = 1024;
 /// The timeout for looking up which nodes subscribe to a pub/sub channel, and
 /// the maximum number of events waiting for such lookups. If either is
 /// exceeded, the events are broadcast to all nodes.
 inline constexpr auto lookup_timeout = 500ms;
-inline constexpr std::size_t held_frames_max = 4096;
+inline constinit std::size_t held_frames_max = 4096;
 /// A node's pub/sub subscriptions are dropped once it has been unreachable for
 /// this long. By then, the node no longer relies on those subscriptions.
 inline constexpr auto registry_forget_time = 60s;

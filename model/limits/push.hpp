@@ -69,7 +69,7 @@ inline constexpr std::size_t push_mentions_max = 16;
 inline constexpr std::size_t web_push_bytes_max = 3993;
 /// The batch size for reading pending pushes and for queueing pushes to
 /// members.
-inline constexpr std::size_t push_page = 64;
+inline constinit std::size_t push_page = 64;
 /// Maximum pushes in progress or awaiting retry per pusher. More stay on disk.
 inline constexpr std::size_t push_jobs_max = 4096;
 /// Maximum pushes awaiting retry, so that a failing push service cannot block

@@ -21,20 +21,20 @@ inline constexpr std::size_t batch_bytes_max = 256 * 1024;
 inline constexpr std::size_t shard_pending_max = 16 * 1024;
 /// Raft log entries and bytes retained after a snapshot, for lagging followers.
 /// A follower that needs older entries receives a snapshot.
-inline constexpr std::uint64_t log_trailing_entries = 16 * 1024;
+inline constinit std::uint64_t log_trailing_entries = 16 * 1024;
 inline constexpr std::uint64_t log_trailing_bytes = 64 * 1024 * 1024;
 /// Raft log entries retained when there are no followers. A short log speeds up
 /// the start of a single node.
-inline constexpr std::uint64_t log_trailing_entries_alone = 1024;
+inline constinit std::uint64_t log_trailing_entries_alone = 1024;
 /// How long additional log entries are retained for a follower that is catching
 /// up.
-inline constexpr auto log_keep_time = 10min;
+inline constinit auto log_keep_time = 10min;
 /// A follower whose Raft log has not grown for this long no longer counts as
 /// catching up, so no extra entries are retained for it.
-inline constexpr auto log_keep_timeout = 30s;
+inline constinit auto log_keep_timeout = 30s;
 /// A replica takes a snapshot after this many Raft log entries, or after this
 /// many bytes.
-inline constexpr std::uint64_t snapshot_every_entries = 8192;
+inline constinit std::uint64_t snapshot_every_entries = 8192;
 inline constexpr std::uint64_t snapshot_every_bytes = 32 * 1024 * 1024;
 /// Maximum bytes per Raft log read, during recovery and for follower catch-up.
 inline constexpr std::size_t log_read_bytes_max = 4 * 1024 * 1024;
@@ -46,7 +46,7 @@ inline constexpr std::size_t follower_reads_max = 4;
 /// long.
 inline constexpr auto follower_reads_idle = 5s;
 /// Bytes of applied Raft log entries that stay in memory for followers.
-inline constexpr std::size_t log_window_bytes_max = 512 * 1024;
+inline constinit std::size_t log_window_bytes_max = 512 * 1024;
 /// A replica checks its Raft log at least this often, even if it is idle.
 inline constexpr auto replica_tick_max = 5s;
 /// Maximum threads that apply Raft log entries. `--applier-threads` rejects
@@ -71,7 +71,7 @@ inline constexpr std::uint64_t takeover_entries_max = 4096;
 // -- snapshots (docs/reference/storage_format.md) -----------------------------
 
 /// The target size of a snapshot chunk. The last row may exceed it.
-inline constexpr std::size_t snapshot_chunk_bytes = 1024 * 1024;
+inline constinit std::size_t snapshot_chunk_bytes = 1024 * 1024;
 /// Larger snapshot chunks are rejected. The margin above the target size fits
 /// the largest possible database row.
 inline constexpr std::size_t snapshot_chunk_bytes_max = 4 * 1024 * 1024;

@@ -72,7 +72,7 @@ std::string sent(const std::vector<std::string>& frames, bool cbor = false) {
   return result;
 }
 
-constexpr auto credit = limits::write_queue_bytes_max;
+const auto credit = limits::write_queue_bytes_max;
 
 } // namespace
 
