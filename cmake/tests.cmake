@@ -78,12 +78,42 @@ function(caucus_mutants_library)
   target_link_libraries(caucus_mutants PUBLIC caucus_model PRIVATE CRaft::raft)
 endfunction()
 
-# caucus_sim runs thousands of simulated clusters for ./dev check sim.
+# caucus_sim runs thousands of simulated Raft groups for ./dev check sim.
 function(caucus_sim_program)
   add_executable(caucus_sim EXCLUDE_FROM_ALL
                  "${PROJECT_SOURCE_DIR}/tests/sim/main.cpp")
   target_link_libraries(caucus_sim PRIVATE caucus_cluster caucus_replication
                                            Threads::Threads)
+endfunction()
+
+# caucus_simulator runs whole clusters (docs/internals/simulator.md).
+function(caucus_simulator_program)
+  set(root "${PROJECT_SOURCE_DIR}/tests/simulator")
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${root}/*.cpp")
+  add_executable(caucus_simulator ${sources})
+  set_target_properties(caucus_simulator PROPERTIES UNITY_BUILD OFF)
+  target_link_libraries(caucus_simulator PRIVATE caucus_node RocksDB::rocksdb PkgConfig::sodium
+                                                 OpenSSL::Crypto nlohmann_json::nlohmann_json)
+  if(mimalloc_LIBRARY AND NOT CAUCUS_SANITIZE)
+    target_link_libraries(caucus_simulator PRIVATE "${mimalloc_LIBRARY}")
+  endif()
+  target_link_options(caucus_simulator PRIVATE
+                      LINKER:--wrap=crypto_pwhash_str,--wrap=crypto_pwhash_str_needs_rehash)
+  # Only the files that use CAF gain from the precompiled header.
+  target_precompile_headers(caucus_simulator REUSE_FROM caucus_actors)
+  list(FILTER sources EXCLUDE REGEX
+       "/(simulation|cluster/(checks|faults|machine|network|process|web_socket))\\.cpp$")
+  set_source_files_properties(${sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+  set_source_files_properties("${root}/cluster/event_loop.cpp" PROPERTIES COMPILE_OPTIONS -O2)
+  # Under qemu, a binary cannot execute itself. The thread sanitizer does not support the fibers.
+  if(CMAKE_CROSSCOMPILING OR CAUCUS_SANITIZE MATCHES "thread")
+    return()
+  endif()
+  add_dependencies(unit_tests caucus_simulator)
+  add_test(NAME simulator COMMAND caucus_simulator run 6)
+  add_test(NAME simulator_replay COMMAND caucus_simulator compare 2)
+  set_tests_properties(simulator simulator_replay PROPERTIES LABELS unit
+                       TIMEOUT ${caucus_test_seconds})
 endfunction()
 
 # Builds one fuzzer per tests/fuzz/NAME_fuzz.cpp, for ./dev check fuzz.
@@ -125,6 +155,7 @@ caucus_mutants_library()
 caucus_fuzz_programs()
 caucus_tests(mutants caucus_test_main)
 caucus_sim_program()
+caucus_simulator_program()
 caucus_tests(storage caucus_test_main RocksDB::rocksdb PCH caucus_model)
 caucus_tests(search caucus_test_main PCH caucus_model)
 caucus_tests(auth caucus_test_main PkgConfig::sodium PkgConfig::jwt

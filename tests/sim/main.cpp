@@ -81,7 +81,7 @@ private:
       ++failed;
       std::fprintf(stderr,
                    "FAILED: seed %llu (%s). Again: CAUCUS_SEED=%llu "
-                   "./dev check sim 1\n",
+                   "./dev check sim raft 1\n",
                    static_cast<unsigned long long>(*bad),
                    name_of(scenario_of(*bad)),
                    static_cast<unsigned long long>(*bad));

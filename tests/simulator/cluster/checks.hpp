@@ -1,0 +1,16 @@
+// Checks of the nodes' internal state, once faults and clients have stopped.
+// Each returns what is wrong, or an empty string.
+#pragma once
+
+#include "tests/simulator/cluster/machine.hpp"
+
+namespace caucus::simulator {
+
+/// A queue that is not empty, an actor that has outlived its client, or a
+/// replica that is missing or behind.
+std::string find_unfinished_work(machines& nodes);
+
+/// A row that differs between two replicas at the same log index.
+std::string find_unequal_row(machines& nodes);
+
+} // namespace caucus::simulator

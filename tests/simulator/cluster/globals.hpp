@@ -1,0 +1,16 @@
+// Sets the process-wide state for a run. This is why each seed needs a process
+// of its own.
+#pragma once
+
+#include "tests/simulator/cluster/event_loop.hpp"
+
+namespace caucus::simulator {
+
+/// Seeds libsodium and OpenSSL, and sends the log to the trace. A log line at
+/// error level fails the run.
+void capture_libraries(event_loop& loop);
+
+/// Lowers a random subset of the `constinit` limits.
+void draw_small_limits(event_loop& loop);
+
+} // namespace caucus::simulator

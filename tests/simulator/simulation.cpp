@@ -1,0 +1,136 @@
+// The phases of a run: start a cluster, inject faults under load, heal, check.
+#include "tests/simulator/simulation.hpp"
+
+#include "actors/messages/type_ids.hpp"
+#include "tests/simulator/cluster/checks.hpp"
+#include "tests/simulator/cluster/faults.hpp"
+#include "tests/simulator/cluster/globals.hpp"
+
+#include <cstdio>
+
+namespace caucus::simulator {
+
+namespace {
+
+constexpr micros phase_time_max = 300 * second;
+
+class simulation final : public world {
+public:
+  explicit simulation(event_loop& loop)
+    : loop_(loop), site_{.loop = loop,
+                         .node_count
+                         = loop.random().one_of<std::size_t>({1, 3, 3, 3, 5})} {
+  }
+
+  void run() {
+    site_.settings = clients_->choose_settings();
+    site_.serve = std::bind_front(&workload::serve, clients_.get());
+    start_cluster();
+    bool is_set_up = false;
+    clients_->set_up([&is_set_up] { is_set_up = true; });
+    run_phase("setup", [&] { return is_set_up ? "" : "the clients wait"; });
+    const auto duration = random().between(15, 30) * second;
+    loop_.trace("PHASE faults");
+    clients_->start(duration);
+    faults_.start(duration);
+    loop_.run_for(duration);
+    run_phase("healing", [this] {
+      return std::ranges::count(faults(), fault::ongoing, &fault::end) > 0
+               ? "a fault continues"
+               : "";
+    });
+    clients_->stop();
+    run_phase("convergence", [this] { return clients_->find_unconverged(); });
+    clients_->finish();
+    run_phase("readiness", [this] { return find_unready(); });
+    run_phase("draining", [this] { return find_unfinished_work(nodes_); });
+    if (const auto found = find_unequal_row(nodes_); !found.empty())
+      fail("replicas differ: " + found);
+    std::printf(summary_format, node_count(), clients_->acknowledged_writes(),
+                faults().size(), static_cast<std::size_t>(now() / second));
+  }
+
+  micros now() const override { return loop_.now(); }
+  std::int64_t unix_time_ms() const override { return loop_.unix_time_ms(); }
+  random_source& random() override { return loop_.random(); }
+  void after(micros delay, action run) override {
+    loop_.after(delay, std::move(run));
+  }
+  std::size_t node_count() const override { return site_.node_count; }
+  std::shared_ptr<client_socket> connect(std::size_t node, std::string name,
+                                         socket_events events) override {
+    return nodes_.at(node).connect(std::move(name), std::move(events));
+  }
+  void http(std::size_t node, http_request request,
+            std::function<void(http_response)> done) override {
+    nodes_.at(node).http(std::move(request), std::move(done));
+  }
+  std::string admin_token() const override { return nodes_[0].admin_token(); }
+  bool is_in_busy_shard(std::string_view user) const override {
+    return faults_.is_busy(shard_of(user_id{std::string{user}}));
+  }
+  const std::vector<fault>& faults() const override {
+    return faults_.history();
+  }
+  void trace(std::string_view line) override { loop_.trace(line); }
+  [[noreturn]] void fail(std::string_view reason) override {
+    loop_.fail(reason);
+  }
+
+private:
+  /// As in production, three nodes bootstrap and the others join. Replicas are
+  /// still moving to those when the faults begin.
+  void start_cluster() {
+    std::vector<machine*> first;
+    while (nodes_.size() < std::min(node_count(), limits::replicas_wanted))
+      first.push_back(&nodes_.emplace_back(site_, nodes_.size()));
+    machine::bootstrap(first);
+    while (nodes_.size() < node_count())
+      nodes_.emplace_back(site_, nodes_.size()).join(*random().pick(first));
+    run_phase("bootstrap", [this] { return find_unready(); });
+  }
+
+  std::string find_unready() {
+    for (auto& node : nodes_)
+      if (!node.is_ready())
+        return node.running().name + " is not ready";
+    return {};
+  }
+
+  /// Runs until `find_pending` returns an empty string.
+  void run_phase(const std::string& name,
+                 const std::function<std::string()>& find_pending) {
+    loop_.trace("PHASE ", name);
+    const auto deadline = now() + phase_time_max;
+    for (std::string last;; loop_.run_for(second / 4)) {
+      const auto pending = find_pending();
+      if (pending.empty())
+        return;
+      if (now() > deadline)
+        fail(name + " does not end: " + pending);
+      if (std::exchange(last, pending) != pending)
+        loop_.trace("waiting: ", pending);
+    }
+  }
+
+  event_loop& loop_;
+  data_centre site_;
+  machines nodes_;
+  fault_injector faults_{site_, nodes_};
+  std::unique_ptr<workload> clients_ = make_workload(*this);
+};
+
+} // namespace
+
+void run_seed(std::uint64_t seed, trace_level level) {
+  event_loop loop{seed, level};
+  capture_libraries(loop);
+  draw_small_limits(loop);
+  init_meta_objects();
+  simulation cluster{loop};
+  cluster.run();
+  std::fflush(stdout);
+  std::_Exit(0); // the actor systems would wait for their actors
+}
+
+} // namespace caucus::simulator
