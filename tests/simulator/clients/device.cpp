@@ -41,6 +41,8 @@ void device::take_event(const json& event) {
     drop(conv);
   } else if (type == "conv.added" || type == "conv.preferences") {
     invalidate(conv);
+    if (event["kind"] == "direct" && source == presence_source::contacts)
+      load_presence();
     if (!conversations.contains(conv))
       load_row(conv);
     else if (type == "conv.preferences")

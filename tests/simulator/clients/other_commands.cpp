@@ -65,7 +65,8 @@ void remove_account(turn& t) {
   };
   const auto message
     = group.with("as", user).with("cid", user).with("body", t.make_body());
-  t.all.backend.call("user.put", {{"user", user}}, [=](const operation&) {
+  const json account{{"user", user}, {"restricted", false}};
+  t.all.backend.call("user.put", account, [=](const operation&) {
     t.all.backend.call("conv.add", group.with("members", std::vector{user}));
     t.all.backend.call("msg.send", message, remove);
   });

@@ -103,7 +103,7 @@ void population::create_users() {
   for (auto count = random.between(3, 7); count-- > 0;) {
     const auto user = record.users.emplace_back(make_busy_name(names[count]));
     if (random.percent(50))
-      backend.call("user.put", {{"user", user}});
+      backend.call("user.put", {{"user", user}, {"restricted", false}});
     else
       http({"POST", "/api/v1/register", "", make_login(user)},
            [this, user](const json& result) {

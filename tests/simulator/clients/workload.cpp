@@ -2,8 +2,7 @@
 //
 // The run must converge twice. The first time, nothing is written after the
 // faults, because a new event would reveal a lost one and hide the bug. Then
-// every conversation and user changes once more, which finds lost subscriptions
-// and stuck actors.
+// commands run again, which finds lost subscriptions and stuck actors.
 #include "tests/simulator/clients/audit.hpp"
 #include "tests/simulator/clients/commands.hpp"
 
@@ -15,9 +14,9 @@ namespace caucus::simulator {
 
 namespace {
 
-/// Commands run for this long before the first fault, under the strictest
-/// rules.
-constexpr micros warm_up_time = 3 * second;
+/// Commands also run for this long before and after the faults, when the model
+/// allows no exceptions.
+constexpr micros calm_time = 3 * second;
 constexpr micros convergence_time_max = 60 * second;
 
 class chat_workload final : public workload {
@@ -44,13 +43,13 @@ public:
     check_command_coverage(world_);
     all_.set_up([this, done] {
       generate();
-      world_.after(warm_up_time, done);
+      world_.after(calm_time, done);
     });
   }
 
   void start(micros duration) override {
     started_ = world_.now();
-    mean_pause_ = duration / random_.between(400, 900);
+    mean_pause_ = duration / random_.between(500, 1100);
   }
 
   void stop() override {
@@ -96,9 +95,10 @@ private:
 
   /// Runs actions in clusters on one conversation, so that they race.
   void generate() {
-    if (stopped_ != never)
+    if (!is_generating_)
       return;
-    retire_on_fault();
+    while (fault_count_ < world_.faults().size())
+      react_to(world_.faults()[fault_count_++]);
     std::vector<std::string> convs;
     for (const auto& [conv, plan] : all_.record.conversations)
       if (!retired_.contains(conv))
@@ -112,13 +112,17 @@ private:
                  [this] { generate(); });
   }
 
-  /// Often makes the last write before a fault a conversation's last write.
-  void retire_on_fault() {
-    const auto count = world_.faults().size();
-    if (std::exchange(fault_count_, count) != count && last_conv_ != all_.lobby
-        && retired_.size() < all_.record.conversations.size() / 2
-        && random_.percent(50))
+  void react_to(const fault& begun) {
+    // An event that this fault loses must often be its conversation's last.
+    if (last_conv_ != all_.lobby && random_.percent(50)
+        && retired_.size() < all_.record.conversations.size() / 2)
       retired_.insert(last_conv_);
+    // Revokes a token just when its connection's node may miss that.
+    for (const auto& link : all_.record.connections)
+      if (link.closed == never && link.login->user != backend_user
+          && link.node == begun.nodes.front()
+          && random_.percent(revocation_percent_))
+        all_.log_out(*link.login, false);
   }
 
   void act(const std::string& conv) {
@@ -136,6 +140,7 @@ private:
   }
 
   void begin_converging() {
+    is_generating_ = false;
     waiting_for_ = "the final state has not been read";
     audit_pause_ = second;
     next_audit_ = world_.now() + 4 * second; // outlasts the generators' timers
@@ -167,6 +172,16 @@ private:
   }
 
   void probe() {
+    waiting_for_ = "commands run again";
+    next_audit_ = deadline_ = never;
+    fault_count_ = world_.faults().size();
+    retired_.clear();
+    is_generating_ = true;
+    generate();
+    world_.after(calm_time, [this] { end_probe(); });
+  }
+
+  void end_probe() {
     std::set<std::string> written;
     for (auto& one : all_.devices) {
       // Closing the active devices makes the deferred pushes due.
@@ -190,6 +205,7 @@ private:
   population all_;
   std::vector<const generator*> mix_; // each as often as its weight
   const std::size_t large_body_percent_ = random_.one_of({0, 0, 3, 40});
+  const std::size_t revocation_percent_ = random_.one_of({0, 5, 25});
   micros mean_pause_ = 25 * millisecond;
   micros started_ = never;
   micros stopped_ = never;
@@ -201,6 +217,7 @@ private:
   micros next_audit_ = 0;
   micros audit_pause_ = 0;
   micros deadline_ = never;
+  bool is_generating_ = true;
   bool has_probed_ = false;
 };
 

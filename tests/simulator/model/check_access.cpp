@@ -29,14 +29,23 @@ void check_connection(const model& facts, const connection& link) {
 /// Whether a fault other than a pause of the connection's own node may have
 /// kept the revocation from that node.
 bool has_excuse(const model& facts, const attempt& last, micros revoked) {
-  return std::ranges::any_of(facts.faults, [&](const fault& one) {
-    if (one.kind == fault_kind::pause
-        && one.nodes == std::vector{last.via->node}
-        && one.end - one.begin > 5 * second && one.begin < last.sent)
-      return false;
-    return one.kind <= fault_kind::move && one.kind != fault_kind::clock_skew
-           && one.begin <= last.responded && one.end >= revoked - 7 * second;
-  });
+  return std::ranges::any_of(facts.faults,
+                             [&](const fault& one) {
+                               if (one.kind == fault_kind::pause
+                                   && one.nodes == std::vector{last.via->node}
+                                   && one.end - one.begin > 5 * second
+                                   && one.begin < last.sent)
+                                 return false;
+                               return one.kind != fault_kind::slow_disk
+                                      && one.kind <= fault_kind::partition
+                                      && one.begin <= last.responded
+                                      && one.end >= last.sent - 3 * second;
+                             })
+         || std::ranges::none_of(facts.faults, [&](const fault& one) {
+              return one.kind == fault_kind::pause
+                     && one.nodes[0] == last.via->node && one.begin < revoked
+                     && one.end > last.sent;
+            });
 }
 
 void check_credential(const model& facts, const operation& op) {

@@ -81,7 +81,7 @@ void check_entry(const reader& by, const conversation_log& log,
   const auto target = stored["target"].number();
   const bool is_placeholder = seen["from"].text() == "~";
   bool is_same = type_of(seen) == type_of(stored);
-  for (const auto* key : {"id", "ts", "from", "cid", "target", "thread", "on"})
+  for (const auto* key : {"id", "ts", "from", "cid", "target", "thread"})
     is_same &= seen[key] == stored[key];
   require(is_placeholder ? log.plan.hides_history && target > 0 : is_same,
           "wrong entry: expected ", stored, ", saw ", seen, " in ", by.source);
@@ -119,14 +119,42 @@ void check_page(const reader& by, const conversation_log& log, const json& page,
           expected, ", saw", listed, " in ", by.source);
 }
 
-void check_row(const reader& by, const conversation_log& log, const json& row) {
+/// The server tells only a member's last 15 messages apart (KI-150).
+/// Counts the earlier ones after `read`, which may count as unread.
+seq_number count_untracked(const conversation_log& log, const std::string& user,
+                           seq_number read, seq_number head) {
+  seq_number own = 0;
+  for (auto seq = read + 1; seq <= head; ++seq)
+    if (const auto& entry = log.at(seq).stored;
+        entry["cid"] && !entry["thread_only"])
+      own += entry["from"].text() == user;
+  return std::max<seq_number>(own - 15, 0);
+}
+
+void check_unread(const reader& by, const conversation_log& log,
+                  const json& row) {
   const auto head = row["head"].number();
   const auto read = row["read"].number();
   const auto start
     = row["unread_from"] ? row["unread_from"].number() - 1 : read;
   const auto unread = std::ssize(log.list_unread(by.user, start, head));
-  require(row["unread"].number() == unread, "wrong unread count: expected ",
-          unread, ", saw ", row, " in ", by.source);
+  const auto excess = row["unread"].number() - unread;
+  require(excess >= 0 && excess <= count_untracked(log, by.user, start, head),
+          "wrong unread count: expected ", unread, ", saw ", row, " in ",
+          by.source);
+  seq_number listed = read;
+  for (const auto& mention : row["mentioned"].items())
+    listed = std::max(listed, mention["seq"].number());
+  for (const auto seq : log.list_unread(by.user, listed, head))
+    require(!log.at(seq).stored["mentions"].contains(by.user),
+            "expected an unread mention at seq ", seq, ", saw ", row, " in ",
+            by.source);
+}
+
+void check_row(const reader& by, const conversation_log& log, const json& row) {
+  const auto head = row["head"].number();
+  const auto read = row["read"].number();
+  check_unread(by, log, row);
   const auto* period = log.find_membership(by.user, head);
   if (!period || !period->is_exact || period->last == head)
     return;

@@ -29,7 +29,10 @@ bool explains(const operation& op, const json& entry) {
   if (type == entry_types.end() || type->second != type_of(entry)
       || op.user != entry["from"].text() || op.args["seq"] != entry["target"])
     return false;
-  for (const auto* key : {"on", "reply_to", "thread_only", "members", "title"})
+  if (entry["reaction"] == "-") // erased with its message
+    return true;
+  for (const auto* key :
+       {"reaction", "on", "reply_to", "thread_only", "members", "title"})
     if (!op.args[key].raw().starts_with("null") && op.name != "conv.put"
         && op.args[key] != entry[key])
       return false;

@@ -104,12 +104,22 @@ void check_cache(const conversation_log& log, const device& one,
           row["draft"], ", saw ", cache.draft);
 }
 
+bool follows_presence(const model& facts, const device& one,
+                      const std::string& user) {
+  const auto* direct = facts.find_log(
+    concat("d:", std::min(one.user, user), ":", std::max(one.user, user)));
+  // A fault during the first direct message can hide a change (KI-80).
+  return one.source != presence_source::contacts
+         || facts.state.users.at(one.user).contacts.contains(user)
+         || (direct && direct->has(1)
+             && facts.is_calm(direct->at(1).earliest,
+                              direct->at(1).latest + moment));
+}
+
 void check_presence(const model& facts, const device& one) {
   const auto& own = facts.state.users.at(one.user);
   for (const auto& [user, other] : facts.state.users) {
-    if (user == one.user
-        || (one.source == presence_source::contacts
-            && !own.contacts.contains(user)))
+    if (user == one.user || !follows_presence(facts, one, user))
       continue;
     const bool is_blocked
       = own.blocked.contains(user) || other.blocked.contains(one.user);
