@@ -48,6 +48,13 @@ shard_rows read_rows(machine& node, shard_id shard) {
   return rows;
 }
 
+/// A push stays queued while its user has paused notifications.
+bool is_paused_push(std::string_view key, std::string_view value, unix_ms now) {
+  storage::push_row row;
+  return storage::table_of(key) == data_table::push
+         && storage::decode(value, row) && row.paused_until_ms > now;
+}
+
 std::string find_queued_row(machine& node, shard_id shard) {
   const auto keys = keys_of(node, shard);
   std::string found;
@@ -56,6 +63,8 @@ std::string find_queued_row(machine& node, shard_id shard) {
     storage::scan_rows(
       node.db().handles(), prefix, storage::end_of(prefix),
       [&](std::string_view key, std::string_view value) {
+        if (is_paused_push(key, value, node.services().now()))
+          return true;
         found
           = fmt::format("shard {} still has the {} row {} = {}", shard.value(),
                         name_of_table(storage::table_of(key).value()),

@@ -41,6 +41,12 @@ bool fault_injector::is_busy(shard_id shard) const {
 void fault_injector::start(micros duration) {
   end_ = loop_.now() + duration;
   plan_next();
+  // A purge is no fault, but it truncates Raft logs and rewrites files.
+  if (random_.percent(20))
+    loop_.after(random_.between(0, duration), [&node = random_.pick(nodes_)] {
+      node.http({"POST", "/api/v1/admin/purge", node.admin_token()},
+                [](const http_response&) {});
+    });
 }
 
 // -- when and where -----------------------------------------------------------

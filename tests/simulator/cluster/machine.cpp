@@ -42,7 +42,7 @@ private:
 node::config draw_options(const data_centre& site) {
   auto& random = site.loop.random();
   node::config options;
-  options.data = "/dev/null/data"; // no real file can exist here
+  options.data = "/proc/self/data"; // no real file can exist here
   options.settings = site.settings;
   options.settings["search"] = "off";
   options.allowed = {.cores = 2, .memory_bytes = 2ULL << 30, .files = 65'536};

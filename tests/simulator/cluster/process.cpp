@@ -10,6 +10,10 @@ namespace {
 
 constexpr micros handler_time = 5;
 
+/// Long timers fire up to this late, as with the kernel's timer slack. The
+/// heartbeats of idle Raft groups then share link batches, which is cheaper.
+constexpr micros timer_slack = 50 * millisecond;
+
 /// Null for a plain function.
 caf::scheduled_actor* actor_of(caf::resumable* job) {
   return job->subtype() == caf::resumable::unspecified
@@ -39,7 +43,10 @@ public:
   caf::actor_clock& clock() noexcept override { return *this; }
   void exec_later(caf::resumable* job) override { enqueue(job); }
   void enqueue(caf::resumable* job) override {
-    owner_.schedule(job, owner_.draw_wake_time());
+    // A link wakes late, so that its batches have several messages.
+    const bool is_link = actor_of(job)->name() == std::string_view{"link"};
+    owner_.schedule(job, owner_.draw_wake_time()
+                           + (is_link ? owner_.wake_time_ : 0));
   }
 
   time_point now() const noexcept override {
@@ -48,8 +55,11 @@ public:
 
   caf::disposable schedule_periodically(time_point due, caf::action timer,
                                         duration_type period) override {
-    const auto wait = std::chrono::ceil<std::chrono::microseconds>(due - now());
-    owner_.after(wait.count(), [=, this]() mutable {
+    auto wait
+      = std::chrono::ceil<std::chrono::microseconds>(due - now()).count();
+    if (wait > 3 * timer_slack)
+      wait += timer_slack - (owner_.monotonic() + wait) % timer_slack;
+    owner_.after(wait, [=, this]() mutable {
       if (!timer.disposed() && timer.run() == caf::action::transition::success
           && period.count() > 0)
         schedule_periodically(due + period, timer, period);
