@@ -117,8 +117,13 @@ private:
     i->second.since = mono_now(self_);
     by_user_[connection.user].push_back(conn);
     end_arrival(i->second);
-    if (const auto* rule = revoked_.find(connection.user))
-      self_->send(conn, revoke_connections{connection.user, *rule});
+    if (const auto* cached = revoked_.find(connection.user)) {
+      // A node without connections of the user misses that the account was
+      // enabled again. The connection asks the user's shard about that.
+      auto rule = *cached;
+      rule.disabled = false;
+      self_->send(conn, revoke_connections{connection.user, std::move(rule)});
+    }
     i->second.quiet = connection.quiet;
     by_shard_[shard_of(connection.user).value()].insert(conn.id());
     report_connection(i->second, false);
