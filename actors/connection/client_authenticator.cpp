@@ -565,6 +565,21 @@ void client_authenticator::close_if_key_ended() {
     client_.close(net::close_code::unauthorized);
 }
 
+void client_authenticator::confirm_token() {
+  // API key revocations arrive through the cluster map.
+  if (client_.has_key || std::exchange(awaits_quorum_, true))
+    return;
+  auto then = [this](const frame::reply* reply, const caf::error&) {
+    awaits_quorum_ = false;
+    if (reply == nullptr)
+      return client_.close(net::close_code::internal);
+    awaits_rights_ = true;
+    recheck_token();
+  };
+  calls_.begin(
+    {}, {caf::make_message(read_barrier{shard_of(client_.user)}), {}, then});
+}
+
 void client_authenticator::recheck_token() {
   close_if_key_ended();
   if (client_.token.serial != 0) // `session-max-age` may be shorter now

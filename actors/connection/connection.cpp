@@ -207,6 +207,9 @@ private:
 
   /// Queues the command behind earlier ones for the same conversation or user.
   void enqueue(frame::command&& command, std::size_t bytes) {
+    // Idle connections skip this, so that a stall causes no burst of checks.
+    if (std::exchange(has_stalled_, false))
+      authenticator_.confirm_token();
     const auto& other = named_user(command);
     auto user = other.value().empty() ? client_.user : other;
     auto [subject, is_barrier] = visit(
@@ -322,6 +325,8 @@ private:
       const auto& message = calls_.message_to_send(id);
       if (message.match_elements<propose>())
         send_proposal(id, message.get_as<propose>(0));
+      else if (message.match_elements<read_barrier>())
+        send_proposal(id, message.get_as<read_barrier>(0));
       else
         client_.services->route(client_.self, client_.node(), message)
           .then(handler<caf::expected<frame::reply>>(
@@ -344,7 +349,7 @@ private:
   /// Raft commands that the connection proposes directly bypass the actors that
   /// enforce deadlines, so they need a timeout here. They are rare enough for
   /// one timer each.
-  void send_proposal(client_calls::ticket id, const propose& proposal) {
+  void send_proposal(client_calls::ticket id, const auto& proposal) {
     client_.self
       ->request(client_.node().actors.router, limits::command_timeout, proposal)
       .then(handler<apply_result>([this, id](const apply_result& result) {
@@ -365,7 +370,7 @@ private:
     // After a process stall, the client may have given up on its commands.
     const bool must_wait = client_.out && client_.out->may_be_abandoned();
     if (must_wait)
-      client_.arm_tick(mono_now(client_.self) + in_ms(limits::stall_hold_time));
+      hold_after_stall();
     while (
       client_.out && !must_wait
       && (send_due_calls() || start_next_command() || accept_held_commands())) {
@@ -380,6 +385,11 @@ private:
         && (calls_.scheduler().in_flight() == 0 || client_.is_backend()
             || !client_.is_authenticated()))
       client_.self->quit(caf::exit_reason::user_shutdown);
+  }
+
+  void hold_after_stall() {
+    has_stalled_ = true;
+    client_.arm_tick(mono_now(client_.self) + in_ms(limits::stall_hold_time));
   }
 
   /// Accepts the commands that arrived during authentication.
@@ -455,6 +465,7 @@ private:
   std::uint64_t frames_handled_ = 0;
   std::uint32_t bad_frames_ = 0;
   std::uint32_t anonymous_commands_ = 0;
+  bool has_stalled_ = false; // since the last command was queued
 };
 
 } // namespace
