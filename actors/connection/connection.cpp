@@ -390,6 +390,10 @@ private:
   void hold_after_stall() {
     has_stalled_ = true;
     client_.arm_tick(mono_now(client_.self) + in_ms(limits::stall_hold_time));
+    // Queue the commands that followed `hello`, or newer ones overtake them.
+    for (auto& command : authenticator_.take_released())
+      if (!client_.closing)
+        accept(std::move(command));
   }
 
   /// Accepts the commands that arrived during authentication.
