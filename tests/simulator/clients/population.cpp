@@ -73,7 +73,14 @@ void population::set_up(std::function<void()> done) {
 
 /// Starts each step when the requests of the previous step have finished.
 void population::run_steps(std::deque<std::function<void()>> steps) {
-  if (find_unfinished().empty()) {
+  // A new large group takes a while to appear in all its members' lists
+  // (KI-76).
+  bool is_listed = true;
+  for (const auto& one : devices)
+    for (const auto& [conv, plan] : record.conversations)
+      is_listed &= one.conversations.contains(conv)
+                   || std::ranges::count(plan.members, one.user) == 0;
+  if (is_listed && find_unfinished().empty()) {
     steps.front()();
     steps.pop_front();
   }
@@ -115,7 +122,7 @@ void population::create_users() {
   // With 97, a group crosses the limit of 100 members in both directions.
   for (auto count = random.one_of({0, 0, 0, 97, 101}); count-- > 0;)
     backend.call("user.put",
-                 {{"user", crowd_.emplace_back(make_busy_name("crowd"))}});
+                 {{"user", crowd_.emplace_back(make_busy_name("account"))}});
   if (random.percent(20)) {
     feed_reader_.go_online();
     follow_feed("@0");

@@ -49,7 +49,7 @@ public:
 
   void start(micros duration) override {
     started_ = world_.now();
-    mean_pause_ = duration / random_.between(500, 1100);
+    mean_pause_ = duration / random_.between(400, 800);
   }
 
   void stop() override {
@@ -121,7 +121,8 @@ private:
     for (const auto& link : all_.record.connections)
       if (link.closed == never && link.login->user != backend_user
           && link.node == begun.nodes.front()
-          && random_.percent(revocation_percent_))
+          && random_.percent(
+            begun.kind == fault_kind::pause ? 50 : revocation_percent_))
         all_.log_out(*link.login, false);
   }
 

@@ -19,33 +19,22 @@ void check_connection(const model& facts, const connection& link) {
           " at ", at_time{link.closed});
   if (!revoked.cause)
     return;
+  // A slow reader's `heads` summarises events that were queued earlier.
   for (const auto& event : link.events)
-    require(revoked.certain >= facts.known_everywhere(event.queued),
+    require(event.body["heads"]
+              || revoked.certain >= facts.known_everywhere(event.queued),
             "revoked token: expected no event for ", link, " after ",
             *revoked.cause, ", saw ", event.body, " at ",
             at_time{event.queued});
 }
 
-/// Whether a fault other than a pause of the connection's own node may have
-/// kept the revocation from that node.
-bool has_excuse(const model& facts, const attempt& last, micros revoked) {
-  return std::ranges::any_of(facts.faults,
-                             [&](const fault& one) {
-                               if (one.kind == fault_kind::pause
-                                   && one.nodes == std::vector{last.via->node}
-                                   && one.end - one.begin > 5 * second
-                                   && one.begin < last.sent)
-                                 return false;
-                               return one.kind != fault_kind::slow_disk
-                                      && one.kind <= fault_kind::partition
-                                      && one.begin <= last.responded
-                                      && one.end >= last.sent - 3 * second;
-                             })
-         || std::ranges::none_of(facts.faults, [&](const fault& one) {
-              return one.kind == fault_kind::pause
-                     && one.nodes[0] == last.via->node && one.begin < revoked
-                     && one.end > last.sent;
-            });
+/// After a pause of over 4 s, a node verifies the tokens of waiting commands.
+bool has_waited_for_long_pause(const model& facts, const attempt& one) {
+  return std::ranges::any_of(facts.faults, [&](const fault& pause) {
+    return pause.kind == fault_kind::pause && pause.nodes[0] == one.via->node
+           && pause.end - pause.begin > 4 * second + millisecond
+           && pause.begin < one.sent && one.sent < pause.end;
+  });
 }
 
 void check_credential(const model& facts, const operation& op) {
@@ -57,8 +46,7 @@ void check_credential(const model& facts, const operation& op) {
     = op.name == "hello"
         ? facts.may_have_stale_leader(last.sent, last.responded)
         : revoked.certain >= facts.known_everywhere(last.sent)
-            && (!op.result["seq"] || last.sent < revoked.certain + moment
-                || has_excuse(facts, last, revoked.certain));
+            && !has_waited_for_long_pause(facts, last);
   require(is_within_bound, "revoked token: expected a rejection after ",
           *revoked.cause, ", saw success for ", op);
 }

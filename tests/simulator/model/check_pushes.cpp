@@ -90,6 +90,15 @@ const char* find_objection(const model& facts, const conversation_log& log,
   return nullptr;
 }
 
+/// A wrong clock can date a message before the user's first push device. See
+/// "Clock skew" in the failure model.
+bool has_skew(const model& facts, micros from, micros to) {
+  return std::ranges::any_of(facts.faults, [&](const fault& one) {
+    return one.kind == fault_kind::clock_skew && one.begin <= to
+           && one.end >= from;
+  });
+}
+
 /// The latest unread message that certainly calls for a push, or 0.
 seq_number find_due(const model& facts, const conversation_log& log,
                     const std::string& user, seq_number read) {
@@ -101,6 +110,7 @@ seq_number find_due(const model& facts, const conversation_log& log,
     const auto levels
       = facts.get("level", user, log.conv).values(entry.earliest, never);
     if (!levels.contains("nothing")
+        && !has_skew(facts, entry.earliest, entry.latest)
         && (!levels.contains("mentions") || mentions(entry.stored, user))
         && facts.get("block", user, author).must_be("", since, never)
         && facts.get("block", author, user).must_be("", since, never))
@@ -137,6 +147,10 @@ void check_due_pushes(const model& facts, const std::string& user) {
   if (facts.get("status", user).may_be("busy", facts.now, facts.now))
     return;
   const auto devices = list_devices(facts);
+  for (const auto& [name, phone] : devices)
+    if (const auto& op = *phone.registration;
+        op.user == user && has_skew(facts, op.began(), op.settled()))
+      return;
   for (const auto& [conv, row] : facts.state.users.at(user).rows) {
     const auto* log = facts.find_log(conv);
     const auto due

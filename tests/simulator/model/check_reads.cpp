@@ -119,7 +119,7 @@ void check_page(const reader& by, const conversation_log& log, const json& page,
           expected, ", saw", listed, " in ", by.source);
 }
 
-/// The server tells only a member's last 15 messages apart (KI-150).
+/// The server tells only a member's last 15 messages apart (KI-142).
 /// Counts the earlier ones after `read`, which may count as unread.
 seq_number count_untracked(const conversation_log& log, const std::string& user,
                            seq_number read, seq_number head) {
@@ -137,9 +137,13 @@ void check_unread(const reader& by, const conversation_log& log,
   const auto read = row["read"].number();
   const auto start
     = row["unread_from"] ? row["unread_from"].number() - 1 : read;
-  const auto unread = std::ssize(log.list_unread(by.user, start, head));
+  // `mark.unread` also counts the user's own messages that were read.
+  const auto marked = log.list_unread("", start, head);
+  const auto unread
+    = std::ssize(log.list_unread(by.user, read, head))
+      + (std::ranges::upper_bound(marked, read) - marked.begin());
   const auto excess = row["unread"].number() - unread;
-  require(excess >= 0 && excess <= count_untracked(log, by.user, start, head),
+  require(excess >= 0 && excess <= count_untracked(log, by.user, read, head),
           "wrong unread count: expected ", unread, ", saw ", row, " in ",
           by.source);
   seq_number listed = read;

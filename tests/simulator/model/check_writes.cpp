@@ -20,6 +20,7 @@ const std::map<std::string, std::string> entry_types{
   {"conv.remove", "conv.member_removed"},
   {"conv.leave", "conv.member_removed"},
   {"conv.mute", "conv.member_muted"},
+  {"conv.unban", "conv.member_muted"},
   {"conv.update", "conv.updated"},
   {"conv.put", "conv.updated"},
 };
@@ -143,7 +144,7 @@ void check_authors(const conversation_log& log) {
             "expected only members to write, saw ", entry);
     require(type != "message" || !is_muted[from],
             "expected no message from a timed-out member, saw ", entry);
-    // `conv.unban` can end the timeout of a former member without an entry.
+    // Only the timeouts of current members are checked.
     if (type.starts_with("conv.member_"))
       for (const auto& user : entry["members"].items()) {
         const auto* period = log.find_membership(user.text(), seq);
