@@ -359,6 +359,10 @@ private:
             caught_up_ = false;
           leads_ = seen.leads();
           term_ = seen.term;
+          // Not every change passes through `write` here: the previous leader
+          // forwards its last writes, and a write can commit after its timeout.
+          if (ready() && std::exchange(applied_, seen.applied) != seen.applied)
+            reload_map().detach();
           propose_next_command();
         },
         // Ignore the error, which occurs only while the node shuts down.
@@ -397,8 +401,10 @@ private:
                   false);
     }
     plan_soon();
-    if (caught_up_)
-      propose_next_command();
+    if (!caught_up_)
+      co_return;
+    publish(); // the previous leader may not have published its last change
+    propose_next_command();
   }
 
   task<> propose_control_command(command planned) {
@@ -426,13 +432,16 @@ private:
     // Reload the cluster map after a write. Also do so after the errors
     // that may mean that this node's copy is out of date.
     if (result.error == errc::none || result.error == errc::unavailable
-        || result.error == errc::conflict) {
-      const auto found
-        = AWAIT_RESULT(ask(self_, actors.background_reader, read_cluster{}));
-      if (found) // on failure, the next write reloads the map
-        take_map(*found);
-    }
+        || result.error == errc::conflict)
+      AWAIT(reload_map());
     co_return result;
+  }
+
+  task<> reload_map() {
+    const auto& reader = deps_.services->actors.background_reader;
+    const auto found = AWAIT_RESULT(ask(self_, reader, read_cluster{}));
+    if (found) // on failure, the next write reloads the map
+      take_map(*found);
   }
 
   cluster::control_facts facts() const {
@@ -552,6 +561,7 @@ private:
   // Control group state, as last reported by the local replica.
   bool asked_ = false;
   bool leads_ = false;
+  log_index applied_; // of the control group, when the map was last reloaded
   log_term term_;
   replica_id leader_;
 

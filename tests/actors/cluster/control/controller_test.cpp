@@ -339,4 +339,15 @@ TEST_CASE_FIXTURE(outer_node, "the node stops if the map cannot be stored") {
   CHECK(rebalancer->maps.empty());
 }
 
+TEST_CASE_FIXTURE(controller_node,
+                  "the leader publishes a change that another node proposed") {
+  advance(4 * limits::control_interval);
+  const set_setting change{std::string{setting_setup},
+                           std::string{setup_finished}};
+  REQUIRE(ask<apply_result>(control, to(control_shard, change)));
+  REQUIRE(maps.back() != written());
+  advance(limits::control_tick);
+  CHECK(maps.back() == written());
+}
+
 } // namespace controller_test
