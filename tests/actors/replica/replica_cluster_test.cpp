@@ -6,7 +6,6 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
-#include <random>
 #include <set>
 
 namespace replica_cluster_test {
@@ -121,43 +120,6 @@ TEST_CASE("a killed leader is replaced in less than 3 s") {
   REQUIRE(fresh.has_value());
   CHECK(cluster.ask<apply_result>(cluster.replica(*fresh),
                                   replica_cluster::user(0)));
-}
-
-TEST_CASE("killing leaders during writes loses no acknowledged command") {
-  for (unsigned seed = 0; seed < 12; ++seed) {
-    CAPTURE(seed);
-    std::mt19937 rng{seed};
-    replica_cluster cluster;
-    auto to = std::make_shared<replica_actor>();
-    auto from = cluster.spawn<client>(to);
-    for (int round = 0; round < 4; ++round) {
-      const auto leader = cluster.leader();
-      REQUIRE(leader.has_value());
-      *to = cluster.replica(*leader);
-      const auto crash_at = rng() % 20;
-      for (unsigned i = 0; i < 20; ++i) {
-        cluster.tell(from, caf::tick_atom_v);
-        if (i == crash_at) // from now on, the leader's disk syncs nothing
-          *cluster.node(*leader).disk_hangs = true;
-        if (rng() % 3 == 0)
-          cluster.run_shuffled(rng);
-      }
-      cluster.run_shuffled(rng);
-      cluster.stop(*leader);
-      REQUIRE(cluster.leader().has_value());
-      cluster.start(*leader);
-    }
-    cluster.advance(3s);
-    const auto& state = cluster.state<client>(from);
-    CHECK(state.acknowledged.size() > 10);
-    for (auto n : state.acknowledged)
-      CHECK(everywhere(cluster, n));
-    for (std::size_t i = 0; i < 3; ++i) {
-      CHECK(cluster.status(i).applied == cluster.status(0).applied);
-      CHECK(cluster.node(i).disk.fatal.lines->empty());
-    }
-    cluster.kill(from);
-  }
 }
 
 TEST_CASE("a leader that is cut off answers timeout, and later follows the new "

@@ -1,5 +1,5 @@
 // Tests the sync cursor: a client lists one page of conversations, and fetches all later changes
-// with a single cursor. tests/actors/reading/resume_test.cpp covers leader changes.
+// with a single cursor. The cluster simulator covers leader changes.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
