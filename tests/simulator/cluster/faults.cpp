@@ -159,10 +159,15 @@ void fault_injector::crash_all(machine&) {
 
 void fault_injector::pause(machine& target) {
   auto& paused = target.running();
-  if (!std::exchange(paused.is_paused, true))
-    heal_after(draw_duration(),
-               begin(fault_kind::pause, {target.number}, "pause"),
-               [this, &paused] { loop_.resume(paused); });
+  if (std::exchange(paused.is_paused, true))
+    return;
+  // Only a long pause triggers the node's stall detection.
+  const auto duration = random_.percent(33)
+                          ? in_ms(limits::stall_time_max) * millisecond
+                              + random_.between(0, 5 * second)
+                          : draw_duration();
+  heal_after(duration, begin(fault_kind::pause, {target.number}, "pause"),
+             [this, &paused] { loop_.resume(paused); });
 }
 
 void fault_injector::slow_disk(machine& target) {
