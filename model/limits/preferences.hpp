@@ -47,8 +47,10 @@ inline constexpr changed_limit marked_threads_max{0, 4, 1000};
 inline constexpr changed_limit erased_follows_max{0, 4, 32};
 /// A member's own messages after their read position do not count as unread. At
 /// most this many are tracked individually, and older ones are merged into a
-/// count. If the read position then lands among the merged messages, those
-/// after it count as unread.
+/// count.
 inline constexpr std::size_t sent_ahead_max = 16;
+/// A read position among the merged messages splits their count by reading at
+/// most this many entries. Beyond that, the later ones count as unread.
+inline constexpr changed_limit sent_ahead_search_max{0, 5, 1000};
 
 } // namespace caucus::limits

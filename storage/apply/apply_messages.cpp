@@ -439,6 +439,31 @@ struct message_commands : state_machine {
     return put_outbox(std::move(memberships));
   }
 
+  /// The first item of `sent_ahead` can stand for several messages. Moves it to
+  /// the first of them after `read`, so that it outlives this receipt.
+  void split_own_messages(const conv_id& conv, member_row& member,
+                          message_seq read) {
+    auto& sent = member.sent_ahead;
+    if (sent.empty() || read <= member.read || next_seq(read) < sent[0].seq)
+      return;
+    const auto last
+      = sent.size() > 1 ? previous_seq(sent[1].seq) : member.last_sent;
+    auto steps = read < last ? limits::sent_ahead_search_max.in(version_) : 0;
+    for (auto rest = sent[0]; steps > 0 && rest.count > 0 && rest.seq <= last;
+         --steps, rest.seq = next_seq(rest.seq)) {
+      conv_entry entry;
+      if (!view_.read(keys_.message(conv, rest.seq), entry)
+          || entry.from != member.user || !entry.is_counted()
+          || entry.as<message_entry>() == nullptr)
+        continue;
+      if (rest.seq > read) {
+        sent[0] = rest;
+        return;
+      }
+      --rest.count;
+    }
+  }
+
   apply_result on(const advance_mark& command) {
     const auto at = find_context(command.conv, command.user);
     if (at.error != errc::none)
@@ -448,6 +473,7 @@ struct message_commands : state_machine {
     const auto shown_before = shown_marks(row);
     const bool is_cleared
       = command.clears_unread && std::exchange(row.unread, std::nullopt);
+    split_own_messages(command.conv, row, command.read);
     if (!advance_marks(row, {command.delivered, command.read},
                        at.conv->row.head, command.hidden)
         && !is_cleared)
