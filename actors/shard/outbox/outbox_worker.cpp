@@ -9,6 +9,7 @@
 #include "actors/services/requests.hpp"
 #include "actors/services/retries.hpp"
 #include "actors/shard/outbox/outbox_sweep.hpp"
+#include "model/conversations/large_groups.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/limits/feed.hpp"
@@ -378,7 +379,8 @@ private:
   /// fails. Without either, their connections would not subscribe to a large
   /// group's events.
   task<> notify_new_members(conv_id conv, std::vector<user_id> users) {
-    const read_conversation query{conv, true};
+    users = sorted_unique(std::move(users));
+    const read_conversation query{conv, true, users};
     auto found = AWAIT_RESULT(ask_reader(query));
     if (!found) { // another node leads now
       const retry_policy policy{mono_now(self_)};
@@ -386,8 +388,7 @@ private:
         ask_with_retries(self_, services_->actors.router, query, policy));
     }
     if (found)
-      tell_added(
-        *found, std::make_shared<const std::vector<user_id>>(std::move(users)));
+      tell_added(std::move(*found), std::move(users));
     else
       resync_all_clients(self_, services_->actors);
   }
@@ -410,19 +411,30 @@ private:
     send_to_users(self_, services_->actors, broadcast);
   }
 
-  void tell_added(const conv_snapshot& conv,
-                  std::shared_ptr<const std::vector<user_id>> users) {
+  void tell_added(conv_snapshot conv, std::vector<user_id> users) {
     // Skip direct conversations without messages: the creator was already
     // notified, and the event could reveal that the other user opened the
     // conversation first.
     if (!conv.row || conv.row->unannounced)
       return;
+    // The event shows the conversation as it is now, so it skips users who have
+    // been removed again. A large group without a channel lists no members.
+    const bool is_large
+      = conv.row->member_count > limits::small_group_members_max;
+    if (!is_large || uses_channel(*conv.row))
+      std::erase_if(users, [&](const user_id& user) {
+        return !std::ranges::binary_search(conv.members, user, {},
+                                           &member_row::user);
+      });
+    if (is_large)
+      conv.members.clear();
     const auto frame
       = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);
-    send_to_users(self_, services_->actors,
-                  {.users = std::move(users),
-                   .content = {frame},
-                   .joins = conv.row->has_channel});
+    send_to_users(
+      self_, services_->actors,
+      {.users = std::make_shared<const std::vector<user_id>>(std::move(users)),
+       .content = {frame},
+       .joins = conv.row->has_channel});
   }
 
   task<> put(shard_epoch, outbox_row row, notification_check check) {
