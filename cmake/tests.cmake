@@ -89,22 +89,25 @@ endfunction()
 # caucus_simulator runs whole clusters (docs/internals/simulator.md).
 function(caucus_simulator_program)
   set(root "${PROJECT_SOURCE_DIR}/tests/simulator")
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS "${root}/*.cpp")
+  # The clients and the model do not link the server's actors, which keeps them independent.
+  file(GLOB sources CONFIGURE_DEPENDS "${root}/clients/*.cpp" "${root}/model/*.cpp")
+  add_library(simulator_clients OBJECT ${sources})
+  target_link_libraries(simulator_clients PUBLIC caucus_model)
+  caucus_unity_groups(simulator_clients 10)
+  file(GLOB sources CONFIGURE_DEPENDS "${root}/*.cpp" "${root}/cluster/*.cpp")
   add_executable(caucus_simulator ${sources})
-  set_target_properties(caucus_simulator PROPERTIES UNITY_BUILD OFF)
-  target_link_libraries(caucus_simulator PRIVATE caucus_node RocksDB::rocksdb PkgConfig::sodium
-                                                 OpenSSL::Crypto nlohmann_json::nlohmann_json)
+  caucus_unity_groups(caucus_simulator 20)
+  target_link_libraries(caucus_simulator PRIVATE simulator_clients caucus_node RocksDB::rocksdb
+                                                 PkgConfig::sodium OpenSSL::Crypto)
   if(mimalloc_LIBRARY AND NOT CAUCUS_SANITIZE)
     target_link_libraries(caucus_simulator PRIVATE "${mimalloc_LIBRARY}")
   endif()
   target_link_options(caucus_simulator PRIVATE
                       LINKER:--wrap=crypto_pwhash_str,--wrap=crypto_pwhash_str_needs_rehash)
-  # Only the files that use CAF gain from the precompiled header.
   target_precompile_headers(caucus_simulator REUSE_FROM caucus_actors)
-  list(FILTER sources EXCLUDE REGEX
-       "/(simulation|cluster/(checks|faults|machine|network|process|web_socket))\\.cpp$")
-  set_source_files_properties(${sources} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-  set_source_files_properties("${root}/cluster/event_loop.cpp" PROPERTIES COMPILE_OPTIONS -O2)
+  set_source_files_properties("${root}/cluster/event_loop.cpp" PROPERTIES COMPILE_OPTIONS -O2
+                              SKIP_PRECOMPILE_HEADERS ON)
+  target_compile_definitions(caucus_simulator PRIVATE OPENSSL_SUPPRESS_DEPRECATED) # RAND_METHOD
   # Under qemu, a binary cannot execute itself. The thread sanitizer does not support the fibers.
   if(CMAKE_CROSSCOMPILING OR CAUCUS_SANITIZE MATCHES "thread")
     return()

@@ -1,6 +1,4 @@
 // Makes third-party libraries deterministic and fast.
-#define OPENSSL_SUPPRESS_DEPRECATED // RAND_METHOD has no simple successor
-
 #include "auth/password.hpp"
 #include "support/invariant.hpp"
 #include "tests/simulator/cluster/globals.hpp"
