@@ -103,7 +103,8 @@ function(caucus_simulator_program)
     target_link_libraries(caucus_simulator PRIVATE "${mimalloc_LIBRARY}")
   endif()
   target_link_options(caucus_simulator PRIVATE
-                      LINKER:--wrap=crypto_pwhash_str,--wrap=crypto_pwhash_str_needs_rehash)
+                      LINKER:--wrap=crypto_pwhash_str,--wrap=crypto_pwhash_str_needs_rehash
+                      LINKER:--wrap=crypto_pwhash_str_verify)
   target_precompile_headers(caucus_simulator REUSE_FROM caucus_actors)
   set_source_files_properties("${root}/cluster/event_loop.cpp" PROPERTIES COMPILE_OPTIONS -O2
                               SKIP_PRECOMPILE_HEADERS ON)

@@ -8,6 +8,9 @@
 
 #include <cstdio>
 
+// Exists only in the `coverage` build.
+extern "C" [[gnu::weak]] int __llvm_profile_write_file();
+
 namespace caucus::simulator {
 
 namespace {
@@ -24,6 +27,8 @@ public:
 
   void run() {
     site_.settings = clients_->choose_settings();
+    if (random().percent(30)) // so that self-healing starts during a fault
+      site_.settings["replace-after"] = "2s";
     site_.serve = std::bind_front(&workload::serve, clients_.get());
     start_cluster();
     bool is_set_up = false;
@@ -130,6 +135,8 @@ void run_seed(std::uint64_t seed, trace_level level) {
   simulation cluster{loop};
   cluster.run();
   std::fflush(stdout);
+  if (__llvm_profile_write_file != nullptr)
+    __llvm_profile_write_file();
   std::_Exit(0); // the actor systems would wait for their actors
 }
 

@@ -97,8 +97,9 @@ enum class fault_kind {
   slow_disk,
   delay,
   partition,
-  clock_skew,
-  move, // of replicas or leaders
+  clock_skew,  // by up to a few seconds
+  wrong_clock, // by up to minutes
+  move,        // of replicas or leaders
   disconnect,
   slow_reader,
 };
@@ -110,6 +111,10 @@ struct fault {
   std::vector<std::size_t> nodes; // for a network fault, both ends of each link
   micros begin;
   micros end = ongoing;
+
+  [[nodiscard]] bool is_of_clock() const {
+    return kind == fault_kind::clock_skew || kind == fault_kind::wrong_clock;
+  }
 };
 
 /// The cluster, as its clients see it. Nodes are numbered from 0.

@@ -37,6 +37,7 @@ struct generator {
 extern const std::vector<generator> modelled_commands;
 /// The commands that only the server's assertions and equal replicas check.
 extern const std::vector<generator> other_commands;
+extern const std::vector<generator> http_requests;
 
 void send_message(turn& now);
 

@@ -51,13 +51,14 @@ void population::finish() {
   feed_reader_.go_offline();
 }
 
-/// Passes null to `done` if the request fails.
 void population::http(const http_request& request,
                       std::function<void(json)> done) {
   ++http_calls_;
   cluster.http(cluster.random().below(cluster.node_count()), request,
                [this, done](const http_response& response) {
                  --http_calls_;
+                 if (response.status == 500)
+                   cluster.fail("internal error: " + response.body);
                  const bool is_ok = response.status / 100 == 2;
                  done(json::parse(is_ok ? response.body : ""));
                });
@@ -254,6 +255,11 @@ void population::register_push(device& owner) {
 }
 
 http_response population::serve(const outbound_request& request) {
+  if (request.url == moderation_url)
+    return {200,
+            cluster.random().one_of(
+              {R"({"action":"allow"})", R"({"action":"refuse"})",
+               R"({"action":"replace","body":{"text":"***"}})", "not JSON"})};
   const auto body = json::parse(request.body);
   const bool refuses = cluster.random().percent(refusal_percent_)
                        && ++refusals_[body["user"].text()] <= refusals_max;

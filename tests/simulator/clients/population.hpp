@@ -5,6 +5,8 @@
 
 namespace caucus::simulator {
 
+inline const std::string moderation_url = "https://backend.example/check";
+
 class population {
 public:
   explicit population(world& simulated);
@@ -29,11 +31,12 @@ public:
   void register_push(device& owner);
   void log_out(const credential& login, bool everywhere);
   void enable(const std::string& user);
+  /// Calls a random node. Passes null to `done` if the request fails.
+  void http(const http_request& request, std::function<void(json)> done);
   http_response serve(const outbound_request& request);
 
 private:
   void run_steps(std::deque<std::function<void()>> steps);
-  void http(const http_request& request, std::function<void(json)> done);
   void create_key();
   void create_users();
   void create_conversations();

@@ -24,7 +24,8 @@ public:
   explicit chat_workload(world& cluster)
     : world_(cluster), random_(cluster.random()), all_(cluster) {
     // Leaving whole generators out reaches states that a uniform mix does not.
-    for (const auto* table : {&modelled_commands, &other_commands})
+    for (const auto* table :
+         {&modelled_commands, &other_commands, &http_requests})
       for (const auto& row : *table) {
         const auto factor = mix_.empty() ? 2 : random_.one_of({0, 1, 1, 4});
         mix_.insert(mix_.end(), row.weight * factor, &row);
@@ -135,7 +136,8 @@ private:
         continue;
       const auto& row = *random_.pick(mix_);
       auto now = make_turn(self, conv);
-      now.op = random_.pick(row.commands);
+      if (!row.commands.empty())
+        now.op = random_.pick(row.commands);
       return row.generate(now);
     }
   }

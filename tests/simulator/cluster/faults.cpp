@@ -27,9 +27,10 @@ fault_injector::fault_injector(data_centre& site, machines& nodes)
                     &self::slow_disk,  &self::skew_clock, &self::disconnect,
                     &self::slow_reader};
   if (site.node_count > 1)
-    kinds.insert(kinds.end(), {&self::crash_all, &self::delay, &self::partition,
-                               &self::partition, &self::reset_links,
-                               &self::move_leaders, &self::drain});
+    kinds.insert(kinds.end(),
+                 {&self::crash_all, &self::delay, &self::partition,
+                  &self::partition, &self::reset_links, &self::move_leaders,
+                  &self::drain, &self::shut_down});
   for (auto count = random_.between(2, 10); count > 0; --count)
     mix_.push_back(random_.pick(kinds));
 }
@@ -157,6 +158,18 @@ void fault_injector::crash_all(machine&) {
       crash(node);
 }
 
+void fault_injector::shut_down(machine& target) {
+  const auto end = begin(fault_kind::move, {target.number}, "shutdown");
+  target.begin_shutdown();
+  const auto longest = in_ms(limits::quiesce_time) * millisecond;
+  loop_.after(random_.between(0, longest),
+              [this, end, &target, &stopping = target.running()] {
+                if (!stopping.is_dead)
+                  crash(target);
+                end();
+              });
+}
+
 void fault_injector::pause(machine& target) {
   auto& paused = target.running();
   if (std::exchange(paused.is_paused, true))
@@ -185,10 +198,11 @@ void fault_injector::skew_clock(machine& target) {
   const auto largest = random_.one_of({100, 5000, 120'000});
   const auto jump_ms = random_.between(-largest, largest);
   target.clock_skew_ms += jump_ms;
-  heal_after(draw_duration(),
-             begin(fault_kind::clock_skew, {target.number},
-                   "clock off by " + format_ms(jump_ms * millisecond)),
-             [&target, jump_ms] { target.clock_skew_ms -= jump_ms; });
+  heal_after(
+    draw_duration(),
+    begin(largest > 5000 ? fault_kind::wrong_clock : fault_kind::clock_skew,
+          {target.number}, "clock off by " + format_ms(jump_ms * millisecond)),
+    [&target, jump_ms] { target.clock_skew_ms -= jump_ms; });
 }
 
 // -- clients ------------------------------------------------------------------

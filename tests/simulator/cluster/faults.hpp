@@ -39,6 +39,7 @@ private:
 
   void crash(machine& target);
   void crash_all(machine&);
+  void shut_down(machine& target);
   void pause(machine& target);
   void slow_disk(machine& target);
   void skew_clock(machine& target);

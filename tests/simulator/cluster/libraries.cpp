@@ -22,6 +22,14 @@ int __wrap_crypto_pwhash_str(char* out, const char* password,
                                     crypto_pwhash_MEMLIMIT_MIN);
 }
 
+// The only costly hash is the placeholder for users without a password.
+int __wrap_crypto_pwhash_str_verify(const char* hash, const char* password,
+                                    unsigned long long size) {
+  return caucus::auth::needs_rehash(hash)
+           ? -1
+           : crypto_pwhash_argon2id_str_verify(hash, password, size);
+}
+
 int __wrap_crypto_pwhash_str_needs_rehash(const char* hash, unsigned long long,
                                           std::size_t) {
   return crypto_pwhash_argon2id_str_needs_rehash(

@@ -222,6 +222,13 @@ void machine::crash(bool loses_power) {
     respond({});
 }
 
+void machine::begin_shutdown() {
+  running().after(0, [&node = services()] {
+    node.status.stopping = true;
+    caf::anon_send(node.actors.rebalancer, quiesce{});
+  });
+}
+
 void machine::restart() {
   server_ = new server{*this};
   start_node();

@@ -29,6 +29,9 @@ public:
 
   /// Only a power loss loses unsynced writes, and leaves connections half open.
   void crash(bool loses_power);
+  /// Starts to transfer leadership, as on SIGTERM. Call `crash` to end the
+  /// process.
+  void begin_shutdown();
   void restart();
 
   std::shared_ptr<web_socket> connect(std::string name, socket_events events);

@@ -102,7 +102,7 @@ void check_availability(const model& facts, const operation& op) {
     const bool is_client_faulty
       = std::ranges::any_of(facts.faults, [&](const fault& any) {
           return any.begin <= end && any.end >= one.sent - 20 * second
-                 && any.kind != fault_kind::clock_skew;
+                 && !any.is_of_clock();
         });
     // These two wait for an event and for the push service.
     if (!facts.is_calm(one.sent, end)

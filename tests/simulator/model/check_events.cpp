@@ -45,14 +45,9 @@ void check_audience(const model& facts, const connection& link,
   const auto& conv = body["conv"].text();
   const auto from = find_origin(
     facts, event.queued - (type == "presence.batch" ? batching_time : 0));
-  // These may be outdated while a large group's members are listed (KI-76).
-  const auto* log = facts.find_log(conv);
-  const bool may_be_late = log && log->plan.may_be_large
-                           && is_among(type, "conv.added conv.removed");
-  if (log && link.login->user != backend_user)
+  if (facts.find_log(conv) && link.login->user != backend_user)
     require(facts.get("member", link.login->user, conv)
-              .may_be(type == "conv.removed" ? "" : "yes",
-                      may_be_late ? 0 : from, event.queued),
+              .may_be(type == "conv.removed" ? "" : "yes", from, event.queued),
             "expected an event that fits the membership of ", link, ", saw ",
             body, " at ", at_time{event.queued});
   if (type == "typing" ? bool(body["on"])

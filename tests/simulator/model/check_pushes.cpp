@@ -92,9 +92,9 @@ const char* find_objection(const model& facts, const conversation_log& log,
 
 /// A wrong clock can date a message before the user's first push device. See
 /// "Clock skew" in the failure model.
-bool has_skew(const model& facts, micros from, micros to) {
+bool has_wrong_clock(const model& facts, micros from, micros to) {
   return std::ranges::any_of(facts.faults, [&](const fault& one) {
-    return one.kind == fault_kind::clock_skew && one.begin <= to
+    return one.kind == fault_kind::wrong_clock && one.begin <= to
            && one.end >= from;
   });
 }
@@ -110,7 +110,7 @@ seq_number find_due(const model& facts, const conversation_log& log,
     const auto levels
       = facts.get("level", user, log.conv).values(entry.earliest, never);
     if (!levels.contains("nothing")
-        && !has_skew(facts, entry.earliest, entry.latest)
+        && !has_wrong_clock(facts, entry.earliest, entry.latest)
         && (!levels.contains("mentions") || mentions(entry.stored, user))
         && facts.get("block", user, author).must_be("", since, never)
         && facts.get("block", author, user).must_be("", since, never))
@@ -149,7 +149,7 @@ void check_due_pushes(const model& facts, const std::string& user) {
   const auto devices = list_devices(facts);
   for (const auto& [name, phone] : devices)
     if (const auto& op = *phone.registration;
-        op.user == user && has_skew(facts, op.began(), op.settled()))
+        op.user == user && has_wrong_clock(facts, op.began(), op.settled()))
       return;
   for (const auto& [conv, row] : facts.state.users.at(user).rows) {
     const auto* log = facts.find_log(conv);

@@ -119,18 +119,6 @@ void check_page(const reader& by, const conversation_log& log, const json& page,
           expected, ", saw", listed, " in ", by.source);
 }
 
-/// The server tells only a member's last 15 messages apart (KI-142).
-/// Counts the earlier ones after `read`, which may count as unread.
-seq_number count_untracked(const conversation_log& log, const std::string& user,
-                           seq_number read, seq_number head) {
-  seq_number own = 0;
-  for (auto seq = read + 1; seq <= head; ++seq)
-    if (const auto& entry = log.at(seq).stored;
-        entry["cid"] && !entry["thread_only"])
-      own += entry["from"].text() == user;
-  return std::max<seq_number>(own - 15, 0);
-}
-
 void check_unread(const reader& by, const conversation_log& log,
                   const json& row) {
   const auto head = row["head"].number();
@@ -142,10 +130,8 @@ void check_unread(const reader& by, const conversation_log& log,
   const auto unread
     = std::ssize(log.list_unread(by.user, read, head))
       + (std::ranges::upper_bound(marked, read) - marked.begin());
-  const auto excess = row["unread"].number() - unread;
-  require(excess >= 0 && excess <= count_untracked(log, by.user, read, head),
-          "wrong unread count: expected ", unread, ", saw ", row, " in ",
-          by.source);
+  require(row["unread"].number() == unread, "wrong unread count: expected ",
+          unread, ", saw ", row, " in ", by.source);
   seq_number listed = read;
   for (const auto& mention : row["mentioned"].items())
     listed = std::max(listed, mention["seq"].number());

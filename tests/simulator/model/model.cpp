@@ -15,8 +15,7 @@ constexpr micros failover_time = 3 * second;
 
 bool affects_cluster(const fault& one) {
   return one.kind != fault_kind::disconnect
-         && one.kind != fault_kind::slow_reader
-         && one.kind != fault_kind::clock_skew;
+         && one.kind != fault_kind::slow_reader && !one.is_of_clock();
 }
 
 bool overlaps(const fault& one, micros from, micros to) {
