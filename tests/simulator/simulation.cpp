@@ -37,7 +37,8 @@ public:
     const auto duration = random().between(15, 30) * second;
     loop_.trace("PHASE faults");
     clients_->start(duration);
-    faults_.start(duration);
+    faults_.start(duration,
+                  std::bind_front(&workload::react_to, clients_.get()));
     loop_.run_for(duration);
     run_phase("healing", [this] {
       return std::ranges::count(faults(), fault::ongoing, &fault::end) > 0

@@ -161,6 +161,8 @@ public:
   virtual void set_up(std::function<void()> done) = 0;
   /// Faults begin, and last for `duration`.
   virtual void start(micros duration) = 0;
+  /// A fault has just begun. Commands at this moment find the most bugs.
+  virtual void react_to(const fault& begun) = 0;
   /// All faults have ended, and all nodes run. Stops generating commands.
   virtual void stop() = 0;
   /// Polled four times a second after `stop`. Names what has not converged, or

@@ -2,6 +2,8 @@
 // that receive pushes and webhooks.
 #include "tests/simulator/clients/population.hpp"
 
+#include "model/limits.hpp"
+
 #include <algorithm>
 
 namespace caucus::simulator {
@@ -120,8 +122,13 @@ void population::create_users() {
              has_password_.insert(user);
            });
   }
-  // With 97, a group crosses the limit of 100 members in both directions.
-  for (auto count = random.one_of({0, 0, 0, 97, 101}); count-- > 0;)
+  // With 97, a group crosses the limit of 100 members in both directions. That
+  // queues an outbox row for each member, which takes seconds with tiny limits.
+  const bool is_outbox_slow
+    = std::min(limits::outbox_worker_window, limits::outbox_worker_rows_max)
+      < 16;
+  for (auto count = random.one_of({0, 0, 0, is_outbox_slow ? 0 : 97, 101});
+       count-- > 0;)
     backend.call("user.put",
                  {{"user", crowd_.emplace_back(make_busy_name("account"))}});
   if (random.percent(20)) {

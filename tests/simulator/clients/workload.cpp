@@ -50,6 +50,7 @@ public:
 
   void start(micros duration) override {
     started_ = world_.now();
+    world_.after(duration, [this] { is_generating_ = false; });
     mean_pause_ = duration / random_.between(400, 800);
   }
 
@@ -98,8 +99,6 @@ private:
   void generate() {
     if (!is_generating_)
       return;
-    while (fault_count_ < world_.faults().size())
-      react_to(world_.faults()[fault_count_++]);
     std::vector<std::string> convs;
     for (const auto& [conv, plan] : all_.record.conversations)
       if (!retired_.contains(conv))
@@ -113,7 +112,37 @@ private:
                  [this] { generate(); });
   }
 
-  void react_to(const fault& begun) {
+  /// Sends without waiting for responses, while a leader or a link changes.
+  void send_steadily() {
+    auto& self = random_.pick(all_.devices);
+    const auto conv
+      = self.conversations.contains(last_conv_) ? last_conv_ : all_.lobby;
+    const auto gap = random_.one_of({1, 5, 20, 150}) * millisecond;
+    for (int i = 0; i < 12; ++i)
+      world_.after(i * gap, [this, &self, conv] {
+        auto now = make_turn(self, conv);
+        if (is_generating_ && self.is_ready())
+          send_message(now);
+      });
+  }
+
+  void change_statuses() {
+    const auto spread = random_.one_of({5, 50, 200}) * millisecond;
+    for (auto& one : all_.devices)
+      world_.after(random_.between(0, spread), [this, &one] {
+        if (one.is_ready())
+          one.call_once("presence.set",
+                        {{"status", random_.one_of({"online", "away"})}});
+      });
+  }
+
+  void react_to(const fault& begun) override {
+    if (!is_generating_)
+      return;
+    if (random_.percent(70))
+      send_steadily();
+    if (random_.percent(50))
+      change_statuses();
     // An event that this fault loses must often be its conversation's last.
     if (last_conv_ != all_.lobby && random_.percent(50)
         && retired_.size() < all_.record.conversations.size() / 2)
@@ -177,7 +206,6 @@ private:
   void probe() {
     waiting_for_ = "commands run again";
     next_audit_ = deadline_ = never;
-    fault_count_ = world_.faults().size();
     retired_.clear();
     is_generating_ = true;
     generate();
@@ -196,8 +224,14 @@ private:
                {{"status", random_.one_of({"online", "away"})}});
       for (const auto& [conv, cache] : one.conversations)
         if (random_.percent(40) && written.insert(conv).second) {
-          auto now = make_turn(one, conv);
-          send_message(now);
+          // The later messages race with the pushes of the earlier ones.
+          for (auto time = random_.between(0, 3 * second);
+               auto gap : {50, 400, 0}) {
+            world_.after(time, [now = make_turn(one, conv)]() mutable {
+              send_message(now);
+            });
+            time += random_.between(0, gap * millisecond);
+          }
         }
     }
     begin_converging();
@@ -214,7 +248,6 @@ private:
   micros stopped_ = never;
   std::string last_conv_;
   std::set<std::string> retired_;
-  std::size_t fault_count_ = 0;
   std::optional<audit> audit_;
   std::string waiting_for_;
   micros next_audit_ = 0;

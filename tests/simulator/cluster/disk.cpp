@@ -10,8 +10,6 @@
 
 namespace caucus::simulator {
 
-namespace {
-
 /// Counts the unfinished background jobs.
 class counting_env final : public rocksdb::EnvWrapper {
 public:
@@ -44,6 +42,8 @@ public:
 private:
   std::atomic<int> jobs_{0};
 };
+
+namespace {
 
 /// Waits above RocksDB and not in its file system, so that the waiting actor
 /// holds no lock that another actor needs.

@@ -10,6 +10,8 @@ namespace caucus::simulator {
 
 namespace {
 
+constexpr micros last_fault_lead = 200 * millisecond;
+
 std::string format_ms(micros duration) {
   return std::to_string(duration / millisecond) + " ms";
 }
@@ -30,7 +32,8 @@ fault_injector::fault_injector(data_centre& site, machines& nodes)
     kinds.insert(kinds.end(),
                  {&self::crash_all, &self::delay, &self::partition,
                   &self::partition, &self::reset_links, &self::move_leaders,
-                  &self::drain, &self::shut_down});
+                  &self::drain, &self::shut_down, &self::reset_links,
+                  &self::move_behind_slow_link, &self::move_behind_slow_link});
   for (auto count = random_.between(2, 10); count > 0; --count)
     mix_.push_back(random_.pick(kinds));
 }
@@ -39,9 +42,13 @@ bool fault_injector::is_busy(shard_id shard) const {
   return std::ranges::count(busy_, shard) > 0;
 }
 
-void fault_injector::start(micros duration) {
+void fault_injector::start(micros duration,
+                           std::function<void(const fault&)> on_fault) {
+  on_fault_ = std::move(on_fault);
   end_ = loop_.now() + duration;
   plan_next();
+  // No later command or fault can hide what this one loses.
+  loop_.after(duration - last_fault_lead, [this] { inject(choose_target()); });
   // A purge is no fault, but it truncates Raft logs and rewrites files.
   if (random_.percent(20))
     loop_.after(random_.between(0, duration), [&node = random_.pick(nodes_)] {
@@ -89,10 +96,14 @@ machine& fault_injector::choose_target() {
   return leader && random_.percent(50) ? nodes_[leader->value()] : any;
 }
 
+std::size_t fault_injector::choose_peer(const machine& target) {
+  return (target.number + 1 + random_.below(nodes_.size() - 1)) % nodes_.size();
+}
+
 fault_injector::directions
 fault_injector::choose_routes(const machine& target) {
   const auto count = nodes_.size();
-  const auto other = (target.number + 1 + random_.below(count - 1)) % count;
+  const auto other = choose_peer(target);
   const bool is_one_link = random_.percent(30);
   std::set side{target.number};
   if (!is_one_link && random_.percent(30))
@@ -130,6 +141,7 @@ action fault_injector::begin(fault_kind kind, std::vector<std::size_t> nodes,
     label += " n" + std::to_string(node);
   loop_.trace("FAULT ", label);
   history_.push_back({kind, std::move(nodes), loop_.now()});
+  loop_.after(0, std::bind_front(on_fault_, history_.back()));
   return [this, label, index = history_.size() - 1] {
     loop_.trace("HEALED ", label);
     history_[index].end = loop_.now();
@@ -287,6 +299,16 @@ void fault_injector::move_leaders(machine& target) {
           });
       }
     });
+}
+
+/// Lets a new leader's messages overtake those of its predecessor.
+void fault_injector::move_behind_slow_link(machine& target) {
+  change_routes(fault_kind::delay, {{target.number, choose_peer(target)}},
+                {.delay = random_.one_of({200, 600}) * millisecond});
+  loop_.after(random_.between(0, 150 * millisecond), [this, &target] {
+    if (!target.running().is_dead)
+      move_leaders(target);
+  });
 }
 
 /// With spare nodes, draining moves replicas, and undraining moves them back.

@@ -12,7 +12,7 @@ public:
   fault_injector(data_centre& site, machines& nodes);
 
   /// Injects faults, all of which end within about `duration`.
-  void start(micros duration);
+  void start(micros duration, std::function<void(const fault&)> on_fault);
 
   [[nodiscard]] const std::vector<fault>& history() const { return history_; }
   [[nodiscard]] bool is_busy(shard_id shard) const;
@@ -25,6 +25,7 @@ private:
   void inject_at_message(std::string_view actor);
   void inject(machine& target);
   machine& choose_target();
+  std::size_t choose_peer(const machine& target);
   directions choose_routes(const machine& target);
   micros draw_duration();
   /// Records a fault. Returns the function that records its end.
@@ -49,6 +50,7 @@ private:
   void partition(machine& target);
   void reset_links(machine& target);
   void move_leaders(machine& target);
+  void move_behind_slow_link(machine& target);
   void drain(machine& target);
 
   data_centre& site_;
@@ -57,6 +59,7 @@ private:
   machines& nodes_;
   std::vector<shard_id> busy_;
   std::vector<injection> mix_; // repeats give weight
+  std::function<void(const fault&)> on_fault_;
   micros gap_max_;
   micros duration_max_;
   micros end_ = 0;

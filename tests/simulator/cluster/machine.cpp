@@ -21,7 +21,7 @@ public:
 
   void send(outbound::request request, outbound::on_response done) override {
     auto& loop = site_.loop;
-    const auto latency = loop.random().between(1, 80) * millisecond;
+    const auto latency = loop.random().between(1, site_.http_latency_max);
     const outbound_request sent{node_, request.url, request.headers,
                                 request.body, loop.now()};
     loop.after(latency, [=, &site = site_, &owner = owner_] {

@@ -13,6 +13,7 @@ struct data_centre {
   event_loop& loop;
   network links{loop};
   std::size_t node_count = 1;
+  micros http_latency_max = loop.random().one_of({20, 80, 400}) * millisecond;
   std::map<std::string, std::string> settings{};
   std::function<http_response(const outbound_request&)> serve{};
 };

@@ -20,8 +20,9 @@ void check_connection(const model& facts, const connection& link) {
   if (!revoked.cause)
     return;
   // A slow reader's `heads` summarises events that were queued earlier.
+  // `goaway` also reaches connections whose `hello` is still waiting.
   for (const auto& event : link.events)
-    require(event.body["heads"]
+    require(is_among(type_of(event.body), "heads goaway")
               || revoked.certain >= facts.known_everywhere(event.queued),
             "revoked token: expected no event for ", link, " after ",
             *revoked.cause, ", saw ", event.body, " at ",

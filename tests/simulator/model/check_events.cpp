@@ -73,7 +73,8 @@ void check_audience(const model& facts, const connection& link,
             " is connected, saw one for ", link, " at ", at_time{event.queued});
 }
 
-/// Without faults, a connected member receives every entry, or a hint to sync.
+/// A connected member receives every entry, or a hint to sync: at once, or else
+/// when the cluster has recovered.
 void check_delivery(const model& facts, const connection& link,
                     const conversation_log& log) {
   std::set<seq_number> received;
@@ -96,11 +97,10 @@ void check_delivery(const model& facts, const connection& link,
   const auto& member = facts.get("member", link.login->user, log.conv);
   for (seq_number seq = 1; seq <= log.head(); ++seq) {
     const auto& entry = log.at(seq);
-    const auto due = entry.latest + moment;
+    const auto due = facts.find_deadline(entry.latest);
     if (received.contains(seq) || entry.earliest < link.ready || due > alive
         || find_origin(facts, due) < entry.latest
-        || !facts.is_calm(entry.earliest, due)
-        || !member.must_be("yes", entry.earliest - moment, due))
+        || !member.must_be("yes", facts.known_everywhere(entry.earliest), due))
       continue;
     require(*hints.lower_bound(entry.earliest) <= due, "lost event: expected ",
             link, " to receive ", entry.stored, " by ", at_time{due},

@@ -46,15 +46,25 @@ void check_listing(const model& facts, const conversation_log& log,
               "lost receipt: expected the position of ", *op, ", saw ", row);
 }
 
+/// Only a `conv.create` without a response can explain a group with a new id.
+void check_unknown_groups(const model& facts, const std::string& user) {
+  auto left
+    = std::ranges::count_if(facts.record.operations, [&](const auto& op) {
+        return op.name == "conv.create" && !op.result && op.may_have_run()
+               && (op.user == user || op.args["members"].contains(user));
+      });
+  for (const auto& [conv, row] : facts.state.users.at(user).rows)
+    require(!conv.starts_with("g:") || facts.find_log(conv) || --left >= 0,
+            "expected one group for each conv.create, but ", user, " also has ",
+            row);
+}
+
 void check_user(const model& facts, const std::string& user,
                 const std::deque<device>& devices) {
   const auto& own = facts.state.users.at(user);
   for (const auto& [conv, log] : facts.logs)
     check_listing(facts, log, user);
-  for (const auto& [conv, row] : own.rows)
-    require(!conv.starts_with("g:") || facts.find_log(conv),
-            "expected one group for each conv.create, but ", user, " also has ",
-            row);
+  check_unknown_groups(facts, user);
   for (const auto& other : facts.record.users) {
     check_setting(facts, "contact", user, other,
                   own.contacts.contains(other) ? "yes" : "");

@@ -165,6 +165,14 @@ micros model::known_everywhere(micros time) const {
   return time - moment;
 }
 
+micros model::find_deadline(micros time) const {
+  auto deadline = time + moment;
+  for (const auto& one : faults) // in the order in which they began
+    if (affects_cluster(one) && one.begin <= deadline)
+      deadline = std::max(deadline, one.end + recovery_time + 1);
+  return deadline;
+}
+
 bool model::may_have_stale_leader(micros from, micros to) const {
   return std::ranges::any_of(faults, [&](const fault& one) {
     return affects_cluster(one) && one.kind != fault_kind::crash

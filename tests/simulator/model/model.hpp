@@ -124,6 +124,8 @@ public:
   [[nodiscard]] bool is_calm(micros from, micros to) const;
   /// Every node knows at `time` what was acknowledged before the result.
   [[nodiscard]] micros known_everywhere(micros time) const;
+  /// When every node knows what was committed at `time`.
+  [[nodiscard]] micros find_deadline(micros time) const;
   /// Whether a deposed leader may still have served reads in this period.
   [[nodiscard]] bool may_have_stale_leader(micros from, micros to) const;
 
