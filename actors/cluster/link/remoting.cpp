@@ -8,6 +8,9 @@
 //   disabled.
 // - CAF aborts a handshake that coincides with its heartbeat tick.
 //   middleman.cpp prevents that.
+// - Two nodes can disagree on which connection they use. middleman.cpp closes
+//   such connections.
+// - A request gets no error when its connection closes. `call_gate` adds one.
 // - Messages that CAF's I/O thread has not read at shutdown leak. end_remoting
 //   waits for the thread.
 // - connect(2) blocks, and handshakes have no timeout. `dial` bounds both.
@@ -45,6 +48,32 @@ expected<gate_actor, dial_error> to_gate(const std::string& address,
   return caf::actor_cast<gate_actor>(std::move(found));
 }
 
+/// Blocks until the response arrives, the connection closes or `limit` passes.
+template <class Response, class Request>
+caf::expected<Response>
+call_gate(caf::actor_system& system, const gate_actor& gate,
+          const Request& request, std::chrono::milliseconds limit) {
+  const auto result = std::make_shared<std::promise<caf::expected<Response>>>();
+  auto future = result->get_future();
+  // A blocking actor cannot wait for a response and a monitor at once.
+  system.spawn<caf::hidden>([=](caf::event_based_actor* self) {
+    const auto finish = [self, result, watched = gate.address()](
+                          caf::expected<Response> outcome) {
+      result->set_value(std::move(outcome));
+      self->demonitor(watched);
+      self->quit();
+    };
+    self->monitor(gate);
+    self->set_down_handler([finish](const caf::down_msg&) {
+      finish(caf::make_error(errc::timeout, "the connection was lost"));
+    });
+    self->request(gate, limit, request)
+      .then([finish](const Response& response) { finish(response); },
+            [finish](const caf::error& why) { finish(why); });
+  });
+  return future.get();
+}
+
 template <class Response, class Request>
 expected<Response, dial_error>
 ask_gate(caf::actor_system& system, const std::string& address,
@@ -52,18 +81,14 @@ ask_gate(caf::actor_system& system, const std::string& address,
   auto found = dial(system, address);
   if (!found)
     return unexpected{found.error()};
-  expected<Response, dial_error> result;
-  caf::scoped_actor self{system, true};
-  self->request(*found, limit, request)
-    .receive([&](const Response& response) { result = response; },
-             [&](const caf::error& why) {
-               auto text = text_of(why);
-               result = unexpected{dial_error{
-                 to_errc(why),
-                 address + ": " + (text.empty() ? to_string(why) : text),
-                 true}};
-             });
-  return result;
+  auto response = call_gate<Response>(system, *found, request, limit);
+  if (response)
+    return std::move(*response);
+  const auto& why = response.error();
+  const auto text = text_of(why);
+  return unexpected{
+    dial_error{to_errc(why),
+               address + ": " + (text.empty() ? to_string(why) : text), true}};
 }
 
 struct dialer_state {

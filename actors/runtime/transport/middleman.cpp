@@ -89,10 +89,41 @@ void start_handshake_timeout(caf::io::scribe& connection) {
     i->second.last_seen = broker->clock().now();
 }
 
-/// A connection without TLS.
-class plain_scribe : public mux::scribe_impl {
+/// Closes a connection that only the peer uses.
+///
+/// CAF routes all traffic to a node over the first connection that completes a
+/// handshake. It leaves later ones open, but never responds on them. Two nodes
+/// can choose differently: if they dial simultaneously, or if only one has
+/// noticed a disconnect. Each then times out and dials again while the other
+/// still holds its own useless route, which can repeat many times.
+template <class Scribe>
+class closed_unless_routed : public Scribe {
 public:
-  using scribe_impl::scribe_impl;
+  using Scribe::Scribe;
+
+  bool consume(caf::execution_unit* unit, const void* bytes,
+               std::size_t size) override {
+    // A handshake alone is harmless: a peer that shares our route closes its
+    // redundant connection, once it has read our handshake.
+    if (handshake_reads_ > 0) {
+      --handshake_reads_;
+    } else if (auto* broker
+               = static_cast<caf::io::basp_broker*>(this->parent());
+               broker && !broker->instance.tbl().lookup_direct(this->hdl())) {
+      this->io_failure(unit, mux::operation::read);
+      return false;
+    }
+    return Scribe::consume(unit, bytes, size);
+  }
+
+private:
+  int handshake_reads_ = 2; // its header and its payload
+};
+
+/// A connection without TLS.
+class plain_scribe : public closed_unless_routed<mux::scribe_impl> {
+public:
+  using closed_unless_routed::closed_unless_routed;
 
   void configure_read(caf::io::receive_policy::config how) override {
     if (!launched_)
@@ -244,11 +275,11 @@ private:
 };
 
 /// A connection with TLS: like CAF's scribe_impl, but with a tls_stream.
-class tls_scribe : public caf::io::scribe {
+class tls_scribe : public closed_unless_routed<caf::io::scribe> {
 public:
   tls_scribe(mux::default_multiplexer& loop, mux::native_socket socket,
              std::shared_ptr<shared_tls> tls, tls_side side)
-    : scribe(mux::conn_hdl_from_socket(socket)),
+    : closed_unless_routed(mux::conn_hdl_from_socket(socket)),
       stream_(loop, socket, std::move(tls), socket, side) {}
 
   void configure_read(caf::io::receive_policy::config how) override {

@@ -22,8 +22,7 @@ namespace caucus::node {
 namespace {
 
 /// Sleeps with jitter, so that two nodes rarely dial each other simultaneously.
-/// If they do, each may pick a different one of the two connections, and wait
-/// for limits::remoting_timeout.
+/// If they do, both connections may close, and the round fails.
 void pause_between_rounds() {
   constexpr std::uint64_t mean = in_ms(limits::bootstrap_round_pause);
   std::this_thread::sleep_for(

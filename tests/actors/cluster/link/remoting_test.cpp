@@ -164,6 +164,57 @@ TEST_CASE("a heartbeat does not abort a slow handshake") {
   CHECK(has_waited);
 }
 
+/// Acts as `peer` on a second connection, with heartbeats that prevent a
+/// timeout. Returns whether the other end closes that connection.
+bool is_closed_in_use(auto connection, gate_node& peer) {
+  caf::byte_buffer id;
+  REQUIRE(caf::binary_serializer{peer.system, id}.apply(peer.system.node()));
+  connection.send(
+    basp_header{1, 0, static_cast<std::uint32_t>(id.size())}.bytes()
+    + std::string{reinterpret_cast<const char*>(id.data()), id.size()});
+  for (int i = 0; i < 100; ++i) {
+    connection.send(basp_header{6}.bytes());
+    if (pollfd end{connection.fd(), POLLRDHUP, 0}; ::poll(&end, 1, 100) == 1)
+      return true;
+  }
+  return false;
+}
+
+TEST_CASE("a node closes a connection on which it would never respond") {
+  SUBCASE("without TLS") {
+    gate_node node{on_loopback()};
+    gate_node peer{on_loopback()};
+    REQUIRE(node.is_let_in(peer.address()));
+    CHECK(is_closed_in_use(untrusted_peer{node.port}, peer));
+    CHECK(peer.is_let_in(node.address()));
+  }
+  SUBCASE("with TLS") {
+    behind_tls two;
+    REQUIRE(two.node.is_let_in(two.peer.address()));
+    CHECK(is_closed_in_use(
+      untrusted_tls_peer{two.node.port, two.files.node("n2")}, two.peer));
+    CHECK(two.peer.is_let_in(two.node.address()));
+  }
+}
+
+TEST_CASE("a join request fails without a timeout if its receiver is lost") {
+  gate_node node{on_loopback()};
+  gate_node peer{on_loopback()};
+  const auto gate = node.system.spawn([](caf::event_based_actor* self) {
+    return caf::behavior{[self](const join_request&) {
+      self->quit();
+      return caf::delegated<join_response>{};
+    }};
+  });
+  const auto port
+    = open_gate(node.system, caf::actor_cast<gate_actor>(gate), on_loopback());
+  const auto response
+    = ask_to_join(peer.system, "127.0.0.1:" + std::to_string(port.value()), {},
+                  limits::join_timeout);
+  REQUIRE_FALSE(response);
+  CHECK(response.error().text.ends_with("the connection was lost"));
+}
+
 TEST_CASE("plaintext beyond loopback is refused before the port opens") {
   CHECK(validate_remoting(on_loopback()));
   CHECK(validate_remoting({"::1", 0, {}}));
