@@ -30,6 +30,15 @@ struct fixture : connection_fixture {
   }
 };
 
+struct stalling_sink : fake_sink {
+  bool may_be_abandoned() const override { return has_stalled; }
+  bool has_stalled = false;
+};
+
+std::string send_command(const std::string& cid) {
+  return R"({"op":"msg.send","conv":"g:a","body":{},"cid":")" + cid + "\"}";
+}
+
 constexpr auto list = R"({"op":"conv.list","rid":5})";
 
 } // namespace
@@ -93,6 +102,62 @@ TEST_CASE_FIXTURE(fixture,
   tell(relay, revoke_connections{user_id{"alice"}, {4}});
   run();
   CHECK(out->closed == net::close_code::unauthorized);
+}
+
+TEST_CASE_FIXTURE(
+  fixture,
+  "the user's shard decides whether a once disabled user may connect") {
+  tell(relay, revoke_connections{user_id{"alice"}, {.disabled = true}});
+  run();
+  SUBCASE("enabled again") {
+    say(connect(out), hello("alice"));
+    CHECK_FALSE(out->closed);
+  }
+  SUBCASE("disabled just after the check of hello") {
+    script.on_check
+      = [this](const check_token& check) -> caf::result<frame::reply> {
+      if (script.checks.size() == 1)
+        return no_check(check);
+      return caf::make_error(errc::bad_token);
+    };
+    say(connect(out), hello("alice"));
+    CHECK(out->closed == net::close_code::unauthorized);
+  }
+}
+
+TEST_CASE_FIXTURE(
+  fixture, "after a stall, a quorum verifies the token before a command runs") {
+  const auto socket = std::make_shared<stalling_sink>();
+  auto conn = enter("alice", socket);
+  // A deposed leader accepts the token until a read barrier has passed.
+  script.on_barrier = [this](const read_barrier&) {
+    script.on_check = [](const check_token&) -> caf::result<frame::reply> {
+      return caf::make_error(errc::bad_token);
+    };
+    return apply_result{};
+  };
+  socket->has_stalled = true;
+  say(conn, send_command("late"));
+  socket->has_stalled = false;
+  advance(limits::stall_hold_time);
+  CHECK(script.conv_calls.empty());
+  CHECK(socket->closed == net::close_code::unauthorized);
+}
+
+TEST_CASE_FIXTURE(fixture,
+                  "commands behind hello keep their order if the node stalls") {
+  const auto socket = std::make_shared<stalling_sink>();
+  script.on_check = [this, socket](const check_token& check) {
+    socket->has_stalled = script.checks.size() == 1;
+    return no_check(check);
+  };
+  auto conn = connect(socket);
+  say(conn, "[" + hello("alice") + "," + send_command("first") + "]");
+  say(conn, send_command("second"));
+  socket->has_stalled = false;
+  advance(limits::stall_hold_time);
+  REQUIRE(script.conv_calls.size() == 2);
+  CHECK(get<frame::msg_send>(script.conv_calls[0].op).cid == "first");
 }
 
 TEST_CASE_FIXTURE(
