@@ -118,16 +118,18 @@ public:
   /// Runs a function later on the same thread.
   using defer = std::function<void(std::function<void()>)>;
 
-  /// Callbacks that count this request's memory against the node's limit for
-  /// client buffers. They are not called after `done` or `abandon`.
-  struct buffer_hooks {
+  /// Callbacks to the request's socket, which counts its memory against the
+  /// node's limit for client buffers. They are not called after `done` or
+  /// `abandon`.
+  struct socket_hooks {
     std::function<std::shared_ptr<buffer_account>(const user_id&)> charge_user;
     std::function<void()> update_charge; // `waiting_bytes` has changed
+    std::function<bool()> has_just_stalled;
   };
 
   http_call(http_command command, on_response done, defer later);
 
-  void set_buffer_hooks(buffer_hooks hooks) { hooks_ = std::move(hooks); }
+  void set_socket_hooks(socket_hooks hooks) { hooks_ = std::move(hooks); }
 
   /// `owner` receives the commands. It is null if the node is at capacity or
   /// shutting down.
@@ -150,6 +152,9 @@ public:
   std::shared_ptr<buffer_account> charge_user(const user_id& user) override {
     return owner_ && hooks_ ? hooks_->charge_user(user) : nullptr;
   }
+  [[nodiscard]] bool may_be_abandoned() const override {
+    return owner_ && hooks_ && hooks_->has_just_stalled();
+  }
   /// Event feed requests can be long-running, so they must receive token
   /// revocations.
   [[nodiscard]] bool wants_events() const noexcept override {
@@ -169,7 +174,7 @@ private:
   http_command command_;
   on_response done_;
   defer later_;
-  std::optional<buffer_hooks> hooks_;
+  std::optional<socket_hooks> hooks_;
   std::shared_ptr<connection_events> owner_; // null unless running
   std::string page_;                         // latest empty `sync` result
   bool asking_ = false;                      // a command is in flight

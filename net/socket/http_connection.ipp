@@ -448,9 +448,12 @@ private:
     call_->set_address(find_address());
     if (call_->wait().count() > 0)
       wake_after(call_->wait());
-    call_->set_buffer_hooks(
+    call_->set_socket_hooks(
       {[this](const user_id& user) { return charge_user(user); },
-       [this] { update_charge(); }});
+       [this] { update_charge(); },
+       [this] {
+         return context_.io.has_stalled_within(limits::stall_hold_time);
+       }});
     call_->start(accept());
     watch();
   }
