@@ -4,7 +4,6 @@
 #include "support/encoding/json_writer.hpp"
 #include "support/text.hpp"
 
-#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/status.hpp>
 
 #include <algorithm>
@@ -69,8 +68,8 @@ bool same_origin(std::string_view origin, std::string_view host) noexcept {
       continue;
     origin.remove_prefix(std::string_view{scheme}.size());
     return !host.empty()
-           && boost::beast::iequals(without_default_port(origin, port),
-                                    without_default_port(host, port));
+           && ascii_lowercase(without_default_port(origin, port))
+                == ascii_lowercase(without_default_port(host, port));
   }
   return false; // "null", a browser extension, or a file
 }
@@ -92,7 +91,7 @@ bool accepts_gzip(std::string_view accept_encoding) noexcept {
   while (!accept_encoding.empty()) {
     auto element = take_part(accept_encoding, ',');
     const auto name = trimmed(take_part(element, ';'));
-    if (boost::beast::iequals(name, "gzip")) // the rest is like "q=0.5"
+    if (ascii_lowercase(name) == "gzip") // the rest is like "q=0.5"
       return element.empty()
              || element.find_first_of("123456789") != std::string_view::npos;
   }
@@ -101,7 +100,7 @@ bool accepts_gzip(std::string_view accept_encoding) noexcept {
 
 std::string_view bearer_token(std::string_view authorization) noexcept {
   constexpr std::string_view scheme = "bearer ";
-  if (!boost::beast::iequals(authorization.substr(0, scheme.size()), scheme))
+  if (ascii_lowercase(authorization.substr(0, scheme.size())) != scheme)
     return {};
   auto token = authorization.substr(scheme.size());
   token.remove_prefix(std::min(token.find_first_not_of(' '), token.size()));

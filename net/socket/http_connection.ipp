@@ -14,11 +14,11 @@
 #include "net/socket/ws_connection.ipp"
 #include "net/transfer/http_transfer.hpp"
 #include "support/parsed_url.hpp"
+#include "support/text.hpp"
 
 #include <boost/asio/write.hpp>
 #include <boost/beast/core/bind_handler.hpp>
 #include <boost/beast/core/flat_buffer.hpp>
-#include <boost/beast/core/string.hpp>
 #include <boost/beast/http/error.hpp>
 #include <boost/beast/http/message.hpp>
 #include <boost/beast/http/parser.hpp>
@@ -239,7 +239,7 @@ private:
   void ask_for_body(void (http_connection::*then)(error_code, std::size_t)) {
     if (std::exchange(has_asked_for_body_, true)
         || parser_->get().version() < 11
-        || !boost::beast::iequals(header(http::field::expect), "100-continue"))
+        || ascii_lowercase(header(http::field::expect)) != "100-continue")
       return (this->*then)({}, 0);
     static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
     asio::async_write(stream_, asio::buffer(go_on), bound(then));

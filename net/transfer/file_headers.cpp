@@ -4,8 +4,6 @@
 #include "support/encoding/base64.hpp"
 #include "support/text.hpp"
 
-#include <boost/beast/core/string.hpp>
-
 #include <algorithm>
 #include <ctime>
 #include <iomanip>
@@ -36,7 +34,7 @@ std::optional<upload_metadata> read_upload_metadata(std::string_view header) {
 
 std::optional<byte_range> read_range(std::string_view header,
                                      std::uint64_t size) noexcept {
-  if (!boost::beast::iequals(take_part(header, '='), "bytes")
+  if (ascii_lowercase(take_part(header, '=')) != "bytes"
       || header.find('-') == std::string_view::npos)
     return std::nullopt;
   const auto first_text = take_part(header, '-');
@@ -56,9 +54,9 @@ std::string_view inline_type_of(std::string_view type) noexcept {
     "image/bmp",  "video/mp4",  "video/webm",  "video/ogg",   "video/quicktime",
     "audio/mpeg", "audio/mp4",  "audio/aac",   "audio/x-m4a", "audio/ogg",
     "audio/webm", "audio/wav",  "audio/x-wav", "audio/flac"};
-  const auto essence = trimmed(take_part(type, ';'));
+  const auto essence = ascii_lowercase(trimmed(take_part(type, ';')));
   for (const auto known : harmless)
-    if (boost::beast::iequals(essence, known))
+    if (essence == known)
       return known;
   return {};
 }
