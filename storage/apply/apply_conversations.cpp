@@ -511,7 +511,9 @@ struct conversation_commands : state_machine {
   void forget_reach(conversation_row& conv, const user_id& user) {
     const auto key = keys_.reach(conv.conv, user);
     reach_row row;
-    if (conv.reachable == 0 || !view_.read(key, row))
+    // Before 1.2, a record of having no device could outlive the membership.
+    if ((conv.reachable == 0 && version_ < version_1_2)
+        || !view_.read(key, row))
       return;
     view_.erase(key);
     conv.reachable -= row.on ? 1 : 0;

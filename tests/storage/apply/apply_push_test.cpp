@@ -226,4 +226,16 @@ TEST_CASE_FIXTURE(group, "a member who leaves is no longer counted") {
   CHECK(reachable() == 2);
 }
 
+TEST_CASE_FIXTURE(group, "a member without a push device leaves no reach row") {
+  SUBCASE("now") {}
+  SUBCASE("before the upgrade") {
+    cluster_version = version_1_1;
+  }
+  reach(bob, 1, true);
+  reach(bob, 2, false);
+  CHECK(run(remove_group_members{tea, bob, {bob}, message_id{1}}).fresh);
+  CHECK(rows.committed.contains(keys.reach(tea, bob))
+        == (cluster_version < version_1_2));
+}
+
 } // namespace apply_push_test
