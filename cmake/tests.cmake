@@ -120,31 +120,13 @@ function(caucus_simulator_program)
                        TIMEOUT ${caucus_test_seconds})
 endfunction()
 
-# Builds one fuzzer per tests/fuzz/NAME_fuzz.cpp, for ./dev check fuzz.
-function(caucus_fuzz_programs)
-  file(GLOB sources CONFIGURE_DEPENDS
-       "${PROJECT_SOURCE_DIR}/tests/fuzz/*_fuzz.cpp")
-  add_custom_target(fuzz_programs)
-  add_library(fuzz_driver OBJECT EXCLUDE_FROM_ALL
-              "${PROJECT_SOURCE_DIR}/tests/fuzz/driver.cpp")
-  target_link_libraries(fuzz_driver PUBLIC caucus_net caucus_storage caucus_auth
-                                           caucus_cluster caucus_replication)
-  foreach(source ${sources})
-    get_filename_component(name "${source}" NAME_WE)
-    add_executable(${name} EXCLUDE_FROM_ALL "${source}")
-    target_link_libraries(${name} PRIVATE fuzz_driver)
-    add_dependencies(fuzz_programs ${name})
-  endforeach()
-  foreach(name json_compare_fuzz cbor_compare_fuzz)
-    target_link_libraries(${name} PRIVATE nlohmann_json::nlohmann_json)
-  endforeach()
-  target_link_libraries(backup_fuzz PRIVATE caucus_backup)
-  target_link_libraries(import_fuzz PRIVATE caucus_cli)
-  target_link_libraries(search_fuzz PRIVATE caucus_search)
-  target_link_libraries(setting_fuzz PRIVATE caucus_node)
-  target_link_libraries(store_fuzz PRIVATE caucus_files)
-  target_link_libraries(web_page_fuzz PRIVATE caucus_outbound)
-  target_link_libraries(zip_fuzz PRIVATE caucus_cli)
+# fuzz_test runs every fuzz target on its seeds, which include each input that has found a bug.
+function(caucus_fuzz_test)
+  caucus_sources(sources fuzz "${PROJECT_SOURCE_DIR}/tests")
+  caucus_test_binary(fuzz unit "${sources}" caucus_test_main caucus_cli caucus_node
+                     nlohmann_json::nlohmann_json PCH caucus_model)
+  target_compile_definitions(fuzz_test PRIVATE
+                             CAUCUS_FUZZ_SEEDS="${PROJECT_SOURCE_DIR}/tests/fuzz/seeds")
 endfunction()
 
 caucus_test_main(caucus_test_main)
@@ -156,7 +138,7 @@ caucus_tests(model caucus_test_main PCH caucus_model)
 caucus_tests(cluster caucus_test_main PCH caucus_model)
 caucus_tests(replication caucus_test_main)
 caucus_mutants_library()
-caucus_fuzz_programs()
+caucus_fuzz_test()
 caucus_tests(mutants caucus_test_main)
 caucus_sim_program()
 caucus_simulator_program()

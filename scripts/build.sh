@@ -19,7 +19,7 @@ install_dependencies() {
   shift
   case "$preset" in
     quick | plain | dev | release) ;;
-    tsan | clang | tidy | arm64) set -- "$@" "$preset" ;;
+    tsan | clang | fuzz | tidy | arm64) set -- "$@" "$preset" ;;
     *) fail "unknown preset '$preset'; use quick, plain, dev, release, tsan, clang or arm64" ;;
   esac
   [ -z "${DEV_ENGINE:-}" ] || continue_in_container "$@"

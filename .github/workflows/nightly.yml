@@ -1,4 +1,4 @@
-# Runs the sanitizers, fuzzers, cross-browser and Keycloak tests, which are too slow for every change.
+# Runs the checks that are too slow for every change.
 name: Nightly
 
 on:
@@ -19,6 +19,9 @@ jobs:
           - { name: asan-ubsan, command: test --sanitize all }
           - { name: tsan, command: check tsan }
           - { name: fuzz, command: check fuzz 300 }
+          - { name: cluster-simulator, command: check sim cluster 2000 }
+          - { name: raft-simulator, command: check sim raft }
+          - { name: soak, command: soak 30 }
           - { name: browsers, command: check browsers }
           - { name: keycloak, command: check keycloak }
     runs-on: ubuntu-latest
@@ -37,7 +40,24 @@ jobs:
           cache: ${{ matrix.name }}
       # GCC 12's sanitizers crash at startup with more than 28 bits of address randomisation.
       - run: sysctl vm.mmap_rnd_bits=28
+      - name: Choose seeds that no earlier night has run
+        if: endsWith(matrix.name, 'simulator')
+        run: echo "CAUCUS_SEED=${GITHUB_RUN_NUMBER}000000" >>"$GITHUB_ENV"
+      - if: matrix.name == 'fuzz'
+        uses: actions/cache/restore@v4
+        with:
+          path: build/fuzz/corpus
+          key: corpus-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: corpus-
       - run: ./dev ${{ matrix.command }}
+      # A separate step, because actions/cache saves nothing after a failure.
+      - if: always() && matrix.name == 'fuzz'
+        uses: actions/cache/save@v4
+        with:
+          path: build/fuzz/corpus
+          key: corpus-${{ github.run_id }}-${{ github.run_attempt }}
+      - if: failure() && matrix.name == 'soak'
+        run: mkdir -p build/soak && cp -r /tmp/caucus-soak-* build/soak
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
@@ -45,4 +65,6 @@ jobs:
           path: |
             build/*/*.log
             build/browsers
+            build/fuzz/crashes
+            build/soak
             build/*/Testing/Temporary/LastTest.log

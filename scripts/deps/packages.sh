@@ -93,6 +93,10 @@ packages_of() {
       # Debian 12's default is Clang 14, which lacks parts of C++20.
       echo clang-19
       ;;
+    fuzz)
+      packages_of clang
+      echo libclang-rt-19-dev llvm-19 # libFuzzer and the sanitizers; llvm-symbolizer
+      ;;
     tidy)
       packages_of clang
       echo clang-tidy-19

@@ -1,83 +1,202 @@
-// Turns arbitrary bytes into Raft commands for one group chat, four bytes per
-// command. No assertion of the state machine may fail. Two replicas must end up
-// equal, although one has no cache and the other applies everything in one
-// batch.
-#include "support/invariant.hpp"
-#include "tests/fixtures/map_rows.hpp"
+// Applies arbitrary Raft commands of all types to two replicas of a shard and
+// of the control group. No assertion may fail, a rejected command must store
+// nothing, and the rows must stay consistent. The replicas must stay equal,
+// although one caches rows and batches writes, and the other does neither.
+//
+// The byte 0xFF separates the steps of the input, so that a mutation changes
+// only one of them. A step is a `wire_id`, `step_flags`, and the command's
+// fields. The shard starts with a few rows, unless the input starts with 0xFF.
+#include "model/version.hpp"
+#include "support/encoding/base64.hpp"
+#include "support/text.hpp"
+#include "tests/fuzz/apply/commands.hpp"
+#include "tests/fuzz/apply/consistency.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
+#include <cstdio>
+#include <typeinfo>
 
-using namespace caucus;
+namespace caucus::apply_fuzz {
 
-namespace {
+enum step_flags : unsigned char {
+  ends_batch = 1,
+  shares_log_entry = 2,  // with the previous command
+  uses_old_version = 4,  // unless the command needs the new one
+  repeats = 8 | 16 | 32, // the first byte then selects an earlier command
+};
 
-const conv_id group{"a:fuzz"};
+constexpr std::size_t steps_max = 64;
 
-user_id user_of(unsigned byte) {
-  return user_id{"user" + std::to_string(byte % 4)};
+/// Facts about each command type, in the order of `command::index`.
+template <class... Commands>
+auto describe_types(type_list<Commands...>) {
+  static_assert(((Commands::wire_id < 0xFF) && ...),
+                "a step has one byte for the id");
+  struct command_type {
+    const char* name;
+    bool is_control;
+    bool was_applied = false;
+    bool has_succeeded = false; // it was accepted, and changed a row
+  };
+  return std::array{command_type{
+    typeid(Commands).name(), is_alternative<Commands, commands_of_control>}...};
 }
 
-/// Builds a `Command` from four bytes, setting whichever common fields it has.
-template <class Command>
-command make(const std::uint8_t* bytes, std::uint64_t index) {
-  Command made{};
-  const message_seq seq{bytes[2] % (index + 1)};
-#define SET_FIELD(field, value)                                                \
-  if constexpr (requires { made.field = value; })                              \
-  made.field = value
-  SET_FIELD(conv, group);
-  SET_FIELD(id, message_id{index});
-  SET_FIELD(kind, conv_kind::group);
-  SET_FIELD(from, user_of(bytes[1]));
-  SET_FIELD(user, user_of(bytes[1]));
-  SET_FIELD(creator, user_of(bytes[1]));
-  SET_FIELD(members, std::vector{user_of(bytes[1])});
-  SET_FIELD(users, std::vector{user_of(bytes[2])});
-  SET_FIELD(cid, std::to_string(bytes[2]));
-  SET_FIELD(body, "{\"n\":" + std::to_string(bytes[3]) + "}");
-  SET_FIELD(text, "+");
-  SET_FIELD(target, seq);
-  SET_FIELD(read, seq);
-  SET_FIELD(first_seq, seq);
-  SET_FIELD(privileged, (bytes[3] & 1) != 0);
-  SET_FIELD(on, (bytes[3] & 2) != 0);
-  SET_FIELD(hidden, (bytes[3] & 2) != 0);
-  SET_FIELD(is_thread_only, (bytes[3] & 2) != 0);
-  SET_FIELD(is_in_thread, (bytes[3] & 8) != 0);
-  SET_FIELD(thread, seq);
-  SET_FIELD(seq, message_seq{bytes[3]});
-  SET_FIELD(reply_to, (bytes[3] & 4) != 0 ? seq : message_seq{});
-  SET_FIELD(role,
-            (bytes[3] & 2) != 0 ? member_role::owner : member_role::member);
-#undef SET_FIELD
-  return made;
-}
+auto command_types = describe_types(command::types{});
 
-constexpr decltype(&make<append_message>) makers[]
-  = {make<create_conversation>,  make<append_message>,
-     make<edit_message>,         make<delete_message>,
-     make<react_message>,        make<pin_message>,
-     make<advance_mark>,         make<add_group_members>,
-     make<remove_group_members>, make<set_roles>,
-     make<expire_entries>,       make<delete_conversation>,
-     make<mark_replies>,         make<set_following>};
-
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  test::machine_fixture batched{shard_of(group)};
-  test::machine_fixture uncached{shard_of(group)};
-  for (; size >= 4; data += 4, size -= 4) {
-    const auto next
-      = makers[data[0] % std::size(makers)](data, batched.index + 1);
-    check_invariant(batched.apply(next) == uncached.run(next),
-                    "replicas return the same results");
-    uncached.view.forget();
+void print_reached_types() {
+  std::size_t applied = 0, succeeded = 0;
+  for (const auto& type : command_types) {
+    applied += type.was_applied;
+    succeeded += type.has_succeeded;
+    if (!type.has_succeeded)
+      std::printf("never succeeded: %s\n", type.name);
   }
-  batched.end_batch();
-  check_invariant(batched.rows.committed == uncached.rows.committed,
-                  "replicas store the same rows");
-  return 0;
+  std::printf("command types: %zu declared, %zu applied, %zu succeeded\n",
+              command_types.size(), applied, succeeded);
 }
+
+/// Ignores the shard's clock and purge schedule, which any command may advance.
+bool has_pending_change(test::machine_fixture& replica) {
+  const auto& stored = replica.rows.committed;
+  for (const auto& [key, value] : replica.view.changes()) {
+    const auto table = storage::table_of(key);
+    const auto old = stored.find(key);
+    if (table != storage::data_table::log_clock
+        && table != storage::data_table::job_queue
+        && (old == stored.end() ? value.has_value() : value != old->second))
+      return true;
+  }
+  return !replica.view.erased().empty();
+}
+
+/// These commands record something that has already happened, even if they
+/// fail.
+bool writes_when_rejected(const command& next) {
+  return holds_alternative<count_bytes>(next)
+         || holds_alternative<finish_storing>(next);
+}
+
+struct replica : test::machine_fixture {
+  using machine_fixture::machine_fixture;
+
+  // Outlives a command, because it numbers the commands of a log entry.
+  storage::state_machine machine{view, shard, storage::first_generation};
+};
+
+class raft_group {
+public:
+  explicit raft_group(const test::machine_fixture& start)
+    : batched_(start.shard), uncached_(start.shard), index_(start.index) {
+    batched_.rows = uncached_.rows = start.rows;
+  }
+
+  apply_result apply(const command& next, unsigned flags) {
+    auto needed = first_version;
+    const auto encoded = encode_command(next, needed);
+    auto& type = command_types[next.index()];
+    if (!(flags & shares_log_entry) || version_ < needed)
+      start_entry(needed, flags);
+    if (static const bool traces = std::getenv("CAUCUS_FUZZ_TRACE"); traces)
+      std::fprintf(stderr, "version %d: %s %s\n", version_, type.name,
+                   to_hex(encoded).c_str());
+    const log_index index{index_};
+    const auto result = uncached_.machine.apply(decode_command(encoded).value(),
+                                                index, version_);
+    check_invariant(uncached_.view.status().has_value(),
+                    "every stored row must be readable");
+    check_invariant(result == batched_.machine.apply(next, index, version_),
+                    "replicas must return the same results");
+    type.was_applied = true;
+    if (has_pending_change(uncached_)) {
+      type.has_succeeded |= result.error == errc::none;
+      check_invariant(result.error == errc::none || writes_when_rejected(next),
+                      "a rejected command must store nothing", type.name);
+    }
+    uncached_.end_batch();
+    uncached_.view.forget();
+    if (flags & ends_batch)
+      compare_rows();
+    return result;
+  }
+
+  /// A password change names an epoch in which the user could log in. Disabling
+  /// or deleting the user starts a new epoch, which only a fuzzer would guess.
+  bool is_impossible(const command& next) {
+    const auto* change = get_if<set_password>(&next);
+    if (change == nullptr)
+      return false;
+    const auto row = uncached_.row<storage::credentials_row>(
+      uncached_.keys.credentials(change->user));
+    return row && row->tokens.disabled && row->tokens.epoch == change->epoch;
+  }
+
+  void compare_rows() {
+    batched_.end_batch();
+    check_invariant(batched_.rows.committed == uncached_.rows.committed,
+                    "replicas must store the same rows");
+  }
+
+  void check_after_jobs() {
+    while (apply(advance_job{}, ends_batch).fresh)
+      continue;
+    check_consistency(uncached_, oldest_);
+  }
+
+private:
+  /// The first command decides whether the cluster is being upgraded. Entries
+  /// of both versions can then alternate, because a new leader may lag behind.
+  void start_entry(version_number needed, unsigned flags) {
+    if (version_ == 0 && (flags & uses_old_version))
+      oldest_ = oldest_served_version;
+    version_
+      = std::max(needed, flags & uses_old_version ? oldest_ : newest_version);
+    ++index_;
+  }
+
+  replica batched_;
+  replica uncached_;
+  std::uint64_t index_;
+  version_number version_ = 0;
+  version_number oldest_ = newest_version;
+};
+
+struct initial_state {
+  initial_state() {
+    for (const auto& next : commands)
+      check_invariant(data.run(next).fresh, "the setup must succeed");
+    std::atexit(print_reached_types);
+  }
+
+  std::vector<message_id> ids;
+  std::vector<command> commands = make_setup(ids);
+  test::machine_fixture data{data_shard};
+  test::machine_fixture empty{data_shard};
+  test::machine_fixture control{control_shard};
+};
+
+FUZZ_TARGET(apply, input) {
+  static const initial_state start;
+  raft_group data{input.starts_with('\xFF') ? start.empty : start.data};
+  raft_group control{start.control};
+  auto ids = start.ids;
+  auto history = start.commands;
+  for (auto rest = input; !rest.empty() && history.size() < steps_max;) {
+    const auto step = take_part(rest, '\xFF');
+    if (step.size() < 2)
+      continue;
+    const unsigned char choice = step[0], flags = step[1];
+    auto next = (flags & repeats) == repeats
+                  ? history[choice % history.size()]
+                  : make_command(choice, step.substr(2), ids);
+    if (!next || data.is_impossible(*next))
+      continue;
+    (command_types[next->index()].is_control ? control : data)
+      .apply(*next, flags);
+    history.push_back(std::move(*next));
+  }
+  control.compare_rows();
+  data.check_after_jobs();
+}
+
+} // namespace caucus::apply_fuzz

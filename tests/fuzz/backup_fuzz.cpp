@@ -4,10 +4,9 @@
 #include "storage/backup/compression.hpp"
 #include "storage/backup/format.hpp"
 #include "support/codec.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
-
-using namespace caucus;
+namespace caucus::backup_fuzz {
 
 template <class T>
 void decode_as(std::string_view bytes) {
@@ -16,23 +15,25 @@ void decode_as(std::string_view bytes) {
     std::abort();
 }
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
+FUZZ_TARGET(backup, input) {
   using namespace backups;
-  const std::string bytes{reinterpret_cast<const char*>(data), size};
+  const std::string bytes{input};
   static const cipher keys[]{
     {}, cipher{"q7Zk2vX9mB4tR8wLc1NfH6yJd3GsP0aUe5ViKoTxWbE"}};
+  // Without a key there is only a checksum, which libFuzzer learns to forge.
   for (const auto& key : keys)
-    if (key.open("a", bytes) || key.open("a", key.seal("a", bytes)) != bytes)
+    if ((key.open("a", bytes) && key.has_key())
+        || key.open("a", key.seal("a", bytes)) != bytes)
       std::abort();
   constexpr std::size_t bytes_max = 64 * 1024;
   if (decompress(bytes, bytes_max).value_or("").size() > bytes_max
-      || decompress(compress(bytes), size) != bytes)
+      || decompress(compress(bytes), input.size()) != bytes)
     std::abort();
   decode_as<manifest>(bytes);
   decode_as<shard_index>(bytes);
   decode_as<log_segment>(bytes);
   decode_as<file_list>(bytes);
   decode_as<erasure_list>(bytes);
-  return 0;
 }
+
+} // namespace caucus::backup_fuzz

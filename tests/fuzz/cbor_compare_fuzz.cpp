@@ -3,13 +3,13 @@
 // exceptions.
 #include "support/encoding/cbor.hpp"
 #include "tests/fuzz/json_events.hpp"
+#include "tests/fuzz/target.hpp"
 
 #include <cmath>
 
-namespace {
+namespace caucus::cbor_compare_fuzz {
 
-using namespace caucus::fuzz;
-using namespace caucus;
+using namespace fuzz;
 
 /// nlohmann/json recurses for each nesting level, so a longer input could
 /// overflow the stack.
@@ -59,11 +59,8 @@ void compare(std::string_view bytes) {
           bytes);
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  compare(
-    {reinterpret_cast<const char*>(data), std::min(size, compared_bytes_max)});
-  return 0;
+FUZZ_TARGET(cbor_compare, input) {
+  compare(input.substr(0, compared_bytes_max));
 }
+
+} // namespace caucus::cbor_compare_fuzz

@@ -4,19 +4,15 @@
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/cbor.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <string>
-#include <string_view>
 
-namespace {
+namespace caucus::cbor_fuzz {
 
-using namespace caucus;
-using namespace caucus::net;
+using namespace net;
 
-constexpr auto depth = caucus::limits::json_depth_max;
+constexpr auto depth = limits::json_depth_max;
 
 void check_cbor(std::string_view bytes) {
   std::string json;
@@ -41,14 +37,11 @@ void check_json(std::string_view text) {
     std::abort();
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view bytes{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(cbor, bytes) {
   check_cbor(bytes);
   check_json(bytes);
   if (decode_frame(bytes).empty())
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::cbor_fuzz

@@ -4,18 +4,17 @@
 #include "model/limits.hpp"
 #include "net/protocol/check_codec.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::check_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  using namespace caucus;
-  const auto verdict
-    = net::decode_check_response({reinterpret_cast<const char*>(data), size});
+FUZZ_TARGET(check, input) {
+  const auto verdict = net::decode_check_response(input);
   if (verdict && verdict->action == check_action::replace
       && (!verdict->body.starts_with('{')
           || verdict->body.size() > limits::body_bytes_max
           || !validate_json(verdict->body, limits::json_depth_max)))
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::check_fuzz

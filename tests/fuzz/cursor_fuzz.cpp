@@ -8,17 +8,15 @@
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
 #include "tests/fixtures/plain_cursor.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdint>
-#include <cstdlib>
 #include <string>
 #include <utility>
 
-using namespace caucus;
+namespace caucus::cursor_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string bytes{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(cursor, input) {
+  const std::string bytes{input};
   (void)cluster::check_stamp(cluster::rollback_detector{}, bytes);
   const user_id user{"ann"};
   const cluster_id cluster{7};
@@ -46,5 +44,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     cursor.hold(sync_cursor::list_slot);
     cursor.end_round();
   }
-  return 0;
 }
+
+} // namespace caucus::cursor_fuzz

@@ -1,16 +1,15 @@
 // Treats arbitrary bytes as a header of an upload or a download, and as a
 // file's name.
 #include "net/transfer/file_headers.hpp"
+#include "tests/fuzz/target.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
-using namespace caucus;
-using namespace caucus::net;
+namespace caucus::file_headers_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view text{reinterpret_cast<const char*>(data), size};
+using namespace net;
+
+FUZZ_TARGET(file_headers, text) {
   (void)read_upload_metadata(text);
   (void)inline_type_of(text);
   for (const std::uint64_t file_size : {0U, 1U, 1000U})
@@ -21,5 +20,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (std::ranges::count(header, '"') > 2
       || std::ranges::any_of(header, [](char c) { return c < ' ' || c > '~'; }))
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::file_headers_fuzz

@@ -4,17 +4,12 @@
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <optional>
-#include <string_view>
 #include <variant>
 
-using namespace caucus;
-
-namespace {
+namespace caucus::frame_fuzz {
 
 std::optional<std::uint64_t> rid_of(json_value command) {
   std::optional<std::uint64_t> rid;
@@ -48,11 +43,8 @@ void check_frame(std::string_view text) {
       std::abort();
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  std::string_view text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(frame, text) {
   check_frame(text);
-  return 0;
 }
+
+} // namespace caucus::frame_fuzz

@@ -7,19 +7,15 @@
 #include "net/http/http_router.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/encoding/json_reader.hpp"
+#include "tests/fuzz/target.hpp"
 #include "tests/net/http/fake_service.hpp"
 
 #include <algorithm>
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <string>
-#include <string_view>
 
-using namespace caucus;
-using namespace caucus::net;
+namespace caucus::http_fuzz {
 
-namespace {
+using namespace net;
 
 void ask(http_method method, std::string_view target, std::string_view body) {
   http_request request;
@@ -38,8 +34,8 @@ void ask(http_method method, std::string_view target, std::string_view body) {
         if (const auto* bad = std::get_if<frame::bad_command>(&one);
             bad != nullptr && bad->whole_frame)
           std::abort(); // the request would never get a response
-  static test::fake_service service;
-  static const http_router router{service, test::fake_files()};
+  static net::test::fake_service service;
+  static const http_router router{service, net::test::fake_files()};
   int responses = 0;
   router.route(request, [&responses](const http_response&) { ++responses; });
   service.calls.clear();
@@ -47,11 +43,7 @@ void ask(http_method method, std::string_view target, std::string_view body) {
     std::abort();
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(http, text) {
   const auto cut = std::min(text.find('\n'), text.size());
   const auto target = text.substr(0, cut);
   const auto body = text.substr(std::min(cut + 1, text.size()));
@@ -75,5 +67,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)parse_network(text);
   static const address_rules rules{{*parse_network("10.0.0.0/8")}, {}};
   (void)rules.key_of("10.0.0.1", text);
-  return 0;
 }
+
+} // namespace caucus::http_fuzz

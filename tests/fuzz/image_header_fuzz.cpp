@@ -1,15 +1,15 @@
 // Treats arbitrary bytes as an image. A download checks only the start of a
 // file, so later bytes must never change the result.
 #include "support/image_header.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::image_header_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view bytes{reinterpret_cast<const char*>(data), size};
-  const auto whole = caucus::read_image_header(bytes);
-  const auto start = caucus::read_image_header(bytes.substr(0, size / 2));
+FUZZ_TARGET(image_header, bytes) {
+  const auto whole = read_image_header(bytes);
+  const auto start = read_image_header(bytes.substr(0, bytes.size() / 2));
   if (start && (!whole || whole->pixels != start->pixels))
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::image_header_fuzz

@@ -4,20 +4,18 @@
 // import's counts must add up.
 #include "apps/caucus/export/caucus_import.hpp"
 #include "tests/fixtures/cli/fake_import_node.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <sstream>
 
-using namespace caucus::cli;
+namespace caucus::import_fuzz {
 
-namespace {
+using namespace cli;
 
 template <class Open>
 void import_twice(Open open) {
   try {
-    caucus::test::fake_import_node node;
+    test::fake_import_node node;
     const auto first = node.run(*open());
     const auto again = node.run(*open());
     if (!first.users.adds_up() || !first.rooms.adds_up()
@@ -36,7 +34,7 @@ file_source split_files(const std::string& text) {
        {"users.json", "channels.json", "groups.json", "dms.json",
         "general/2017-12-01.json", "general/2017-12-02.json"})
     std::getline(in, files[name], '\f');
-  return caucus::test::files_of(std::move(files));
+  return test::files_of(std::move(files));
 }
 
 /// Simulates Redis. The input's first line is the value of every hash field,
@@ -73,8 +71,8 @@ void import_as_own(const std::string& text) {
   for (const auto* name : {"users.jsonl", "conversations.jsonl", "m"})
     std::getline(in, files[name], '\f');
   const node_api node{[](const std::string& commands) {
-                        caucus::json_flaws flaws;
-                        if (!caucus::validate_json(commands, 100, flaws))
+                        json_flaws flaws;
+                        if (!validate_json(commands, 100, flaws))
                           std::abort();
                         return "[{}]";
                       },
@@ -92,11 +90,8 @@ void import_as_own(const std::string& text) {
   }
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(import, input) {
+  const std::string text{input};
   import_twice([&] {
     return open_slack(split_files(text), {.source = id_source::email});
   });
@@ -111,5 +106,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       {});
   });
   import_as_own(text);
-  return 0;
 }
+
+} // namespace caucus::import_fuzz

@@ -4,11 +4,11 @@
 #include "support/encoding/cbor.hpp"
 #include "support/encoding/json_writer.hpp"
 #include "tests/fuzz/json_events.hpp"
+#include "tests/fuzz/target.hpp"
 
-namespace {
+namespace caucus::json_compare_fuzz {
 
-using namespace caucus::fuzz;
-using namespace caucus;
+using namespace fuzz;
 using format = nlohmann::json::input_format_t;
 
 /// nlohmann/json skips a byte order mark, and treats a null byte as the end of
@@ -57,10 +57,8 @@ void compare(std::string_view text) {
   compare_writers(text, theirs.found);
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  compare({reinterpret_cast<const char*>(data), size});
-  return 0;
+FUZZ_TARGET(json_compare, input) {
+  compare(input);
 }
+
+} // namespace caucus::json_compare_fuzz

@@ -7,14 +7,12 @@
 #include "net/protocol/file_fields.hpp"
 #include "storage/format/directory_terms.hpp"
 #include "support/encoding/utf8.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::name_fuzz {
 
-using namespace caucus;
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(name, input) {
+  const std::string text{input};
   const auto name = make_display_name(text);
   if (!valid_utf8(name) || disturbs_line(name)
       || name.size() > limits::name_bytes_max)
@@ -31,5 +29,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     "id", {.name = 'a' + text}, storage::directory_prefixes('A' + text));
   if (storage::id_at(position) != "id")
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::name_fuzz

@@ -2,19 +2,16 @@
 // input may crash the node, pass as an ID token, or produce a malformed user
 // id.
 #include "auth/oidc/code_flow.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
+namespace caucus::oidc_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  namespace oidc = caucus::auth::oidc;
-  const std::string_view text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(oidc, text) {
+  namespace oidc = auth::oidc;
   const oidc::options settings{.issuer = "https://id.example",
                                .admin_claim = "realm.roles",
                                .admin_value = "admin",
-                               .trusts_user = size % 2 == 0,
+                               .trusts_user = text.size() % 2 == 0,
                                .rules = {.domains = "a.example"}};
   (void)oidc::parse_options(text);
   (void)oidc::read_discovery(settings, text);
@@ -24,7 +21,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     std::abort();
   const auto user = oidc::add_userinfo(settings, {"1"}, text).value_or({});
   for (const auto& id : oidc::describe_newcomer(settings, user).ids)
-    if (!caucus::valid_user_id(id.value()))
+    if (!valid_user_id(id.value()))
       std::abort();
-  return 0;
 }
+
+} // namespace caucus::oidc_fuzz

@@ -6,16 +6,11 @@
 #include "model/cluster/cluster.hpp"
 #include "net/discovery/discovery_text.hpp"
 #include "support/codec.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <string>
-#include <string_view>
 
-using namespace caucus;
-
-namespace {
+namespace caucus::peer_fuzz {
 
 void read_note(std::string_view bytes) {
   const auto note = net::parse_note(bytes);
@@ -44,11 +39,7 @@ std::string sealed(std::string_view fields) {
   return bytes;
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view bytes{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(peer, bytes) {
   read_note(bytes);
   read_message(bytes);
   read_message(sealed(bytes));
@@ -58,5 +49,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   if (from_bytes(bytes, map)
       && (!from_bytes(to_bytes(map), again) || again != map))
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::peer_fuzz

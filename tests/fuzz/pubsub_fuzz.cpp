@@ -2,21 +2,18 @@
 // not crash a node, nor make it send to unknown nodes.
 #include "cluster/pubsub/pubsub_node.hpp"
 #include "support/codec.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
-#include <string_view>
 #include <vector>
 
-using namespace caucus;
-using namespace caucus::cluster;
+namespace caucus::pubsub_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
+using namespace cluster;
+
+FUZZ_TARGET(pubsub, input) {
   std::vector<pubsub_content> contents;
-  if (!from_bytes({reinterpret_cast<const char*>(data), size}, contents))
-    return 0;
+  if (!from_bytes(input, contents))
+    return;
   const registry_id self{node_id{0}, boot_id{1}};
   const registry_id peer{node_id{1}, boot_id{1}};
   const user_id user{"ann"};
@@ -37,5 +34,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     node.link_down(peer.node, 0);
     (void)node.take_effects();
   }
-  return 0;
 }
+
+} // namespace caucus::pubsub_fuzz

@@ -4,17 +4,13 @@
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <string>
-#include <string_view>
 
-using namespace caucus;
-using namespace caucus::storage;
+namespace caucus::record_fuzz {
 
-namespace {
+using namespace storage;
 
 /// Encoding drops unknown fields, so compare the first re-encoding with the
 /// second, not with the input.
@@ -67,11 +63,7 @@ void read_rows(std::string_view value) {
   read_row<snapshot_meta>(value);
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string_view bytes{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(record, bytes) {
   read_rows(bytes);
   // Without the right checksum, the decoder would reject almost all inputs.
   read_rows(seal([&](std::string& value) { value += bytes; }));
@@ -81,5 +73,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   (void)generation_of(bytes);
   (void)last_small_of(bytes);
   (void)last_number_of(bytes);
-  return 0;
 }
+
+} // namespace caucus::record_fuzz

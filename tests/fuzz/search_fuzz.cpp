@@ -4,13 +4,11 @@
 #include "model/limits/search.hpp"
 #include "storage/search/pattern.hpp"
 #include "storage/search/segment.hpp"
+#include "tests/fuzz/target.hpp"
 
 #include <cctype>
-#include <cstdlib>
 
-using namespace caucus;
-
-namespace {
+namespace caucus::search_fuzz {
 
 /// Queries and merges a segment. Returns the number of matches.
 std::size_t read_segment(const std::vector<std::string>& blocks,
@@ -24,12 +22,8 @@ std::size_t read_segment(const std::vector<std::string>& blocks,
   return reader.find(terms, {}).size();
 }
 
-} // namespace
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string text{reinterpret_cast<const char*>(data),
-                         std::min(size, limits::search_text_bytes_max)};
+FUZZ_TARGET(search, input) {
+  const std::string text{input.substr(0, limits::search_text_bytes_max)};
   message_entry message{.body = "{}"};
   message.files.emplace_back().name = text;
   const conv_entry entry{.content = message};
@@ -52,5 +46,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     std::abort();
   read_segment({text}, {"*"});
   read_segment({text, text.substr(text.size() / 2), text}, {"w*", "f"});
-  return 0;
 }
+
+} // namespace caucus::search_fuzz

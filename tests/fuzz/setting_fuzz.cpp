@@ -3,14 +3,12 @@
 // the canonical form of an accepted value.
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "support/text.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::setting_fuzz {
 
-using namespace caucus;
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  std::string_view rest{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(setting, bytes) {
+  std::string_view rest{bytes};
   node::setting_input input{std::string{take_part(rest, '\0')}};
   while (!rest.empty())
     input.files.emplace_back(take_part(rest, '\0'));
@@ -28,5 +26,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     if (read(canonical) != canonical)
       std::abort();
   }
-  return 0;
 }
+
+} // namespace caucus::setting_fuzz

@@ -1,14 +1,12 @@
 // Treats arbitrary bytes as a file store URL, and as an S3 server's response.
 #include "storage/files/s3_response.hpp"
 #include "storage/files/store_url.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::store_fuzz {
 
-using namespace caucus;
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(store, input) {
+  const std::string text{input};
   if (const auto url = files::complete_url(text);
       url && files::complete_url(*url) != url)
     std::abort();
@@ -20,5 +18,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
       && files::make_list_query("a/", listing->next).find_first_of("# \n")
            != text.npos)
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::store_fuzz

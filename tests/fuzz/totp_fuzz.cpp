@@ -1,13 +1,11 @@
 // Treats arbitrary bytes as a TOTP secret, a one-time code and a recovery code.
 #include "auth/totp.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::totp_fuzz {
 
-using namespace caucus;
-
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  const std::string text{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(totp, input) {
+  const std::string text{input};
   constexpr unix_ms now = 1'800'000'000'000;
   const auto key = auth::read_totp_secret(text).value_or(std::string(20, 'k'));
   const auto step = auth::totp_step_at(now);
@@ -16,5 +14,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     std::abort();
   (void)auth::hash_recovery_code(user_id{"ann"}, text);
   (void)auth::find_totp_step(key, text, now);
-  return 0;
 }
+
+} // namespace caucus::totp_fuzz

@@ -6,13 +6,12 @@
 #include "net/outbound/web_page.hpp"
 #include "support/encoding/utf8.hpp"
 #include "support/text.hpp"
+#include "tests/fuzz/target.hpp"
 
-#include <cstdlib>
+namespace caucus::web_page_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
-  using namespace caucus;
-  std::string_view html{reinterpret_cast<const char*>(data), size};
+FUZZ_TARGET(web_page, input) {
+  std::string_view html{input};
   const auto type = take_part(html, '\n');
   (void)outbound::is_html_type(type);
   const auto page = outbound::summarize_page(html, type);
@@ -24,5 +23,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     = outbound::resolve_link(page.picture_url, "https://a.example/b/c");
   if (picture && !picture->url.starts_with("http"))
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::web_page_fuzz

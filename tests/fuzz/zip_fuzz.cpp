@@ -2,23 +2,19 @@
 // limit.
 #include "apps/caucus/import/chat_export.hpp"
 #include "model/limits/imports.hpp"
+#include "tests/fuzz/target.hpp"
 
 #include <sys/mman.h>
 
-#include <cstddef>
-#include <cstdint>
-#include <cstdlib>
 #include <fstream>
 #include <stdexcept>
 
-using namespace caucus;
+namespace caucus::zip_fuzz {
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
-                                      std::size_t size) {
+FUZZ_TARGET(zip, input) {
   static const auto path
     = "/proc/self/fd/" + std::to_string(memfd_create("archive", 0));
-  std::ofstream{path, std::ios::binary}.write(
-    reinterpret_cast<const char*>(data), static_cast<std::streamsize>(size));
+  std::ofstream{path, std::ios::binary} << input;
   std::uint64_t bytes = 0;
   try {
     const auto files = cli::open_zip(path);
@@ -27,8 +23,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
     // Not a bug: the reader rejects an invalid archive by throwing.
   } catch (const std::runtime_error&) {
   }
-  if (bytes
-      > size * limits::archive_expansion_max + limits::archive_extra_bytes_max)
+  if (bytes > input.size() * limits::archive_expansion_max
+                + limits::archive_extra_bytes_max)
     std::abort();
-  return 0;
 }
+
+} // namespace caucus::zip_fuzz
