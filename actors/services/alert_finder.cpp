@@ -51,7 +51,8 @@ std::optional<alert> alert_finder::find(const member_row& member) {
       seq = skip_uncounted(*entry);
       continue;
     }
-    if (snowflake::display_time(entry->id, entry->ts) < filter_.since_ms)
+    // Only the times in ids are ordered: `ts` goes back with the clock.
+    if (snowflake::time_of(entry->id) < filter_.since_ms)
       break;
     consider(seq);
   }
