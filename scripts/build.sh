@@ -19,8 +19,8 @@ install_dependencies() {
   shift
   case "$preset" in
     quick | plain | dev | release) ;;
-    tsan | clang | fuzz | tidy | arm64) set -- "$@" "$preset" ;;
-    *) fail "unknown preset '$preset'; use quick, plain, dev, release, tsan, clang or arm64" ;;
+    tsan | clang | coverage | fuzz | tidy | arm64) set -- "$@" "$preset" ;;
+    *) fail "unknown preset '$preset'; use quick, plain, dev, release, tsan, clang, coverage, fuzz or arm64" ;;
   esac
   [ -z "${DEV_ENGINE:-}" ] || continue_in_container "$@"
   "$root/scripts/deps/install.sh" "$@" || code=$?

@@ -28,6 +28,7 @@ step check openapi
 step check monitoring
 step check helm
 step check sim
+step check coverage
 step check fuzz
 step check tsan
 step check clang

@@ -93,9 +93,9 @@ packages_of() {
       # Debian 12's default is Clang 14, which lacks parts of C++20.
       echo clang-19
       ;;
-    fuzz)
+    fuzz | coverage)
       packages_of clang
-      echo libclang-rt-19-dev llvm-19 # libFuzzer and the sanitizers; llvm-symbolizer
+      echo libclang-rt-19-dev llvm-19 # the runtime libraries; llvm-symbolizer and llvm-cov
       ;;
     tidy)
       packages_of clang

@@ -50,14 +50,12 @@ public:
 
   void start(micros duration) override {
     started_ = world_.now();
+    stopped_ = started_ + duration;
     world_.after(duration, [this] { is_generating_ = false; });
     mean_pause_ = duration / random_.between(400, 800);
   }
 
-  void stop() override {
-    stopped_ = world_.now();
-    begin_converging();
-  }
+  void stop() override { begin_converging(); }
 
   std::string find_unconverged() override {
     if (audit_ && audit_->is_done())
@@ -139,10 +137,18 @@ private:
   void react_to(const fault& begun) override {
     if (!is_generating_)
       return;
-    if (random_.percent(70))
+    // Later commands hide most of what an earlier fault loses.
+    const bool is_last = world_.now() > stopped_ - second;
+    if (is_last || random_.percent(60))
       send_steadily();
-    if (random_.percent(50))
+    if (is_last || random_.percent(20))
       change_statuses();
+    if (random_.percent(is_last ? 70 : 20))
+      world_.after(random_.between(0, 300 * millisecond),
+                   [&one = random_.pick(all_.devices)] {
+                     one.go_offline();
+                     one.go_online();
+                   });
     // An event that this fault loses must often be its conversation's last.
     if (last_conv_ != all_.lobby && random_.percent(50)
         && retired_.size() < all_.record.conversations.size() / 2)
