@@ -183,6 +183,23 @@ TEST_CASE("deleted messages are counted across stored ranges") {
   CHECK(again.deleted == row.deleted);
 }
 
+TEST_CASE_FIXTURE(
+  talk, "own messages never count as unread, wherever a receipt lands") {
+  constexpr std::uint64_t head = 6 * limits::sent_ahead_max;
+  for (std::uint64_t seq = 2; seq <= head; ++seq)
+    run(append_message{
+      group, seq % 2 == 0 ? ann : bob, std::to_string(seq), "{}", {}, next()});
+  erase(ann, message_seq{2});
+  for (std::uint64_t seq = 2; seq < head; seq += 3) {
+    run(advance_mark{group, ann, {}, message_seq{seq}});
+    const auto reader = member(ann);
+    std::uint64_t tracked = 0;
+    for (const auto& own : reader.sent_ahead)
+      tracked += own.count;
+    CHECK(tracked == head / 2 - reader.read.value() / 2);
+  }
+}
+
 TEST_CASE_FIXTURE(talk, "only messages count as unread") {
   CHECK(member(ann).read_ordinal == 0);
   CHECK(member(bob).read_ordinal == 1); // his own message

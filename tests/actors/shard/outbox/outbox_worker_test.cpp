@@ -159,6 +159,20 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(*frames->at(0).users == std::vector{ann});
 }
 
+TEST_CASE_FIXTURE(fixture, "a removed member is not notified of the group, "
+                           "even before their list knows") {
+  converse({ann, bob});
+  const auto commit = [this](const command& change) {
+    REQUIRE(ask<apply_result>(replicas->at(home), to(home, change)));
+  };
+  commit(remove_group_members{tea, ann, {bob}, message_id{1}});
+  // As if the removal's row were in a later batch.
+  commit(finish_outbox{{disk.db->state().outbox(home, 0, 10).back().row}});
+  lead(start_outbox_worker());
+  REQUIRE(frames->size() == 1);
+  CHECK(*frames->at(0).users == std::vector{ann});
+}
+
 TEST_CASE_FIXTURE(
   fixture, "a removed member is always notified, unless they have rejoined") {
   const auto change = [this](bool adds, std::uint64_t id) {
