@@ -565,13 +565,14 @@ void client_authenticator::close_if_key_ended() {
     client_.close(net::close_code::unauthorized);
 }
 
-void client_authenticator::confirm_token() {
+void client_authenticator::recheck_token_with_quorum() {
   // API key revocations arrive through the cluster map.
   if (client_.has_key || std::exchange(awaits_quorum_, true))
     return;
-  auto then = [this](const frame::reply* reply, const caf::error&) {
+  auto then = [this](const frame::reply* reply, const caf::error& why) {
     awaits_quorum_ = false;
-    if (reply == nullptr)
+    // A full disk rejects the barrier, but must not prevent reads.
+    if (reply == nullptr && to_errc(why) != errc::overloaded)
       return client_.close(net::close_code::internal);
     awaits_rights_ = true;
     recheck_token();

@@ -39,14 +39,14 @@ public:
   /// Like `recheck_token`, but asks a quorum, and no command starts meanwhile.
   /// After a stall, this node may have missed a revocation, and may wrongly
   /// believe that it still leads the user's shard.
-  void confirm_token();
+  void recheck_token_with_quorum();
 
   /// Reloads the user's permissions if the server setting `deny`, which
   /// withholds permissions, has changed.
   void reload_rights_if_stale();
 
-  /// Whether permissions are being reloaded. No command may start meanwhile.
-  [[nodiscard]] bool awaits_rights() const noexcept {
+  /// Whether commands must wait for permissions or for a token check.
+  [[nodiscard]] bool blocks_commands() const noexcept {
     return awaits_rights_ || awaits_quorum_;
   }
 
@@ -101,7 +101,7 @@ private:
   std::unique_ptr<token_facts> renewal_; // a new token that is being verified
   std::string device_;                   // the device name in `hello`
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
-  bool awaits_quorum_ = false; // in `confirm_token`
+  bool awaits_quorum_ = false; // in `recheck_token_with_quorum`
   bool awaits_rights_ = false;
   notify_level group_level_{};      // as last sent to the client
   std::optional<right_set> denied_; // `deny` when permissions were last loaded

@@ -209,7 +209,7 @@ private:
   void enqueue(frame::command&& command, std::size_t bytes) {
     // Idle connections skip this, so that a stall causes no burst of checks.
     if (std::exchange(has_stalled_, false))
-      authenticator_.confirm_token();
+      authenticator_.recheck_token_with_quorum();
     const auto& other = named_user(command);
     auto user = other.value().empty() ? client_.user : other;
     auto [subject, is_barrier] = visit(
@@ -226,7 +226,7 @@ private:
   // -- 4. route ---------------------------------------------------------------
 
   bool start_next_command() {
-    auto next = client_.closing || authenticator_.awaits_rights()
+    auto next = client_.closing || authenticator_.blocks_commands()
                   ? std::nullopt
                   : commands_.order().next();
     if (next)
@@ -238,7 +238,7 @@ private:
   void start(std::uint64_t id, queued_command& queued) {
     check_invariant(client_.is_authenticated(),
                     "only authenticated clients may run commands");
-    check_invariant(!authenticator_.awaits_rights(),
+    check_invariant(!authenticator_.blocks_commands(),
                     "a command must not start with outdated permissions");
     auto& command = queued.command;
     auto& by = queued.by;
@@ -324,9 +324,9 @@ private:
     for (const auto id : due) {
       const auto& message = calls_.message_to_send(id);
       if (message.match_elements<propose>())
-        send_proposal(id, message.get_as<propose>(0));
+        send_to_replica(id, message.get_as<propose>(0));
       else if (message.match_elements<read_barrier>())
-        send_proposal(id, message.get_as<read_barrier>(0));
+        send_to_replica(id, message.get_as<read_barrier>(0));
       else
         client_.services->route(client_.self, client_.node(), message)
           .then(handler<caf::expected<frame::reply>>(
@@ -346,10 +346,10 @@ private:
       calls_.failed(id, result.error());
   }
 
-  /// Raft commands that the connection proposes directly bypass the actors that
+  /// The connection's own proposals and read barriers bypass the actors that
   /// enforce deadlines, so they need a timeout here. They are rare enough for
   /// one timer each.
-  void send_proposal(client_calls::ticket id, const auto& proposal) {
+  void send_to_replica(client_calls::ticket id, const auto& proposal) {
     client_.self
       ->request(client_.node().actors.router, limits::command_timeout, proposal)
       .then(handler<apply_result>([this, id](const apply_result& result) {
