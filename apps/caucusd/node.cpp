@@ -319,8 +319,9 @@ void node::drain_clients() {
 void node::end_actors() {
   core_->close();
   close_cluster_port();
-  neighbour_watch_ = {}; // joins the thread
   core_->end_actors();
+  neighbour_watch_ = {}; // joins the thread
+  system_->await_all_actors_done();
   disk_report_writer_ = {}; // joins the thread after a final save
   for (const auto& line : services_->events.take_all())
     write_event(line);

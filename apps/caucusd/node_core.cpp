@@ -204,7 +204,7 @@ void node_core::start() {
   supervisor_ = system_->spawn<supervisor_impl>(die);
   for (const auto& actor : supervised_)
     caf::anon_send(supervisor_, caf::monitor_atom_v, actor.handle, actor.name);
-  settings_->listen(std::bind_front(&node_core::obey, this));
+  settings_->listen(std::bind_front(&node_core::apply_settings, this));
   send_first_ticks();
 }
 
@@ -513,8 +513,8 @@ void node_core::start_store_monitor() {
 
 /// Applies the settings to the node's components. May run on any thread, but
 /// calls never overlap.
-void node_core::obey(const parsed_settings& values,
-                     const setting_rows& changed) {
+void node_core::apply_settings(const parsed_settings& values,
+                               const setting_rows& changed) {
   auto accounts = values.push_accounts;
   accounts.secret = services_->token_keys->first().bytes;
   if (accounts.contact.empty()) { // Apple rejects a VAPID token without `sub`
@@ -582,12 +582,8 @@ void node_core::close() {
   // Stop the supervisor first, because it aborts the process if any actor
   // exits.
   caf::anon_send_exit(supervisor_, caf::exit_reason::user_shutdown);
-  {
-    // This block destroys the scoped actor before `await_all_actors_done`,
-    // which would otherwise wait for it.
-    caf::scoped_actor self{*system_};
-    self->wait_for(supervisor_);
-  }
+  caf::scoped_actor self{*system_};
+  self->wait_for(supervisor_);
   supervisor_ = nullptr;
 }
 
@@ -601,7 +597,6 @@ void node_core::end_actors() {
   accounts_ = nullptr;
   link_manager_ = nullptr;
   store_monitor_ = nullptr;
-  system_->await_all_actors_done();
 }
 
 } // namespace caucus::node

@@ -74,9 +74,9 @@ public:
   /// actor, so there is nothing to undo. `secret` holds the signing keys.
   void load(identity self, const std::string& secret);
   void start();
-  /// Stops serving HTTP, obeying settings and supervising the actors.
+  /// Stops serving HTTP, applying settings and supervising the actors.
   void close();
-  /// Call after `close`. Blocks until all actors have exited.
+  /// Call after `close`. Does not wait for the actors to exit.
   void end_actors();
 
   /// One for each I/O thread.
@@ -114,7 +114,8 @@ private:
   void start_disk_guard();
   void start_accounts();
   void send_first_ticks();
-  void obey(const parsed_settings& values, const setting_rows& changed);
+  void apply_settings(const parsed_settings& values,
+                      const setting_rows& changed);
   void replace_relying_party(const std::optional<auth::oidc::options>& oidc);
   [[nodiscard]] std::unique_ptr<outbound::sender> start_provider_sender() const;
   [[nodiscard]] std::uint32_t random_seed() const;
