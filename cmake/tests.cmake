@@ -78,11 +78,11 @@ function(caucus_mutants_library)
   target_link_libraries(caucus_mutants PUBLIC caucus_model PRIVATE CRaft::raft)
 endfunction()
 
-# caucus_sim runs thousands of simulated Raft groups for ./dev check sim.
-function(caucus_sim_program)
-  add_executable(caucus_sim EXCLUDE_FROM_ALL
+# raft_simulator runs thousands of simulated Raft groups for ./dev check sim.
+function(caucus_raft_simulator)
+  add_executable(raft_simulator EXCLUDE_FROM_ALL
                  "${PROJECT_SOURCE_DIR}/tests/sim/main.cpp")
-  target_link_libraries(caucus_sim PRIVATE caucus_cluster caucus_replication
+  target_link_libraries(raft_simulator PRIVATE caucus_cluster caucus_replication
                                            Threads::Threads)
 endfunction()
 
@@ -140,7 +140,7 @@ caucus_tests(replication caucus_test_main)
 caucus_mutants_library()
 caucus_fuzz_test()
 caucus_tests(mutants caucus_test_main)
-caucus_sim_program()
+caucus_raft_simulator()
 caucus_simulator_program()
 caucus_tests(storage caucus_test_main RocksDB::rocksdb PCH caucus_model)
 caucus_tests(search caucus_test_main PCH caucus_model)

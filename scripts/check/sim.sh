@@ -24,11 +24,11 @@ fi
 
 seeds="${1:-10000}"
 # shellcheck disable=SC2034 # read by build_preset
-targets=(caucus_sim mutants_test)
+targets=(raft_simulator mutants_test)
 build_preset release
 say "Raft simulator: $seeds seeds, starting at $first"
 SECONDS=0
-"$root/build/release/caucus_sim" "$seeds" "$first" || fail "the simulation failed; see above for how to reproduce it"
+"$root/build/release/raft_simulator" "$seeds" "$first" || fail "the simulation failed; see above for how to reproduce it"
 say "Raft simulator: $seeds seeds passed in ${SECONDS}s"
 [ "$seeds" -gt 1 ] || exit 0 # skip the mutation tests when reproducing a single seed
 say "mutation tests: every injected bug must be detected"

@@ -439,8 +439,8 @@ struct message_commands : state_machine {
     return put_outbox(std::move(memberships));
   }
 
-  /// The first item of `sent_ahead` can stand for several messages. Moves it to
-  /// the first of them after `read`, so that it outlives this receipt.
+  /// Removes the messages up to `read` from the merged item `sent_ahead[0]`, so
+  /// that the later ones still do not count as unread.
   void split_own_messages(const conv_id& conv, member_row& member,
                           message_seq read) {
     auto& sent = member.sent_ahead;

@@ -121,8 +121,9 @@ int main(int argc, char** argv) {
   const auto count = argc == 3 ? number(argv[1]) : 0;
   const auto first = argc == 3 ? number(argv[2]) : 0;
   if (count == 0 || first == 0) {
-    std::fprintf(stderr, "usage: caucus_sim SEEDS FIRST (whole numbers from 1)"
-                         "\n");
+    std::fprintf(stderr,
+                 "usage: raft_simulator SEEDS FIRST (whole numbers from 1)"
+                 "\n");
     return 2;
   }
   const auto workers = std::max(1U, std::thread::hardware_concurrency());

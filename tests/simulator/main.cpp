@@ -132,9 +132,12 @@ bool run_seeds(std::uint64_t count, std::uint64_t first, std::uint64_t jobs) {
 
 bool compare_traces(std::uint64_t seed) {
   std::vector<std::istringstream> traces;
+  bool have_passed = true;
   for (const auto& run :
        {start_child("trace", seed), start_child("trace", seed)}) {
-    ::waitpid(run.id, nullptr, 0);
+    int status = 0;
+    ::waitpid(run.id, &status, 0);
+    have_passed &= status == 0;
     traces.emplace_back(take_output(run));
   }
   std::array<std::string, 2> lines;
@@ -145,12 +148,12 @@ bool compare_traces(std::uint64_t seed) {
         std::getline(traces[i], lines[i].erase());
       while (lines[i].starts_with("=="));
   std::cout << "seed " << seed << ": " << count - 1 << " equal lines"
-            << std::endl;
+            << (have_passed ? "" : ", but the seed fails") << std::endl;
   if (lines[0] != lines[1])
     std::cout << "then the traces differ:\n"
               << lines[0] << '\n'
               << lines[1] << std::endl;
-  return lines[0] == lines[1] && count > 1;
+  return lines[0] == lines[1] && have_passed;
 }
 
 int run_command(std::string_view command,

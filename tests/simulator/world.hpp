@@ -132,7 +132,7 @@ public:
   /// `name` labels the connection's frames in the trace.
   virtual std::shared_ptr<client_socket>
   connect(std::size_t node, std::string name, socket_events events) = 0;
-  /// Calls an account or admin route. Calls `done` exactly once.
+  /// Sends an HTTP request. Calls `done` exactly once.
   virtual void http(std::size_t node, http_request request,
                     std::function<void(http_response)> done)
     = 0;

@@ -418,7 +418,8 @@ private:
     if (!conv.row || conv.row->unannounced)
       return;
     // The event shows the conversation as it is now, so it skips users who have
-    // been removed again. A large group without a channel lists no members.
+    // been removed again. Adding members gives a large group its channel, so
+    // only an outbox row from rc.1 can find one without.
     const bool is_large
       = conv.row->member_count > limits::small_group_members_max;
     if (!is_large || uses_channel(*conv.row))
@@ -426,7 +427,8 @@ private:
         return !std::ranges::binary_search(conv.members, user, {},
                                            &member_row::user);
       });
-    if (is_large)
+    if (is_large) // the snapshot has only `users`, and the event lists all or
+                  // none
       conv.members.clear();
     const auto frame
       = ordered_frame(added_event(conv), conv.row->conv, conv.row->head);

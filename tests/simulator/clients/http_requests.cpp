@@ -82,25 +82,36 @@ void post_to_hook(turn& t) {
   });
 }
 
+void change_password(const turn& t, const json& login,
+                     const std::string& token) {
+  const json change{{"password", login["password"]},
+                    {"new_password", "a second long password"}};
+  send_in_order(t.all, {{"POST", api_path + "token", token},
+                        {"GET", api_path + "logins", token},
+                        {"POST", api_path + "password", token, change.raw()},
+                        {"POST", api_path + "login", "", login.raw()}});
+}
+
+void reset_password(const turn& t, const std::string& user) {
+  t.all.backend.call("user.reset", {{"user", user}}, [t](const operation& op) {
+    const auto path = api_path + "resets/" + op.result["code"].text();
+    const json body{{"password", "a third long password"}};
+    if (op.result)
+      send_in_order(t.all, {{"GET", path}, {"POST", path, "", body.raw()}});
+  });
+}
+
 void manage_account(turn& t) {
   const auto user = t.all.make_busy_name("visitor");
   const json login{{"user", user}, {"password", "a first long password"}};
+  const auto on_login = [=](const json& result) {
+    change_password(t, login, result["token"].text());
+    if (t.random.percent(50))
+      reset_password(t, user);
+  };
   t.all.http(
-    {"POST", api_path + "register", "", login.raw()}, [=](const json& result) {
-      const auto& token = result["token"].text();
-      const auto change = login.with("new_password", "a second long password");
-      send_in_order(t.all,
-                    {{"POST", api_path + "token", token},
-                     {"GET", api_path + "logins", token},
-                     {"POST", api_path + "password", token, change.raw()},
-                     {"POST", api_path + "login", "", login.raw()}});
-      if (t.random.percent(50))
-        t.all.backend.call(
-          "user.reset", {{"user", user}}, [=](const operation& op) {
-            const auto path = api_path + "resets/" + op.result["code"].text();
-            send_in_order(t.all,
-                          {{"GET", path}, {"POST", path, "", login.raw()}});
-          });
+    {"POST", api_path + "register", "", login.raw()}, [=](const json&) {
+      t.all.http({"POST", api_path + "login", "", login.raw()}, on_login);
     });
 }
 

@@ -59,8 +59,11 @@ void population::http(const http_request& request,
   cluster.http(cluster.random().below(cluster.node_count()), request,
                [this, done](const http_response& response) {
                  --http_calls_;
-                 if (response.status == 500)
-                   cluster.fail("internal error: " + response.body);
+                 // A malformed request would test nothing.
+                 if (response.status == 500 || response.status == 400
+                     || response.body.find("no such endpoint")
+                          != std::string::npos)
+                   cluster.fail("unexpected HTTP error: " + response.body);
                  const bool is_ok = response.status / 100 == 2;
                  done(json::parse(is_ok ? response.body : ""));
                });

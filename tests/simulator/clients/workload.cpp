@@ -16,7 +16,7 @@ namespace {
 
 /// Commands also run for this long before and after the faults, when the model
 /// allows no exceptions.
-constexpr micros calm_time = 3 * second;
+constexpr micros fault_free_time = 3 * second;
 constexpr micros convergence_time_max = 60 * second;
 
 class chat_workload final : public workload {
@@ -44,7 +44,7 @@ public:
     check_command_coverage(world_);
     all_.set_up([this, done] {
       generate();
-      world_.after(calm_time, done);
+      world_.after(fault_free_time, done);
     });
   }
 
@@ -215,7 +215,7 @@ private:
     retired_.clear();
     is_generating_ = true;
     generate();
-    world_.after(calm_time, [this] { end_probe(); });
+    world_.after(fault_free_time, [this] { end_probe(); });
   }
 
   void end_probe() {

@@ -5,6 +5,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/ask.hpp"
 #include "apps/caucusd/node_core.hpp"
+#include "net/http/http_call.hpp"
 #include "net/http/http_router.hpp"
 #include "support/stop_with.hpp"
 
@@ -119,6 +120,19 @@ struct machine::server {
     self.after(second, [this] { tick(); });
   }
 
+  void serve(const net::http_request& request,
+             net::http_call::on_response done) {
+    auto parsed = net::read_http_command(request);
+    if (parsed.rejection)
+      return done(std::move(*parsed.rejection));
+    if (!parsed.command)
+      return router.route(request, std::move(done));
+    auto& call = http_calls.emplace_back(std::make_shared<net::http_call>(
+      std::move(*parsed.command), std::move(done),
+      [this](action later) { self.after(0, std::move(later)); }));
+    call->start(site.loop.random().pick(core.acceptors())->accept());
+  }
+
   machine& host;
   data_centre& site = host.site_;
   node::config options = draw_options(site);
@@ -133,6 +147,7 @@ struct machine::server {
   gate_actor gate;
   net::stall_detector stalls;
   std::vector<std::shared_ptr<web_socket>> sockets;
+  std::vector<std::shared_ptr<net::http_call>> http_calls;
   std::vector<std::function<void(http_response)>> http_callers;
 };
 
@@ -268,10 +283,9 @@ void machine::http(http_request request,
     parsed.target = request.target;
     parsed.authorization = bearer;
     parsed.body = request.body;
-    server_->router.route(
-      parsed, [respond](const net::http_response& response) {
-        respond({static_cast<int>(response.status), response.body});
-      });
+    server_->serve(parsed, [respond](const net::http_response& response) {
+      respond({static_cast<int>(response.status), response.body});
+    });
   });
 }
 

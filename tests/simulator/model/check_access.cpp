@@ -11,8 +11,9 @@ namespace {
 void check_connection(const model& facts, const connection& link) {
   const auto revoked = facts.find_revocation(*link.login);
   // A new API key needs a moment to reach every node.
-  const bool is_new_key = link.login->user == backend_user
-                          && link.closed < link.login->issued + moment;
+  const bool is_new_key
+    = link.login->user == backend_user
+      && link.closed < link.login->issued + propagation_time;
   require(link.close_code != 4101 || revoked.possible <= link.closed
             || is_new_key,
           "expected a valid token to work, saw close code 4101 for ", link,
@@ -106,7 +107,7 @@ void check_availability(const model& facts, const operation& op) {
                  && !any.is_of_clock();
         });
     // These two wait for an event and for the push service.
-    if (!facts.is_calm(one.sent, end)
+    if (!facts.is_fault_free(one.sent, end)
         || is_among(op.name, "event.list push.test"))
       continue;
     require(!is_among(one.error, "timeout unavailable")

@@ -15,7 +15,7 @@ constexpr micros batching_time = 3 * second;
 micros find_origin(const model& facts, micros time) {
   for (const auto& one : facts.faults)
     if (one.kind == fault_kind::slow_reader && one.begin < time
-        && one.end >= time - moment)
+        && one.end >= time - propagation_time)
       return find_origin(facts, one.begin);
   return facts.known_everywhere(time);
 }
@@ -63,7 +63,7 @@ void check_audience(const model& facts, const connection& link,
   if (facts.get("status", subject).may_be("invisible", from, event.queued)
       || facts.get("block", user, subject).may_be("yes", from, event.queued)
       || facts.get("block", subject, user).may_be("yes", from, event.queued)
-      || !facts.is_calm(from, event.queued))
+      || !facts.is_fault_free(from, event.queued))
     return;
   for (const auto& other : facts.record.connections)
     require(other.login->user != subject || other.ready > from

@@ -79,7 +79,7 @@ const char* find_objection(const model& facts, const conversation_log& log,
           && push.body["reason"] == "message"))
     return "the conversation is muted";
   if (is("status", "", "busy")
-      || (facts.is_calm(known, push.sent)
+      || (facts.is_fault_free(known, push.sent)
           && is_active(facts, user, known, push.sent)))
     return "the user is busy or active";
   for (const auto* op : log.operations)
@@ -135,7 +135,7 @@ void check_pushes(const model& facts) {
     if (end.cause)
       require(end.certain >= (facts.may_have_stale_leader(push.sent, push.sent)
                                 ? facts.known_everywhere(push.sent)
-                                : push.sent - moment),
+                                : push.sent - propagation_time),
               "revoked device: expected no push after ", *end.cause, seen);
     if (const auto* log = facts.find_log(push.body["conv"].text()))
       if (const auto* objection = find_objection(facts, *log, push))

@@ -13,9 +13,9 @@ json to_json(const std::set<std::string>& values) {
   return std::vector<std::string>(values.begin(), values.end());
 }
 
-void check_setting(const model& facts, const char* kind,
-                   const std::string& user, const std::string& subject,
-                   const std::string& actual) {
+void check_register(const model& facts, const char* kind,
+                    const std::string& user, const std::string& subject,
+                    const std::string& actual) {
   const auto possible = facts.get(kind, user, subject).values(facts.now, never);
   require(possible.contains(actual), "wrong ", kind, " state of ", user,
           " for ", subject, ": expected one of ", to_json(possible), ", saw '",
@@ -28,7 +28,7 @@ void check_listing(const model& facts, const conversation_log& log,
   const auto row = rows.contains(log.conv) ? rows.at(log.conv) : json{};
   if (log.conv.starts_with("d:") && log.head() == 0)
     return; // only its creator sees an empty direct conversation
-  check_setting(facts, "member", user, log.conv, row ? "yes" : "");
+  check_register(facts, "member", user, log.conv, row ? "yes" : "");
   const auto* period = log.find_membership(user, never);
   require(period ? row || !period->is_exact : !row, "expected the list of ",
           user, period ? " to have " : " to lack ", log.conv, ", saw ", row);
@@ -36,8 +36,8 @@ void check_listing(const model& facts, const conversation_log& log,
     return;
   require(row["head"].number() == log.head(), "expected head ", log.head(),
           " in the list of ", user, ", saw ", row);
-  check_setting(facts, "draft", user, log.conv, row["draft"]["text"].text());
-  check_setting(facts, "level", user, log.conv, row["notify"]["level"].text());
+  check_register(facts, "draft", user, log.conv, row["draft"]["text"].text());
+  check_register(facts, "level", user, log.conv, row["notify"]["level"].text());
   for (const auto* op : log.operations)
     if (op->user == user && op->result
         && is_among(op->name, "mark.read mark.delivered"))
@@ -66,10 +66,10 @@ void check_user(const model& facts, const std::string& user,
     check_listing(facts, log, user);
   check_unknown_groups(facts, user);
   for (const auto& other : facts.record.users) {
-    check_setting(facts, "contact", user, other,
-                  own.contacts.contains(other) ? "yes" : "");
-    check_setting(facts, "block", user, other,
-                  own.blocked.contains(other) ? "yes" : "");
+    check_register(facts, "contact", user, other,
+                   own.contacts.contains(other) ? "yes" : "");
+    check_register(facts, "block", user, other,
+                   own.blocked.contains(other) ? "yes" : "");
   }
   std::set<std::string> activity, expected;
   for (const auto& one : devices)
@@ -122,8 +122,8 @@ bool follows_presence(const model& facts, const device& one,
   return one.source != presence_source::contacts
          || facts.state.users.at(one.user).contacts.contains(user)
          || (direct && direct->has(1)
-             && facts.is_calm(direct->at(1).earliest,
-                              direct->at(1).latest + moment));
+             && facts.is_fault_free(direct->at(1).earliest,
+                                    direct->at(1).latest + propagation_time));
 }
 
 void check_presence(const model& facts, const device& one) {

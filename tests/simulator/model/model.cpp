@@ -1,4 +1,4 @@
-// Indexes the history: logs, settings, revocations and periods without faults.
+// Indexes the history: logs, registers, revocations and periods without faults.
 #include "tests/simulator/model/model.hpp"
 
 #include <algorithm>
@@ -9,7 +9,7 @@ namespace {
 
 /// The failure model's longest bound: other nodes repair what a failed node did
 /// not send after 6 s.
-constexpr micros recovery_time = 6 * second + moment;
+constexpr micros recovery_time = 6 * second + propagation_time;
 /// "Failover takes less than 3 s."
 constexpr micros failover_time = 3 * second;
 
@@ -24,7 +24,7 @@ bool overlaps(const fault& one, micros from, micros to) {
 
 } // namespace
 
-std::set<std::string> setting::values(micros from, micros to) const {
+std::set<std::string> lww_register::values(micros from, micros to) const {
   micros overwritten = -1;
   for (const auto& one : writes)
     if (one.acknowledged < from)
@@ -36,11 +36,13 @@ std::set<std::string> setting::values(micros from, micros to) const {
   return possible;
 }
 
-bool setting::may_be(const std::string& value, micros from, micros to) const {
+bool lww_register::may_be(const std::string& value, micros from,
+                          micros to) const {
   return values(from, to).contains(value);
 }
 
-bool setting::must_be(const std::string& value, micros from, micros to) const {
+bool lww_register::must_be(const std::string& value, micros from,
+                           micros to) const {
   return values(from, to) == std::set{value};
 }
 
@@ -66,7 +68,7 @@ model::model(const history& recorded, const final_state& reported,
     for (const auto& entry : entries)
       log.entries.push_back({entry});
     for (const auto& user : log.plan.members)
-      settings_[concat("member ", user, " ", conv)].writes[0].value = "yes";
+      registers_[concat("member ", user, " ", conv)].writes[0].value = "yes";
   }
   for (const auto& op : record.operations) {
     if (logs.contains(op.conv) && !op.attempts.empty())
@@ -94,7 +96,7 @@ void model::note_sighting(const json& entry, micros time) {
 void model::add_writes(const operation& op) {
   const auto write = [&](const char* kind, const std::string& user,
                          const std::string& subject, const std::string& value) {
-    settings_[concat(kind, " ", user, " ", subject)].writes.push_back(
+    registers_[concat(kind, " ", user, " ", subject)].writes.push_back(
       {value, op.began(), op.acknowledged(), op.settled()});
   };
   const auto& other = op.args["user"].text();
@@ -127,11 +129,11 @@ const conversation_log* model::find_log(const std::string& conv) const {
   return found == logs.end() ? nullptr : &found->second;
 }
 
-const setting& model::get(const char* kind, const std::string& user,
-                          const std::string& subject) const {
-  static const setting unwritten;
-  const auto found = settings_.find(concat(kind, " ", user, " ", subject));
-  return found == settings_.end() ? unwritten : found->second;
+const lww_register& model::get(const char* kind, const std::string& user,
+                               const std::string& subject) const {
+  static const lww_register unwritten;
+  const auto found = registers_.find(concat(kind, " ", user, " ", subject));
+  return found == registers_.end() ? unwritten : found->second;
 }
 
 revocation model::find_revocation(const credential& login) const {
@@ -152,7 +154,7 @@ revocation model::find_revocation(const credential& login) const {
   return found;
 }
 
-bool model::is_calm(micros from, micros to) const {
+bool model::is_fault_free(micros from, micros to) const {
   return std::ranges::none_of(faults, [&](const fault& one) {
     return affects_cluster(one) && overlaps(one, from - recovery_time, to);
   });
@@ -162,11 +164,11 @@ micros model::known_everywhere(micros time) const {
   for (const auto& one : faults)
     if (affects_cluster(one) && overlaps(one, time - recovery_time, time))
       return known_everywhere(one.begin - 1);
-  return time - moment;
+  return time - propagation_time;
 }
 
 micros model::find_deadline(micros time) const {
-  auto deadline = time + moment;
+  auto deadline = time + propagation_time;
   for (const auto& one : faults) // in the order in which they began
     if (affects_cluster(one) && one.begin <= deadline)
       deadline = std::max(deadline, one.end + recovery_time + 1);

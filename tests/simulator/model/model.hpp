@@ -22,7 +22,7 @@ void require(bool holds, const auto&... message) {
 }
 
 /// How long a change may take to reach other nodes and shards without faults.
-inline constexpr micros moment = second;
+inline constexpr micros propagation_time = second;
 
 struct final_user {
   std::map<std::string, json> rows; // from `conv.list`
@@ -80,7 +80,7 @@ struct conversation_log {
 };
 
 /// A value for which the last write wins, such as a draft or a block.
-struct setting {
+struct lww_register {
   struct write {
     std::string value;
     micros began;
@@ -117,12 +117,14 @@ public:
   [[nodiscard]] const conversation_log* find_log(const std::string& conv) const;
   /// `kind` is member, draft, level, status, contact or block. A flag has the
   /// value "yes" or "".
-  [[nodiscard]] const setting& get(const char* kind, const std::string& user,
-                                   const std::string& subject = "") const;
+  [[nodiscard]] const lww_register& get(const char* kind,
+                                        const std::string& user,
+                                        const std::string& subject = "") const;
   [[nodiscard]] revocation find_revocation(const credential& login) const;
   /// Whether no node or link was faulty, or recovering, in this period.
-  [[nodiscard]] bool is_calm(micros from, micros to) const;
-  /// Every node knows at `time` what was acknowledged before the result.
+  [[nodiscard]] bool is_fault_free(micros from, micros to) const;
+  /// Returns a cutoff: at `time`, every node has all writes that were
+  /// acknowledged before it.
   [[nodiscard]] micros known_everywhere(micros time) const;
   /// When every node knows what was committed at `time`.
   [[nodiscard]] micros find_deadline(micros time) const;
@@ -133,7 +135,7 @@ private:
   void add_writes(const operation& op);
   void note_sighting(const json& entry, micros time);
 
-  std::map<std::string, setting> settings_;
+  std::map<std::string, lww_register> registers_;
   std::vector<const operation*> revocations_;
 };
 
