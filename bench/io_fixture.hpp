@@ -84,6 +84,7 @@ public:
       [](const connection_down&) {},
       [](const slow_down&) {},
       [](const block_changed&) { return frame::reply{frame::done{}}; },
+      [](const show_presence&) { return frame::reply{frame::done{}}; },
       [](const profile_changed&) { return frame::reply{frame::done{}}; },
       [](const read_barrier&) { return apply_result{}; },
       [](const propose&) { return apply_result{}; },

@@ -338,6 +338,15 @@ struct profile_changed {
   user_id user;
 };
 
+/// Sends the presence of `user` to `viewer`, after a block, an unblock or a new
+/// contact. Only the user's presence actor can order that event among its own.
+struct show_presence {
+  static constexpr version_number added_in = 5;
+
+  user_id user;
+  user_id viewer;
+};
+
 /// An idle conversation actor asks its shard for permission to stop. The shard
 /// agrees if it has forwarded exactly `handled` requests to the actor, so none
 /// is in flight.

@@ -3,6 +3,7 @@
 
 #include "actors/presence/presence_logic.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/blocks.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits.hpp"
@@ -41,6 +42,7 @@ public:
     return {
       [this](const user_call& call) { return on_call(call); },
       [this](const profile_changed&) { return read_profile(); },
+      [this](const show_presence& request) { return on_show(request); },
       [this](const connection_up& event) { on_up(event); },
       [this](const connection_down& event) { on_down(event); },
       [this](caf::flush_atom) { repeat_status(); },
@@ -240,6 +242,33 @@ private:
     announce_own();
   }
 
+  /// Waits for an announcement in flight, whose recipients may be outdated.
+  caf::result<frame::reply> on_show(const show_presence& request) {
+    ++handled_;
+    auto to = self_->make_response_promise<frame::reply>();
+    if (logic_.is_announcing())
+      waiting_viewers_.emplace_back(request.viewer, to);
+    else
+      show_to(request.viewer, to);
+    return to;
+  }
+
+  void show_to(const user_id& viewer,
+               caf::typed_response_promise<frame::reply> to) {
+    self_
+      ->request(services_->actors.reader(), caf::infinite,
+                read_hidden_users{user_, {viewer}})
+      .await(
+        [this, viewer, to](const std::vector<user_id>& hidden) mutable {
+          send_to_users(
+            self_, services_->actors,
+            presence_for(viewer, logic_.shown(),
+                         std::ranges::binary_search(hidden, viewer)));
+          to.deliver(frame::reply{frame::done{}});
+        },
+        pass_error_to(to));
+  }
+
   void announce_own() {
     if (logic_.take_own_change())
       notify_own_connections(logic_.own());
@@ -334,6 +363,8 @@ private:
     refresh_cost_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);
     announce_profile(receivers);
+    for (const auto& [viewer, to] : std::exchange(waiting_viewers_, {}))
+      show_to(viewer, to);
     leave_if_done();
   }
 
@@ -377,6 +408,9 @@ private:
   presence_logic logic_;
   shared_users me_;
   std::unique_ptr<delivery> new_profile_; // not announced yet
+  /// Bounded by the outbox workers' windows.
+  std::vector<std::pair<user_id, caf::typed_response_promise<frame::reply>>>
+    waiting_viewers_;
   caf::disposable away_timer_;
   caf::disposable reconnect_timer_;
   caf::disposable save_timer_;

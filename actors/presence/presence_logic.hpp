@@ -239,6 +239,7 @@ public:
   /// recipients and then call `end_announcement`. Returns false if they are
   /// already being loaded.
   bool begin_announcement() { return !std::exchange(is_announcing_, true); }
+  [[nodiscard]] bool is_announcing() const { return is_announcing_; }
 
   /// Returns true if the user's visible presence (`shown()`) must be broadcast.
   bool end_announcement() {

@@ -1,6 +1,7 @@
 // Propagates a user block to the shards that enforce it (decision 0114).
 #pragma once
 
+#include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 
 namespace caucus {
@@ -18,6 +19,19 @@ namespace caucus {
 presence_in(const frame::reply& reply) {
   const auto* list = get_if<frame::presence_list>(&reply);
   return list != nullptr ? list->rows : std::vector<frame::presence_row>{};
+}
+
+/// Builds the presence event for one viewer. After a block, it shows the user
+/// as offline.
+[[nodiscard]] inline fan_out presence_for(const user_id& viewer,
+                                          const frame::presence_row& row,
+                                          bool is_blocked) {
+  fan_out event{
+    std::make_shared<const std::vector<user_id>>(1, viewer),
+    {presence_frame(is_blocked ? frame::presence_row{row.user} : row)}};
+  if (is_blocked)
+    event.about.withdrawn = row.user;
+  return event;
 }
 
 /// Commits the blocking or unblocking of a user to the shards of the direct

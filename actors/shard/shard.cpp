@@ -44,7 +44,8 @@ public:
       },
       [this](const user_call& call) { return on_user_call(call); },
       [this](const block_changed& change) { return on_block(change); },
-      [this](const profile_changed& change) { return on_profile(change); },
+      [this](const profile_changed& change) { return ask_presence(change); },
+      [this](const show_presence& request) { return ask_presence(request); },
       [this](const connection_up& event) { return on_connection_up(event); },
       [this](const connection_down& event) { on_connection_down(event); },
       [this](const presence_query& query) {
@@ -425,13 +426,13 @@ private:
     return to;
   }
 
-  /// Publishes a profile change through the presence actor, which determines
-  /// the recipients even if the user is offline.
-  caf::result<frame::reply> on_profile(const profile_changed& change) {
+  /// Starts the presence actor even if the user is offline.
+  template <class Request>
+  caf::result<frame::reply> ask_presence(const Request& request) {
     if (!serving_)
       return caf::make_error(errc::unavailable);
-    const auto responded = forward(self_, use_presence(change.user), change);
-    users_.settle(change.user, mono_now(self_));
+    const auto responded = forward(self_, use_presence(request.user), request);
+    users_.settle(request.user, mono_now(self_));
     return responded;
   }
 

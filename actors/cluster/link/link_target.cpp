@@ -115,6 +115,8 @@ link_target target_of(const actor_registry& actors,
       return shard(shard_of(as<block_changed>(message).conv));
     case caf::type_id_v<profile_changed>:
       return shard(shard_of(as<profile_changed>(message).user));
+    case caf::type_id_v<show_presence>:
+      return shard(shard_of(as<show_presence>(message).user));
     case caf::type_id_v<user_call>:
       return shard(shard_of(as<user_call>(message).user));
     case caf::type_id_v<connection_up>:

@@ -25,6 +25,7 @@ using link_actor = caf::typed_actor<
   caf::result<void>(connections_reported), caf::result<void>(slow_down),
   caf::result<frame::reply>(block_changed),
   caf::result<frame::reply>(profile_changed),
+  caf::result<frame::reply>(show_presence),
   caf::result<std::vector<frame::presence_row>>(presence_query),
   // Forwarded to the shard's Raft replica on the peer node.
   caf::result<apply_result>(propose), caf::result<apply_result>(read_barrier),

@@ -14,6 +14,8 @@ using presence_actor = caf::typed_actor<
   caf::result<frame::reply>(user_call),
   // Broadcasts the user's stored profile, and returns it.
   caf::result<frame::reply>(profile_changed),
+  // Sends the status to one user. Returns `done`.
+  caf::result<frame::reply>(show_presence),
   // A connection opened, so the user is online.
   caf::result<void>(connection_up),
   // A connection closed. The user goes offline shortly after the last

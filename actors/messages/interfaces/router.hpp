@@ -21,6 +21,7 @@ using router_actor = caf::typed_actor<
   caf::result<frame::reply>(user_call), caf::result<void>(connection_up),
   caf::result<void>(connection_down),
   caf::result<frame::reply>(profile_changed),
+  caf::result<frame::reply>(show_presence),
   // Routed to the conversation's shard.
   caf::result<void>(slow_down), caf::result<frame::reply>(block_changed),
   // Routed to the shard's leader. Returns the result once applied. After

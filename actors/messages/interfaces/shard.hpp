@@ -22,6 +22,7 @@ using shard_actor = caf::typed_actor<
   // Forwarded to the user's presence actor, which is started if needed.
   caf::result<void>(connection_up), caf::result<void>(connection_down),
   caf::result<frame::reply>(profile_changed),
+  caf::result<frame::reply>(show_presence),
   // Returns the presence of users in any shards that this node serves.
   caf::result<std::vector<frame::presence_row>>(presence_query),
   // INTERNAL: the replica's role changed. The shard notifies the router.

@@ -272,7 +272,7 @@ private:
     const auto result = AWAIT(ask_router(
       make_proposal(shard_of(row.user), note_watcher{row.user, watcher})));
     if (!watcher.gone && result.error == errc::none)
-      AWAIT(show_presence(watcher.watcher, row.user, false));
+      AWAIT(send_presence(watcher.watcher, row.user, false));
   }
 
   /// Adds a new user to the default groups. Skips full or deleted groups, so
@@ -324,20 +324,21 @@ private:
       if (get<frame::profile_page>(co_members).profiles.empty())
         co_return;
     }
-    AWAIT(show_presence(viewer, user, is_blocked));
+    AWAIT(send_presence(viewer, user, is_blocked));
   }
 
   /// Sends the current presence of `user` to `viewer`.
-  task<> show_presence(user_id viewer, user_id user, bool is_blocked) {
-    const auto reply = AWAIT(ask_router(presence_seen_by(viewer, {user})));
-    fan_out broadcast{std::make_shared<const std::vector<user_id>>(1, viewer),
-                      {}};
-    if (is_blocked)
-      broadcast.about.withdrawn = user;
-    for (const auto& presence : presence_in(reply)) {
-      broadcast.content = {presence_frame(presence)};
-      send_to_users(self_, services_->actors, broadcast);
+  task<> send_presence(user_id viewer, user_id user, bool is_blocked) {
+    if (services_->settings.cluster_version() >= show_presence::added_in) {
+      AWAIT(ask_router(show_presence{user, viewer}));
+      co_return;
     }
+    const auto reply = AWAIT(ask_router(presence_seen_by(viewer, {user})));
+    for (const auto& row : presence_in(reply))
+      send_to_users(
+        self_, services_->actors,
+        presence_for(viewer, row,
+                     is_blocked && row.status == presence_status::offline));
   }
 
   void row_done(shard_epoch at, std::uint64_t row, bool ok) {

@@ -18,6 +18,27 @@ namespace caucus {
 
 namespace {
 
+/// Rejects a token only if `replica` proves that it still leads. A deposed
+/// leader lacks the latest logins, and a rejection makes a client log out.
+task<frame::reply> check_new_token(caf::scheduled_actor* self,
+                                   receiver<frame::reply, check_token> reader,
+                                   receiver<apply_result, read_barrier> replica,
+                                   check_token request) {
+  auto checked = AWAIT_RESULT(ask(self, reader, request));
+  if (checked)
+    co_return std::move(*checked);
+  if (const auto why = code_of(checked);
+      why == errc::bad_token || why == errc::user_not_found) {
+    const auto proof
+      = AWAIT_RESULT(ask(self, replica, read_barrier{shard_of(request.user)},
+                         limits::command_timeout));
+    if (!proof
+        && code_of(proof) != errc::overloaded) // a full disk takes no barrier
+      co_return caf::make_error(errc::unavailable);
+  }
+  co_return checked.error();
+}
+
 class router_state {
   // Returns a function, so that the local actor is looked up only if the
   // message stays on this node. Reader actors are assigned round-robin, so an
@@ -73,6 +94,9 @@ public:
       [this](const profile_changed& change) {
         return ask_shard(shard_of(change.user), change);
       },
+      [this](const show_presence& request) {
+        return ask_shard(shard_of(request.user), request);
+      },
       [this](const propose& proposal) {
         return forward_to_leader<apply_result>(proposal, proposal.shard,
                                                replica_here(proposal.shard));
@@ -101,9 +125,7 @@ public:
       [this](const read_user_sessions& query) {
         return ask_about_account<user_sessions>(query);
       },
-      [this](const check_token& request) {
-        return ask_about_account<frame::reply>(request);
-      },
+      [this](const check_token& request) { return on_token(request); },
       [this](const leadership& leadership) { on_leadership(leadership); },
       [this](const leader_change& change) { on_leader_change(change); },
       [this](const leader_report& report) { on_report(report); },
@@ -132,10 +154,33 @@ private:
   /// metadata (the map) arrives, because settings may have changed during the
   /// downtime. After limits::map_lease, the node proceeds without it, as a
   /// partitioned node would.
+  [[nodiscard]] bool awaits_map() const {
+    return services_->settings.map_lease_end == 0
+           && mono_now(self_) - started_at_ < in_ms(limits::map_lease);
+  }
+
+  caf::result<frame::reply> on_token(const check_token& request) {
+    const auto shard = shard_of(request.user);
+    const auto leader = leaders_.server(shard);
+    // Even a deposed leader knows older tokens, so replaying a revoked one
+    // costs no Raft entry.
+    if (!leader || awaits_map() || request.token.issuer != 0
+        || request.token.issued_ms
+             < services_->now() - in_ms(limits::hang_time_max))
+      return ask_about_account<frame::reply>(request);
+    const auto& actors = services_->actors;
+    return respond_with(
+      self_, check_new_token(self_,
+                             find_receiver<frame::reply, check_token>(
+                               actors, leader, reader_here()),
+                             find_receiver<apply_result, read_barrier>(
+                               actors, leader, replica_here(shard)),
+                             request));
+  }
+
   template <class R, class Message>
   caf::result<R> ask_about_account(const Message& message) {
-    if (services_->settings.map_lease_end == 0
-        && mono_now(self_) - started_at_ < in_ms(limits::map_lease))
+    if (awaits_map())
       return caf::make_error(errc::unavailable);
     return forward_to_leader<R>(message, shard_of(message.user), reader_here());
   }

@@ -79,6 +79,16 @@ TEST_CASE_FIXTURE(
     CHECK(one.content.outgoing.kind == net::traffic::ephemeral);
 }
 
+TEST_CASE_FIXTURE(
+  with_friends, "the status for one viewer follows an announcement in flight") {
+  const user_id ann{"ann"};
+  tell(shard, connection_up{ann, connection_id{1}});
+  REQUIRE(ask<frame::reply>(shard, show_presence{ann, user_id{"eve"}}));
+  CHECK(heard_by("bob", "ann") == list{"online"});
+  CHECK(heard_by("eve", "ann") == list{"online"});
+  CHECK(names(*events("presence").back().users) == list{"eve"});
+}
+
 TEST_CASE_FIXTURE(with_friends,
                   "a new connection receives no presence events") {
   up("bob", 1);

@@ -63,6 +63,7 @@ public:
       test::no_slow_down,
       test::no_block,
       test::no_profile,
+      test::no_viewer,
       test::no_barrier,
       test::no_feed_wakeups,
     };

@@ -45,6 +45,7 @@ public:
       no_slow_down,
       no_block,
       no_profile,
+      no_viewer,
       no_link,
       [](const retire&) { return true; },
       [](const presence_changed&) {},
@@ -108,6 +109,21 @@ TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
   for (const auto& user : make_users(200))
     CHECK(ask<frame::reply>(
       router, user_call{user, connection_id{1}, frame::conv_list{}}));
+}
+
+TEST_CASE_FIXTURE(with_router, "only a proven leader rejects a new token") {
+  const user_id ann{"ann"};
+  other->now = services->now;
+  other->settings.map_lease_end = INT64_MAX;
+  reads->rejects_tokens = true;
+  const auto check = [&](unix_ms age) {
+    return error_of(ask<frame::reply>(
+      router, check_token{ann, {.issued_ms = other->now() - age}}));
+  };
+  CHECK(check(0) == errc::bad_token);
+  other->actors.replicas[shard_of(ann).value()] = nullptr;
+  CHECK(check(0) == errc::unavailable);
+  CHECK(check(60'000) == errc::bad_token);
 }
 
 TEST_CASE_FIXTURE(with_router, "local presence needs no message to a shard") {
