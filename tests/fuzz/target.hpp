@@ -37,15 +37,16 @@ namespace caucus::fuzz {
 
 inline void replay_seeds(const char* name, void (*target)(std::string_view)) {
   const auto seeds = std::filesystem::path{CAUCUS_FUZZ_SEEDS} / name;
-  for (const auto& seed : std::filesystem::directory_iterator{seeds}) {
-    INFO(seed.path().string());
-    std::ifstream file{seed.path(), std::ios::binary};
-    REQUIRE(file.is_open());
-    // A string's terminator would hide a read past the end from the sanitizer.
-    std::vector<char> bytes{std::istreambuf_iterator<char>{file}, {}};
-    bytes.shrink_to_fit();
-    target({bytes.data(), bytes.size()});
-  }
+  for (const auto& seed : std::filesystem::directory_iterator{seeds})
+    // After an abort, doctest prints the subcase, but no `INFO`.
+    SUBCASE(seed.path().filename().c_str()) {
+      std::ifstream file{seed.path(), std::ios::binary};
+      REQUIRE(file.is_open());
+      // A string's terminator would hide a read past the end from ASan.
+      std::vector<char> bytes{std::istreambuf_iterator<char>{file}, {}};
+      bytes.shrink_to_fit();
+      target({bytes.data(), bytes.size()});
+    }
 }
 
 } // namespace caucus::fuzz

@@ -201,7 +201,10 @@ void constrain(close_message& x) {
 void constrain(imported_message& x) {
   if (x.stream == stream_status::open)
     x.stream.reset();
-  x.pinned &= x.deleted_ms == 0;
+  if (x.deleted_ms != 0) {
+    x.pinned = false;
+    x.files.clear();
+  }
 }
 
 /// The user has just logged in with the old hash.
