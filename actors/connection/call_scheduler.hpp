@@ -146,7 +146,13 @@ public:
     auto& call = calls_.at(id);
     const auto delay = call.policy.next(why, now, rng);
     if (!delay) {
-      why = call.policy.outcome(why);
+      // The user may have lost access after an earlier attempt succeeded.
+      const bool is_denied
+        = why == errc::conv_not_found || why == errc::forbidden;
+      const bool may_have_run
+        = call.policy.outcome(errc::unavailable) == errc::timeout;
+      why
+        = is_denied && may_have_run ? errc::timeout : call.policy.outcome(why);
       return false;
     }
     enqueue(end_attempt(id), stage::retry);

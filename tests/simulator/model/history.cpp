@@ -20,10 +20,7 @@ micros operation::settled() const {
 }
 
 bool operation::may_have_run() const {
-  // A node retries commands during a failover, and "a repeated `conv.leave`
-  // returns `conv_not_found`".
-  return result || settled() == never
-         || (name == "conv.leave" && error() == "conv_not_found");
+  return result || settled() == never;
 }
 
 std::string operation::error() const {
