@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -73,8 +74,11 @@ public:
       of_watcher_.erase(convs);
     const auto i = groups_.find(conv);
     i->second.watchers.erase(who);
-    if (i->second.watchers.empty())
-      groups_.erase(i);
+    if (!i->second.watchers.empty())
+      return;
+    for (const auto& [user, queued] : i->second.changes)
+      queued_.erase({user, conv});
+    groups_.erase(i);
   }
 
   void drop_all(watcher who) {
@@ -92,6 +96,7 @@ public:
                const std::vector<user_id>& hidden_from = {}) {
     if (groups_.empty())
       return;
+    drop_changes_outside(row.user, groups);
     const change news{row,
                       hidden_from.empty()
                         ? nullptr
@@ -103,6 +108,7 @@ public:
       if (i->second.changes.empty())
         wait(conv, i->second, now);
       i->second.changes.insert_or_assign(row.user, news);
+      queued_.emplace(row.user, conv);
     }
   }
 
@@ -184,6 +190,21 @@ private:
     mono_ms due = 0; // when `changes` is sent
   };
 
+  /// A change that is queued in a group which the user has left would reach
+  /// watchers after the newer status.
+  void drop_changes_outside(const user_id& user,
+                            const std::vector<conv_id>& groups) {
+    for (auto i = queued_.lower_bound({user, {}});
+         i != queued_.end() && i->first == user;) {
+      if (std::ranges::find(groups, i->second) != groups.end()) {
+        ++i;
+      } else {
+        groups_.at(i->second).changes.erase(user);
+        i = queued_.erase(i);
+      }
+    }
+  }
+
   static mono_ms interval_of(const group& watched) {
     const auto count = static_cast<mono_ms>(watched.watchers.size());
     return std::max<mono_ms>(
@@ -201,7 +222,7 @@ private:
 
   /// Builds the next batch of presence changes. Low user ids go first, because
   /// those members are on the first page of `conv.members`.
-  batch take(const conv_id& conv, group& watched) const {
+  batch take(const conv_id& conv, group& watched) {
     const auto rows_max
       = std::min(limits::presence_batch_max,
                  limits::presence_rows_per_second
@@ -211,6 +232,7 @@ private:
     auto& rows = result.event.rows;
     while (!watched.changes.empty() && rows.size() < rows_max) {
       auto next = watched.changes.extract(watched.changes.begin());
+      queued_.erase({next.key(), conv});
       rows.push_back(next.mapped().row);
       if (next.mapped().hidden_from)
         result.restricted.push_back(std::move(next.mapped()));
@@ -220,6 +242,7 @@ private:
 
   std::unordered_map<conv_id, group> groups_;
   std::unordered_map<watcher, std::vector<conv_id>> of_watcher_;
+  std::set<std::pair<user_id, conv_id>> queued_; // indexes `changes` by user
   /// Groups with queued presence changes, ordered by due time.
   std::multimap<mono_ms, conv_id> waiting_;
 };

@@ -51,6 +51,17 @@ TEST_CASE("watchers get one batch per interval, with the latest status of each "
   CHECK_FALSE(groups.next());
 }
 
+TEST_CASE("a group that the user has left sends no outdated status") {
+  group_watches groups;
+  watch(groups, 1, tea);
+  watch(groups, 1, den);
+  groups.changed(row("ann", presence_status::away), {tea, den}, 0);
+  groups.changed(row("ann"), {tea}, 1);
+  const auto told = groups.due(batch_ms);
+  REQUIRE(told.size() == 1);
+  CHECK(told[0].event.rows.at(0).status == presence_status::online);
+}
+
 TEST_CASE("a batch is limited, and the next one has the rest") {
   group_watches groups;
   watch(groups, 1, tea);
