@@ -82,7 +82,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE_FIXTURE(
   with_friends, "the status for one viewer follows an announcement in flight") {
   const user_id ann{"ann"};
-  tell(shard, connection_up{ann, connection_id{1}});
+  tell(shard, connection_up{ann, connection_id{1}, {}});
   REQUIRE(ask<frame::reply>(shard, show_presence{ann, user_id{"eve"}}));
   CHECK(heard_by("bob", "ann") == list{"online"});
   CHECK(heard_by("eve", "ann") == list{"online"});
