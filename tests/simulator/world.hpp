@@ -102,6 +102,7 @@ enum class fault_kind {
   move,        // of replicas or leaders
   disconnect,
   slow_reader,
+  flood, // of other users' events
 };
 
 struct fault {

@@ -16,6 +16,15 @@ std::string format_ms(micros duration) {
   return std::to_string(duration / millisecond) + " ms";
 }
 
+/// An event of a conversation that no simulated client is in.
+fan_out make_foreign_event(std::size_t bytes) {
+  return {std::make_shared<const std::vector<user_id>>(1, user_id{"stranger"}),
+          {{std::make_shared<const std::string>(bytes, ' '),
+            net::traffic::ephemeral,
+            conv_id{"a:foreign"},
+            {}}}};
+}
+
 } // namespace
 
 fault_injector::fault_injector(data_centre& site, machines& nodes)
@@ -25,15 +34,16 @@ fault_injector::fault_injector(data_centre& site, machines& nodes)
     busy_.emplace_back(
       static_cast<std::uint16_t>(random_.below(limits::shard_count)));
   using self = fault_injector;
-  std::vector kinds{&self::crash,      &self::crash,      &self::pause,
-                    &self::slow_disk,  &self::skew_clock, &self::disconnect,
-                    &self::slow_reader};
+  std::vector kinds{&self::crash,       &self::crash,       &self::pause,
+                    &self::slow_disk,   &self::skew_clock,  &self::disconnect,
+                    &self::slow_reader, &self::flood_relays};
   if (site.node_count > 1)
     kinds.insert(kinds.end(),
                  {&self::crash_all, &self::delay, &self::partition,
                   &self::partition, &self::reset_links, &self::move_leaders,
-                  &self::drain, &self::shut_down, &self::reset_links,
-                  &self::move_behind_slow_link, &self::move_behind_slow_link});
+                  &self::drain, &self::shut_down, &self::flood_link,
+                  &self::reset_links, &self::move_behind_slow_link,
+                  &self::move_behind_slow_link});
   for (auto count = random_.between(2, 10); count > 0; --count)
     mix_.push_back(random_.pick(kinds));
 }
@@ -243,6 +253,8 @@ void fault_injector::change_routes(fault_kind kind, const directions& routes,
                                    network::route change) {
   auto text
     = change.cuts > 0 ? "partition" : "delay of " + format_ms(change.delay);
+  if (kind == fault_kind::flood)
+    text = "full link, with a " + text;
   std::set<std::size_t> ends;
   for (const auto& [from, to] : routes) {
     text += " " + std::to_string(from) + ">" + std::to_string(to);
@@ -277,6 +289,35 @@ void fault_injector::reset_links(machine& target) {
   begin(fault_kind::partition, all,
         "reset of the links to " + target.running().name)();
   site_.links.reset_connections(target.number);
+}
+
+// -- other users' traffic -----------------------------------------------------
+
+/// Spends the relays' delivery budgets, so that they queue the clients' events.
+void fault_injector::flood_relays(machine& target) {
+  heal_after(second,
+             begin(fault_kind::flood, {target.number}, "flood of events"));
+  const auto event = caf::make_message(make_foreign_event(1));
+  target.running().after(
+    random_.between(0, 50 * millisecond),
+    [event, &actors = target.services().actors] {
+      for (const auto& relay : actors.relays)
+        for (std::size_t i = 0; i < 3 * limits::turn_deliveries_min; ++i)
+          caf::anon_send(caf::actor_cast<caf::actor>(relay), event);
+    });
+}
+
+/// Uses up a slow link's credit, so that it drops the clients' events.
+void fault_injector::flood_link(machine& target) {
+  const auto peer = choose_peer(target);
+  change_routes(fault_kind::flood, {{peer, target.number}},
+                {.delay = 300 * millisecond});
+  const node_id id{static_cast<std::uint16_t>(peer)};
+  const auto event = make_foreign_event(limits::link_batch_bytes_max);
+  if (const auto link = target.services().actors.links.find(id))
+    for (std::size_t sent = 0; sent <= limits::link_credit_bytes;
+         sent += limits::link_batch_bytes_max)
+      caf::anon_send(link, event);
 }
 
 // -- moving shards ------------------------------------------------------------

@@ -49,6 +49,8 @@ private:
   void delay(machine& target);
   void partition(machine& target);
   void reset_links(machine& target);
+  void flood_relays(machine& target);
+  void flood_link(machine& target);
   void move_leaders(machine& target);
   void move_behind_slow_link(machine& target);
   void drain(machine& target);
