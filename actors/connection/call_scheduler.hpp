@@ -146,13 +146,7 @@ public:
     auto& call = calls_.at(id);
     const auto delay = call.policy.next(why, now, rng);
     if (!delay) {
-      // The user may have lost access after an earlier attempt succeeded.
-      const bool is_denied
-        = why == errc::conv_not_found || why == errc::forbidden;
-      const bool may_have_run
-        = call.policy.outcome(errc::unavailable) == errc::timeout;
-      why
-        = is_denied && may_have_run ? errc::timeout : call.policy.outcome(why);
+      why = call.policy.outcome(why);
       return false;
     }
     enqueue(end_attempt(id), stage::retry);
@@ -160,6 +154,11 @@ public:
     if (stalled.probe == id || (stalled.probe == 0 && !stalled.retry_at))
       stalled = {.retry_at = now + delay->count()};
     return true;
+  }
+
+  /// Whether an attempt of the request had an unknown outcome.
+  [[nodiscard]] bool may_have_run(ticket id) const {
+    return calls_.at(id).policy.outcome(errc::unavailable) == errc::timeout;
   }
 
   /// Handles expired deadlines. Invokes `reject(Call, errc)` for requests that

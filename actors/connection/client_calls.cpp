@@ -305,6 +305,11 @@ void client_calls::failed(ticket id, const caf::error& why) {
     if (escalate(id, code)
         || scheduler_.retry(id, code, mono_now(client_.self), client_.rng))
       return;
+    // The user may have lost access after an earlier attempt succeeded. A
+    // continuation interprets a denial itself.
+    if ((code == errc::conv_not_found || code == errc::forbidden)
+        && !scheduler_.at(id).then && scheduler_.may_have_run(id))
+      code = errc::timeout;
     if (code == errc::conv_not_found) {
       scheduler_.at(id).held_error = why;
       return scheduler_.hold(id);

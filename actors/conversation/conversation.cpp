@@ -279,7 +279,8 @@ private:
         const auto units = std::min<std::size_t>(
           context_.cached->row().member_count, limits::users_per_command_max);
         context_.finish(promise, frame::with_units(frame::done{}, units));
-        context_.abandon_state();
+        // The pending requests have lost any effect with the conversation.
+        context_.abandon_state(errc::unavailable);
       });
   }
 

@@ -58,10 +58,10 @@ void conversation_context::retire_if_quiet() {
       [this](const caf::error&) { self->quit(); }); // the shard has stopped
 }
 
-void conversation_context::abandon_state() {
+void conversation_context::abandon_state(errc why) {
   before_abandon();
   for (auto& promise : deadlines_.abandon())
-    promise.deliver(caf::make_error(errc::timeout));
+    promise.deliver(caf::make_error(why));
   self->quit();
 }
 

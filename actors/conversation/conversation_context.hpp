@@ -56,7 +56,7 @@ public:
   /// Stops this actor because its cache may be wrong: a Raft proposal's outcome
   /// is unknown, or the conversation was deleted. The next request spawns a new
   /// actor, which loads from disk once the shard has applied its Raft log.
-  void abandon_state();
+  void abandon_state(errc why = errc::timeout);
 
   /// Sends a request and calls `f` with the response. Errors go to `promise`.
   template <class Actor, class Message, class F>

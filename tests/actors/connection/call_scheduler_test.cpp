@@ -151,19 +151,6 @@ struct random_client : fixture {
 
 } // namespace
 
-TEST_CASE_FIXTURE(fixture, "a denied retry leaves an unknown outcome unknown") {
-  for (const auto first : {errc::unavailable, errc::timeout}) {
-    add("a");
-    CHECK(sent() == "a");
-    CHECK(retry('a', first));
-    CHECK(sent_at_deadline() == "a");
-    auto why = errc::conv_not_found;
-    CHECK_FALSE(calls.retry(ids.at('a'), why, now, rng));
-    CHECK(why == (first == errc::timeout ? first : errc::conv_not_found));
-    finish('a');
-  }
-}
-
 TEST_CASE_FIXTURE(fixture, "later calls with the same key wait for a retry") {
   add("a");
   CHECK(sent() == "a");

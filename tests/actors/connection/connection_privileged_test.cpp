@@ -134,6 +134,18 @@ TEST_CASE_FIXTURE(fixture, "a password hash must be one that the node can "
   CHECK(script.user_calls.size() == 2);
 }
 
+TEST_CASE_FIXTURE(fixture, "a denied retry leaves an unknown outcome unknown") {
+  auto conn = enter_as(user_role::service);
+  errc why = errc::timeout;
+  script.on_conv = [&why](const conv_call&) -> caf::result<frame::reply> {
+    return caf::make_error(std::exchange(why, errc::conv_not_found));
+  };
+  say(conn, R"({"op":"msg.send","rid":2,"conv":"a:1","cid":"c","body":{}})");
+  advance(limits::command_retry_max + limits::not_found_time);
+  CHECK(script.conv_calls.size() == 2);
+  CHECK(has(out->take().at(0), R"("code":"timeout")"));
+}
+
 TEST_CASE_FIXTURE(fixture, "a conversation that is gone counts as deleted, "
                            "because an earlier try may have succeeded") {
   auto conn = enter_as(user_role::service);

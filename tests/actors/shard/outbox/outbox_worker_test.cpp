@@ -312,6 +312,8 @@ namespace {
 
 struct contacts : fixture {
   contacts() {
+    // Later versions leave the event to the presence actor.
+    services->settings.directory_version = show_presence::added_in - 1;
     for (const auto& user : {ann, bob})
       CHECK(
         ask<apply_result>(replicas->at(shard_of(user)),
@@ -351,8 +353,6 @@ struct contacts : fixture {
 TEST_CASE_FIXTURE(
   contacts,
   "a user who adds a contact watches it and gets its current status") {
-  // Later versions leave the event to the presence actor.
-  services->settings.directory_version = show_presence::added_in - 1;
   set(true);
   CHECK(rows() == 1);
   work();

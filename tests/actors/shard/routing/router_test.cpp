@@ -67,6 +67,7 @@ using scripted_shard_impl = shard_actor::stateful_impl<scripted_shard_state>;
 
 struct with_router : fake_node {
   with_router() {
+    other->now = services->now;
     other->actors.shards.clear();
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       other->actors.shards.push_back(spawn<scripted_shard_impl>(i, shard_log));
@@ -113,7 +114,6 @@ TEST_CASE_FIXTURE(with_router, "calls go to the shard of their user") {
 
 TEST_CASE_FIXTURE(with_router, "only a proven leader rejects a new token") {
   const user_id ann{"ann"};
-  other->now = services->now;
   other->settings.map_lease_end = INT64_MAX;
   reads->rejects_tokens = true;
   const auto check = [&](unix_ms age) {
