@@ -170,22 +170,24 @@ void network::reset_connections(std::size_t node) {
 }
 
 dialer_actor network::spawn_dialer(std::size_t node, process& client) {
-  return client.system().spawn(
-    [=, this,
-     &client](dialer_actor::pointer self) -> dialer_actor::behavior_type {
-      return {[=, this,
-               &client](const std::string& address) -> caf::result<gate_actor> {
-        const auto found = listeners_.find(address);
-        if (found == listeners_.end())
-          return caf::make_error(errc::unavailable, "no such host");
-        const auto& target = found->second;
-        auto promise = self->make_response_promise<gate_actor>();
-        client.after(
-          draw_latency(node, target.node) + draw_latency(target.node, node),
-          [=, this, &client, &target] { dial(node, client, target, promise); });
-        return promise;
-      }};
-    });
+  return dialers_.emplace_back() = client.system().spawn(
+           [=, this, &client](
+             dialer_actor::pointer self) -> dialer_actor::behavior_type {
+             return {[=, this, &client](
+                       const std::string& address) -> caf::result<gate_actor> {
+               const auto found = listeners_.find(address);
+               if (found == listeners_.end())
+                 return caf::make_error(errc::unavailable, "no such host");
+               const auto& target = found->second;
+               auto promise = self->make_response_promise<gate_actor>();
+               client.after(draw_latency(node, target.node)
+                              + draw_latency(target.node, node),
+                            [=, this, &client, &target] {
+                              dial(node, client, target, promise);
+                            });
+               return promise;
+             }};
+           });
 }
 
 void network::dial(std::size_t node, process& client, const listener& target,

@@ -43,6 +43,8 @@ private:
   void dial(std::size_t node, process& client, const listener& target,
             caf::typed_response_promise<gate_actor> promise);
 
+  /// Never released, because a promise must not outlive its actor.
+  std::vector<dialer_actor> dialers_;
   event_loop& loop_;
   micros latency_;
   std::map<std::pair<std::size_t, std::size_t>, route> routes_;
