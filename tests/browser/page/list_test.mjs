@@ -151,8 +151,9 @@ withClub("the list of conversations", [], club => {
     await club.say("ben", conv, "The billing run failed for all customers in the northern region");
     await club.say("zola", conv, "Billing works for me");
     await club.say("zola", conv, "Merci");
+    // Olga's list has more than one page, and group ids are random.
     await until("the group in Olga's list, which a search covers", async () =>
-      (await club.ask("olga", "conv.list")).conversations.some(row => row.conv === conv),
+      (await club.ask("olga", "conv.list", { order: "recent" })).conversations.some(row => row.conv === conv),
     );
     await page.keyboard.press("Control+k");
     await input.fill("billing from:ott");
