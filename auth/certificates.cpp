@@ -12,18 +12,30 @@
 
 namespace caucus::auth {
 
-std::optional<unix_ms> find_earliest_expiry(std::string_view pem) {
+namespace {
+
+std::optional<unix_ms> unix_time_of(const ASN1_TIME* time) {
+  std::tm when{};
+  if (ASN1_TIME_to_tm(time, &when) != 1)
+    return std::nullopt;
+  return static_cast<unix_ms>(::timegm(&when)) * 1000;
+}
+
+} // namespace
+
+std::optional<certificate_validity> find_earliest_expiry(std::string_view pem) {
   const std::unique_ptr<BIO, freed_by<&BIO_free>> in{
     BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
-  std::optional<unix_ms> earliest;
+  std::optional<certificate_validity> earliest;
   while (in) {
     const std::unique_ptr<X509, freed_by<&X509_free>> cert{
       PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)};
-    std::tm when{};
-    if (!cert || ASN1_TIME_to_tm(X509_get0_notAfter(cert.get()), &when) != 1)
+    if (!cert)
       break;
-    const auto expiry = static_cast<unix_ms>(::timegm(&when)) * 1000;
-    earliest = std::min(earliest.value_or(expiry), expiry);
+    const auto begin = unix_time_of(X509_get0_notBefore(cert.get()));
+    const auto end = unix_time_of(X509_get0_notAfter(cert.get()));
+    if (begin && end && (!earliest || *end < earliest->not_after_ms))
+      earliest = {*begin, *end};
   }
   ERR_clear_error(); // OpenSSL reports the end of the input as an error
   return earliest;

@@ -8,8 +8,14 @@
 
 namespace caucus::auth {
 
-/// Returns the earliest expiry time of the certificates in `pem`, which may be
-/// a chain. Empty if `pem` contains no readable certificate.
-[[nodiscard]] std::optional<unix_ms> find_earliest_expiry(std::string_view pem);
+struct certificate_validity {
+  unix_ms not_before_ms = 0;
+  unix_ms not_after_ms = 0;
+};
+
+/// Returns the validity of the certificate in `pem` that expires first. `pem`
+/// may be a chain. Empty if it contains no readable certificate.
+[[nodiscard]] std::optional<certificate_validity>
+find_earliest_expiry(std::string_view pem);
 
 } // namespace caucus::auth

@@ -7,6 +7,7 @@
 #include "actors/services/requests.hpp"
 #include "auth/key_ring.hpp"
 #include "cluster/backup_replicas.hpp"
+#include "cluster/health/checks.hpp"
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
 #include "storage/backup/pruning.hpp"
@@ -194,11 +195,10 @@ private:
   /// Warns that backups are not encrypted. The health status stays OK, because
   /// the backups work and the operator may trust the bucket.
   void report_missing_key() {
-    const std::string advice
-      = "backups are not encrypted, so anyone who can read the bucket can read "
-        "all messages: set --backup-key-file, with a new prefix in --backup-to";
-    services_.status.problems.set("backup_unencrypted", {.advice = advice});
-    services_.events.add(log_level::warning, "backup_unencrypted", {}, advice);
+    const auto problem = make_problem("backups_unencrypted");
+    services_.status.problems.set("backup_unencrypted", problem);
+    services_.events.add(log_level::warning, "backup_unencrypted", {},
+                         problem.advice);
   }
 
   /// Advises the operator to delete another cluster's backups that are beyond
@@ -219,15 +219,14 @@ private:
     } catch (const std::exception&) {
       return; // the credentials may cover only this cluster's directory
     }
-    const auto advice
-      = "expired backups of other clusters still hold deleted data. If those "
-        "clusters no longer exist, delete these directories in "
-        + deps_.target->url() + ':' + directories;
+    const auto problem
+      = make_problem("backups_abandoned", {{"destination", deps_.target->url()},
+                                           {"directories", directories}});
     if (directories.empty())
       services_.status.problems.clear("backup_abandoned");
-    else if (services_.status.problems.set("backup_abandoned",
-                                           {.advice = advice}))
-      services_.events.add(log_level::warning, "backup_abandoned", {}, advice);
+    else if (services_.status.problems.set("backup_abandoned", problem))
+      services_.events.add(log_level::warning, "backup_abandoned", {},
+                           problem.advice);
   }
 
   caf::result<backup_report> run_now(const back_up& request) {

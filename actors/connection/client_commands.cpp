@@ -92,6 +92,9 @@ void client_commands::audit(command_ref ref, const frame::op& op,
 void client_commands::respond(command_ref ref, const frame::reply& reply) {
   if (auto why = frame::failure_in(reply))
     return fail(ref, std::move(*why));
+  if (const auto* found = get_if<frame::match_page>(&reply);
+      found != nullptr && found->incomplete)
+    ++client_.node().metrics.incomplete_searches;
   // Encode a paginated result even if the client asked for no response, because
   // its rate-limit cost depends on the encoded size.
   auto text = ref.rid || ref.is_page

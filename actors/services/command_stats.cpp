@@ -13,6 +13,14 @@ void command_stats::row::add(std::chrono::nanoseconds duration,
     ++errors[static_cast<std::size_t>(without_reason(code))];
 }
 
+std::uint64_t command_stats::row::server_errors() const noexcept {
+  std::uint64_t sum = 0;
+  for (std::size_t code = 0; code <= errc_max; ++code)
+    if (is_server_error(static_cast<errc>(code)))
+      sum += errors[code];
+  return sum;
+}
+
 command_stats::command_stats() : rows_(frame::all_declarations().size() + 1) {
   for (const auto& declared : frame::all_declarations()) {
     rows_[by_index_.size()].name = declared.name;
@@ -30,10 +38,8 @@ std::uint64_t command_stats::total() const noexcept {
 
 std::uint64_t command_stats::server_errors() const noexcept {
   std::uint64_t sum = 0;
-  for (std::size_t code = 0; code <= errc_max; ++code)
-    if (is_server_error(static_cast<errc>(code)))
-      for (const auto& command : rows_)
-        sum += command.errors[code];
+  for (const auto& command : rows_)
+    sum += command.server_errors();
   return sum;
 }
 

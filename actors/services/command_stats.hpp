@@ -23,6 +23,7 @@ public:
   struct row {
     /// Records one finished command. `code` is errc::none on success.
     void add(std::chrono::nanoseconds duration, errc code) noexcept;
+    [[nodiscard]] std::uint64_t server_errors() const noexcept;
 
     std::string_view name;
     power_histogram duration_us; // of successes and failures

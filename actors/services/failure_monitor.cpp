@@ -20,9 +20,9 @@ std::string printable_cause(std::string_view text) {
 }
 
 failure_monitor::failure_monitor(node_problems& problems, event_log& events,
-                                 wording words)
-  : problems_(problems), events_(events), words_(std::move(words)),
-    id_(++last_failure_monitor_id) {}
+                                 std::string event, cluster::check_ref check)
+  : problems_(problems), events_(events), event_(std::move(event)),
+    check_(check), id_(++last_failure_monitor_id) {}
 
 failure_monitor::~failure_monitor() {
   clear_all();
@@ -30,7 +30,7 @@ failure_monitor::~failure_monitor() {
 
 void failure_monitor::record(const service_failure& failure, mono_ms now) {
   const std::lock_guard lock{mutex_};
-  const auto& [service, raw_cause, evidence, user, is_critical] = failure;
+  const auto& [service, raw_cause, evidence, user, check] = failure;
   const auto cause = printable_cause(raw_cause);
   const bool is_harmless = evidence == failure_evidence::none;
   const auto [at, is_new]
@@ -38,7 +38,7 @@ void failure_monitor::record(const service_failure& failure, mono_ms now) {
   auto& known = at->second;
   if (std::exchange(known.cause, cause) != cause || is_new)
     events_.add(is_harmless ? log_level::info : log_level::warning,
-                words_.event + service, {}, cause);
+                event_ + service, {}, cause);
   known.last_at = now;
   if (streaks_.size() > limits::failing_services_max)
     return clear(service);
@@ -52,9 +52,8 @@ void failure_monitor::record(const service_failure& failure, mono_ms now) {
                           && known.failures >= limits::failures_until_warning);
   if (known.is_warning)
     problems_.set(subject_of(service),
-                  {.text = words_.label + service + " is failing: " + cause,
-                   .advice = words_.advice,
-                   .is_critical = is_critical});
+                  make_problem(check.value_or(check_),
+                               {{"service", service}, {"cause", cause}}));
 }
 
 void failure_monitor::clear(const std::string& service) {
@@ -85,7 +84,7 @@ bool failure_monitor::has_warnings() const {
 }
 
 std::string failure_monitor::subject_of(const std::string& service) const {
-  return words_.event + service + ' ' + std::to_string(id_);
+  return event_ + service + ' ' + std::to_string(id_);
 }
 
 } // namespace caucus

@@ -3,6 +3,7 @@
 
 #include "actors/runtime/event_log.hpp"
 #include "actors/services/node_status.hpp"
+#include "cluster/health/checks.hpp"
 #include "model/limits/outbound.hpp"
 
 #include <map>
@@ -23,8 +24,8 @@ struct service_failure {
   std::string service; // service name; must be safe to log
   std::string cause;   // may contain untrusted bytes
   failure_evidence evidence = failure_evidence::weak;
-  user_id user{};           // for `one_user`
-  bool is_critical = false; // see `node_problem`
+  user_id user{};                            // for `one_user`
+  std::optional<cluster::check_ref> check{}; // instead of the monitor's
 };
 
 /// Truncates untrusted text, and replaces all but printable ASCII by spaces.
@@ -36,15 +37,11 @@ struct service_failure {
 /// monitor, except that a node's pushers share one. Thread safe.
 class failure_monitor {
 public:
-  /// The service's name is appended to `event` and to `label`.
-  struct wording {
-    std::string event; // "webhook_failed webhook="
-    std::string label; // "the webhook "
-    std::string advice;
-  };
-
-  /// `problems` and `events` must outlive the monitor.
-  failure_monitor(node_problems& problems, event_log& events, wording words);
+  /// `event` is the start of the log line, such as `webhook_failed webhook=`.
+  /// `check` may have the placeholders `{service}` and `{cause}`. `problems`
+  /// and `events` must outlive the monitor.
+  failure_monitor(node_problems& problems, event_log& events, std::string event,
+                  cluster::check_ref check);
   ~failure_monitor();
   failure_monitor(const failure_monitor&) = delete;
   failure_monitor& operator=(const failure_monitor&) = delete;
@@ -74,7 +71,8 @@ private:
 
   node_problems& problems_;
   event_log& events_;
-  wording words_;
+  std::string event_;
+  cluster::check_ref check_;
   /// Distinguishes this monitor's warnings from those of other monitors,
   /// because an actor may end after its replacement has started.
   std::uint64_t id_;

@@ -79,6 +79,10 @@ struct maintenance_counts {
 struct node_metrics {
   read_counts histories;
   std::atomic<std::uint64_t> units_charged{0}; // total rate-limit cost charged
+  /// HTTP requests that verify credentials, and their server errors.
+  std::atomic<std::uint64_t> logins{0};
+  std::atomic<std::uint64_t> login_errors{0};
+  std::atomic<std::uint64_t> incomplete_searches{0};
   std::atomic<std::uint64_t> wrong_password_count{0};
   std::atomic<std::uint64_t> wrong_otp_count{0};
   frame_counts frames;

@@ -49,36 +49,36 @@ private:
   std::atomic<bool> is_empty_{true};
 };
 
-/// The current problems of this node, at most one per `subject`, a key that the
-/// caller chooses. Callers must bound the number of their subjects. Thread
-/// safe.
+/// The current problems of this node, by `subject`, a key that the caller
+/// chooses. Callers must bound the number of their subjects. Thread safe.
 class node_problems {
 public:
-  /// Returns whether the problem is new or has changed, so that the caller can
-  /// log it once.
-  bool set(const std::string& subject, const node_problem& problem) {
+  /// Replaces the subject's problems. Returns whether they have changed, so
+  /// that the caller can log them once.
+  bool set_all(const std::string& subject, std::vector<node_problem> problems) {
     std::lock_guard lock{mutex_};
-    return std::exchange(by_subject_[subject], problem) != problem;
+    if (problems.empty())
+      return by_subject_.erase(subject) > 0;
+    return std::exchange(by_subject_[subject], problems) != problems;
   }
 
-  /// Clears the problem recorded under `subject`. Returns whether there was
-  /// one.
-  bool clear(const std::string& subject) {
-    std::lock_guard lock{mutex_};
-    return by_subject_.erase(subject) > 0;
+  bool set(const std::string& subject, const node_problem& problem) {
+    return set_all(subject, {problem});
   }
+
+  bool clear(const std::string& subject) { return set_all(subject, {}); }
 
   [[nodiscard]] std::vector<node_problem> get() const {
     std::lock_guard lock{mutex_};
     std::vector<node_problem> all;
-    for (const auto& entry : by_subject_)
-      all.push_back(entry.second);
+    for (const auto& [subject, problems] : by_subject_)
+      all.insert(all.end(), problems.begin(), problems.end());
     return all;
   }
 
 private:
   mutable std::mutex mutex_;
-  std::map<std::string, node_problem> by_subject_;
+  std::map<std::string, std::vector<node_problem>> by_subject_;
 };
 
 /// Other threads read these values instead of asking an actor. Thread safe.

@@ -12,6 +12,7 @@
 #include "apps/caucusd/service_manager.hpp"
 #include "auth/password.hpp"
 #include "model/limits.hpp"
+#include "model/limits/health.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
@@ -77,16 +78,24 @@ int report_dry_run(const config& settings) {
   return 0;
 }
 
-/// Waits for a signal. Meanwhile, once the node is ready, logs the URL for
-/// creating the first operator, if one is needed.
-int await_signal(const node& self, bool& has_announced) {
+/// Waits for a signal. Meanwhile, reloads renewed certificates, and once the
+/// node is ready, logs the URL for creating the first operator, if one is
+/// needed.
+int await_signal(node& self, bool& has_announced) {
   constexpr timespec rediscover{.tv_sec = 0, .tv_nsec = 20'000'000};
+  constexpr timespec recheck{.tv_sec = limits::health_sample_interval.count(),
+                             .tv_nsec = 0};
+  auto check_at = std::chrono::steady_clock::now();
   for (;;) {
     has_announced = has_announced || self.announce_setup();
     const int signal = sigtimedwait(&taken_signals, nullptr,
-                                    has_announced ? nullptr : &rediscover);
+                                    has_announced ? &recheck : &rediscover);
     if (signal > 0)
       return signal;
+    if (const auto now = std::chrono::steady_clock::now(); now >= check_at) {
+      check_at = now + limits::health_sample_interval;
+      self.reload_certificates();
+    }
   }
 }
 

@@ -12,6 +12,7 @@
 #include "apps/caucusd/config/config.hpp"
 #include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/destination_filter.hpp"
+#include "apps/caucusd/health/certificate_watch.hpp"
 #include "apps/caucusd/metrics/metrics.hpp"
 #include "apps/caucusd/metrics/refreshed_text.hpp"
 #include "apps/caucusd/node_core.hpp"
@@ -70,11 +71,15 @@ public:
     return options_.access.tls() ? "https://" : "http://";
   }
 
-  /// Reloads the client port's TLS certificate, credential files named in
+  /// Reloads the TLS certificates, credential files named in
   /// options, the cluster secret and the metrics token, and logs each result.
   /// If a file is invalid, its previous content stays in use. Returns false if
   /// there is nothing to reload.
   bool reload();
+
+  /// Reloads the TLS certificates whose files have changed, or with `always`,
+  /// all of them. Returns false if it has tried none.
+  bool reload_certificates(bool always = false);
 
   /// Logs the one-time URL that creates the first operator, if it is still
   /// unused. Returns false if that is not known yet, in which case the caller
@@ -117,6 +122,8 @@ private:
   // Defined in node_metrics.cpp.
   void start_metrics();
   void connect_metrics(environment& outside);
+  [[nodiscard]] certificate_watch::certificates loaded_certificates() const;
+  [[nodiscard]] cluster::node_measurements measure_health() const;
   void append_identity(std::string& out) const;
   void append_state(std::string& out) const;
   [[nodiscard]] std::string metrics_text();
@@ -126,6 +133,10 @@ private:
   void end_actors();
 
   config options_;
+  certificate_watch client_certificate_
+    = certificate_watch::for_clients(options_);
+  certificate_watch cluster_certificate_
+    = certificate_watch::for_cluster(options_);
   identity identity_;
   remoting_options remoting_;
   expected<void> remoting_configured_; // `start` reports the error
@@ -133,7 +144,6 @@ private:
   std::optional<refreshed_text> store_sizes_; // set by `start`
   cluster_gauges gauges_;
   synchronized<std::string> health_metrics_; // empty before the first report
-  certificate_gauges certificates_;
   unix_ms started_ms_ = 0;
   std::uint64_t min_free_ = 0; // bytes
   http_frontend frontend_;

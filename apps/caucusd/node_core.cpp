@@ -199,8 +199,8 @@ void node_core::start() {
     start_store_monitor();
   start_disk_guard();
   start_accounts();
-  keep(spawn_health_monitor(
-    *system_, {services_, settings_, is_empty, outside_.on_health}));
+  keep(spawn_health_monitor(*system_, {services_, settings_, is_empty,
+                                       outside_.on_health, outside_.measure}));
   supervisor_ = system_->spawn<supervisor_impl>(die);
   for (const auto& actor : supervised_)
     caf::anon_send(supervisor_, caf::monitor_atom_v, actor.handle, actor.name);

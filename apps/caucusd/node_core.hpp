@@ -11,6 +11,7 @@
 #include "apps/caucusd/data_directory/identity.hpp"
 #include "auth/issuer.hpp"
 #include "cluster/health/health.hpp"
+#include "cluster/health/node_checker.hpp"
 #include "net/outbound/request_maker.hpp"
 #include "storage/search/node_index.hpp"
 
@@ -43,6 +44,9 @@ struct environment {
   std::function<std::string()> page_url{};
   std::function<std::uint32_t()> count_connections{};
   std::function<std::string()> metrics{};
+  /// Measures the client port and the certificates.
+  std::function<cluster::node_measurements()> measure
+    = [] { return cluster::node_measurements{}; };
   std::function<void(const parsed_settings&)> on_settings = [](auto&) {};
   std::function<void(const cluster::health_report&)> on_health = [](auto&) {};
   std::function<void(const node_report&, const cluster_map&)> on_report{};

@@ -261,22 +261,46 @@ std::string node::load_secret() {
   return auth::load_or_create_secret(file).value();
 }
 
+namespace {
+
+void log_reload(const char* part, const expected<void>& reloaded) {
+  if (reloaded)
+    spdlog::info("msg={}_reloaded", part);
+  else
+    spdlog::error("msg={}_kept reason=\"{}\"", part, reloaded.error());
+}
+
+} // namespace
+
+bool node::reload_certificates(bool always) {
+  const auto reload_one
+    = [always](const char* part, certificate_watch& watch, const auto& load) {
+        if (!watch.read() && !always)
+          return false;
+        const auto reloaded = load();
+        if (reloaded)
+          watch.mark_loaded();
+        log_reload(part, reloaded);
+        return true;
+      };
+  const bool for_clients
+    = options_.access.tls()
+      && reload_one("certificate", client_certificate_,
+                    [this] { return server_->reload_tls(); });
+  const bool for_cluster
+    = options_.cluster.listen && remoting_.tls.has_certificates()
+      && reload_one("cluster_certificate", cluster_certificate_,
+                    [this] { return load_remoting_tls(remoting_); });
+  return for_clients || for_cluster;
+}
+
 bool node::reload() {
-  bool has_files = false;
+  bool has_files = reload_certificates(/*always=*/true);
   const auto tell
     = [&has_files](const char* part, const expected<void>& reloaded) {
         has_files = true;
-        if (reloaded)
-          spdlog::info("msg={}_reloaded", part);
-        else
-          spdlog::error("msg={}_kept reason=\"{}\"", part, reloaded.error());
+        log_reload(part, reloaded);
       };
-  if (options_.access.tls()) {
-    const auto reloaded = server_->reload_tls();
-    if (reloaded)
-      certificates_.read("client", options_.access.tls_cert);
-    tell("certificate", reloaded);
-  }
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     tell("metrics_token", frontend_.load_metrics_token(file));
   if (const auto& secrets = remoting_.tls.secrets)

@@ -20,6 +20,25 @@ void append_search_metrics(std::string& out, const search::node_index& index) {
       "Search indexes that were deleted after an error.", index.failures()}});
 }
 
+/// Adds a sample for each node on which `check` fails, or a single 0.
+void add_check_metrics(std::vector<metric>& numbers,
+                       const cluster::health_check& check,
+                       const cluster::health_report& report) {
+  const auto add = [&](const cluster::failing_check& one, bool is_failing) {
+    numbers.push_back(
+      {"caucus_health_check", "Whether a health check fails.", is_failing,
+       fmt::format(R"({{check="{}",severity="{}",node="{}"}})", one.name,
+                   to_string(one.severity),
+                   one.node ? std::to_string(one.node->value()) : "")});
+  };
+  const auto before = numbers.size();
+  for (const auto& failing : report.checks)
+    if (failing.name == check.name)
+      add(failing, true);
+  if (numbers.size() == before)
+    add({check.name, check.severity}, false);
+}
+
 std::string format_health_metrics(const cluster::health_report& report) {
   std::vector<metric> numbers{
     {"caucus_health",
@@ -34,9 +53,23 @@ std::string format_health_metrics(const cluster::health_report& report) {
       {"caucus_survivable_zone_failures",
        "Number of further zone failures that the cluster can tolerate.",
        *report.survives.zones});
+  for (const auto& check : cluster::check_table::rows)
+    add_check_metrics(numbers, check, report);
   std::string out;
   append_numbers(out, numbers);
   return out;
+}
+
+void append_certificate_metrics(std::string& out,
+                                const certificate_watch::certificates& loaded) {
+  std::vector<metric> numbers;
+  for (const auto& [label, certificate] : loaded)
+    numbers.push_back({"caucus_certificate_expiry_timestamp_seconds",
+                       "Expiry time of a loaded certificate, in Unix time.",
+                       static_cast<std::uint64_t>(
+                         std::max<unix_ms>(certificate.not_after_ms, 0) / 1000),
+                       fmt::format("{{certificate=\"{}\"}}", label)});
+  append_numbers(out, numbers);
 }
 
 void append_backup_metrics(std::string& out, const backup_status& status,
@@ -58,15 +91,8 @@ void append_backup_metrics(std::string& out, const backup_status& status,
 
 } // namespace
 
-/// Call right after TLS has loaded the certificates, so that the expiry metrics
-/// describe the files in use.
 void node::start_metrics() {
   started_ms_ = now_ms();
-  certificates_.read("client", options_.access.tls_cert);
-  if (options_.cluster.listen) {
-    certificates_.read("cluster", options_.cluster.tls_cert);
-    certificates_.read("cluster_ca", options_.cluster.tls_ca);
-  }
   const auto measure = [dir = options_.data, db = db_.get(),
                         services = services_] {
     auto out = db->sizes();
@@ -83,7 +109,26 @@ void node::start_metrics() {
   store_sizes_.emplace(measure, limits::store_sizes_interval);
 }
 
+certificate_watch::certificates node::loaded_certificates() const {
+  auto all = client_certificate_.get();
+  all.merge(cluster_certificate_.get());
+  return all;
+}
+
+cluster::node_measurements node::measure_health() const {
+  const auto counts = server_->counts();
+  cluster::node_measurements measured;
+  measured.errors["connect"] = {counts.accepted, counts.rejected};
+  measured.connections = counts.open;
+  measured.connections_max = options_.sizes.files.connections;
+  measured.backup_interval = options_.backup.rules.interval;
+  for (const auto& [label, certificate] : loaded_certificates())
+    measured.certificates.push_back(certificate);
+  return measured;
+}
+
 void node::connect_metrics(environment& outside) {
+  outside.measure = [this] { return measure_health(); };
   outside.metrics = [this] { return metrics_text(); };
   outside.count_connections
     = [this] { return static_cast<std::uint32_t>(server_->counts().open); };
@@ -154,7 +199,7 @@ std::string node::metrics_text() {
   append_identity(out);
   append_state(out);
   out += health_metrics_.get();
-  certificates_.append(out);
+  append_certificate_metrics(out, loaded_certificates());
   append_backup_metrics(out, services_->status.backups.get(),
                         options_.backup.rules.interval);
   append_command_metrics(out, services_->metrics.commands);

@@ -9,57 +9,62 @@
 #include <functional>
 #include <map>
 #include <set>
+#include <sstream>
 #include <utility>
 
 namespace caucus::cluster {
 
 namespace {
 
-/// A problem description that follows a list of node names, in singular and
-/// plural form.
-struct node_finding {
-  std::string singular;
-  std::string plural;
+/// A failing check, and the nodes on which it fails with the same text.
+struct finding {
+  node_problem problem; // the text follows the names of the `hosts`
+  std::string plural{}; // the text for several nodes
+  std::map<node_id, std::string> hosts{};
+  std::vector<std::string> advice{};
 
-  bool operator==(const node_finding&) const = default;
+  [[nodiscard]] health_level severity() const {
+    if (problem.text.empty())
+      return health_level::ok;
+    return problem.is_critical ? health_level::critical : health_level::warning;
+  }
+
+  [[nodiscard]] std::string describe() const {
+    std::string names;
+    for (const auto& [node, host] : hosts)
+      names += (names.empty() ? "" : ", ") + node_label(node)
+               + (host.empty() ? "" : " (" + host + ')');
+    return names + (hosts.size() > 1 ? plural : problem.text);
+  }
 };
+
+bool discounts_replicas(const node_problem& problem) {
+  return find_check(problem.check).on_stop == stop_effect::discounts_replicas;
+}
 
 class health_evaluator {
 public:
-  explicit health_evaluator(const health_facts& facts) : facts_(facts) {}
+  explicit health_evaluator(const health_facts& facts)
+    : facts_(facts), groups_(facts.mark_damaged_voters()) {}
 
   health_report evaluate() && {
     measure_margin();
-    check_majorities();
+    check_quorums();
     for (const auto& node : facts_.nodes)
-      check_other_cluster(node);
-    flush_findings();
-    const bool is_critical = !report_.problems.empty();
+      if (!node.other_cluster.empty())
+        add_node(node, "duplicate_cluster", {{"address", node.other_cluster}});
+    const bool is_critical = !findings_.empty();
+    const bool has_lost_data = check_intact_replicas();
     for (const auto& node : facts_.nodes)
       check_node(node, is_critical);
-    flush_findings();
     if (!is_critical && facts_.nodes.size() > 1)
       check_placement();
     for (const auto& node : facts_.nodes)
-      check_reports(node);
-    flush_findings();
+      check_reports(node, has_lost_data);
     for (const auto& problem : facts_.settings_problems)
-      add_problem(problem);
-    for (const auto& warning : facts_.settings_warnings)
-      add_problem(warning.text, warning.advice);
-    // Backups and uploads are optional, so these give advice but no warning.
-    if (facts_.lacks_backups && facts_.nodes.size() == 1)
-      advise("to survive a disk failure, set --backup-to to a bucket or "
-             "another disk");
-    if (facts_.lacks_shared_files && facts_.nodes.size() > 1
-        && std::ranges::all_of(
-          facts_.nodes, [](auto& node) { return node.files_problem.empty(); }))
-      advise("file uploads need a bucket or a shared directory: run `caucus "
-             "admin files move URL`");
-    if (!report_.problems.empty())
-      report_.level = is_critical || has_critical_report()
-                        ? health_level::critical
-                        : health_level::warning;
+      add(problem);
+    check_storage();
+    write_report();
     return std::move(report_);
   }
 
@@ -81,7 +86,7 @@ private:
   count_spare_zones(const group_condition& group) const {
     std::map<std::string, std::ptrdiff_t> ready;
     for (const auto& voter : group.voters)
-      if (voter.state == voter_state::ready)
+      if (voter.is_reliable())
         ++ready[find_zone(voter.node)];
     std::multiset<std::ptrdiff_t, std::greater<>> sizes;
     for (const auto& [zone, size] : ready)
@@ -98,7 +103,7 @@ private:
   void measure_margin() {
     auto nodes = std::ssize(facts_.nodes);
     auto zones = static_cast<std::uint32_t>(nodes);
-    for (const auto& group : facts_.groups) {
+    for (const auto& group : groups_) {
       nodes = std::min(nodes, group.count_spare());
       zones = std::min(zones, count_spare_zones(group));
     }
@@ -122,31 +127,15 @@ private:
 
   // -- critical problems ------------------------------------------------------
 
-  [[nodiscard]] bool has_critical_report() const {
-    return std::ranges::any_of(facts_.nodes, [](const node_condition& node) {
-      return std::ranges::any_of(node.problems, &node_problem::is_critical);
+  void check_quorums() {
+    add_groups("no_quorum", &group_condition::has_lost_quorum);
+    add_groups("no_leader", [](const auto& group) {
+      return !group.has_leader && !group.has_lost_quorum();
     });
-  }
-
-  void check_majorities() {
-    if (add_groups("no quorum for ", &group_condition::has_lost_quorum)) {
-      advise(
-        "start the nodes that are down, or repair the network; also check the "
-        "status on another node, because this node may be partitioned");
-      advise(
-        "only if the nodes are permanently lost, run `caucus admin recover`");
-    }
-    if (add_groups("no leader for ", [](const auto& group) {
-          return !group.has_leader && !group.has_lost_quorum();
-        }))
-      advise("wait a few seconds for the leader election; if it takes longer, "
-             "check the nodes' logs");
-    if (add_groups("writes are stalled in ", [](const auto& group) {
-          return group.is_stalled && !group.has_lost_quorum();
-        }))
-      advise("check the nodes' disks, load and network");
-    add_groups("too few nodes have free disk space for ", [](
-                                                            const auto& group) {
+    add_groups("writes_stalled", [](const auto& group) {
+      return group.is_stalled && !group.has_lost_quorum();
+    });
+    add_groups("shards_out_of_space", [](const auto& group) {
       const auto unusable
         = group.count(voter_state::down) + group.count(voter_state::low_disk);
       return (2 * unusable >= std::ssize(group.voters) || group.has_full_leader)
@@ -154,27 +143,25 @@ private:
     });
   }
 
-  void check_other_cluster(const node_condition& node) {
-    const auto met
-      = " found another cluster with the same name at " + node.other_cluster;
-    if (!node.other_cluster.empty())
-      add_finding(
-        node, {" has" + met, " have" + met},
-        "stop the nodes of the unwanted cluster and restart them with empty "
-        "data directories, or give them a different --cluster-name");
+  /// Returns whether all replicas of some Raft group are damaged.
+  bool check_intact_replicas() {
+    return add_groups("no_intact_replica", [](const auto& group) {
+      return !group.voters.empty()
+             && std::ranges::all_of(group.voters, &voter_condition::is_damaged);
+    });
   }
 
   // -- warnings ---------------------------------------------------------------
 
   [[nodiscard]] bool has_voter(node_id node, voter_state state) const {
-    return std::ranges::any_of(facts_.groups, [=](const auto& group) {
+    return std::ranges::any_of(groups_, [=](const auto& group) {
       const auto* voter = group.find_voter(node);
       return group.has_leader && voter != nullptr && voter->state == state;
     });
   }
 
   [[nodiscard]] bool waits_for_disk(node_id node) const {
-    return std::ranges::any_of(facts_.groups, [=](const auto& group) {
+    return std::ranges::any_of(groups_, [=](const auto& group) {
       const auto* voter = group.find_voter(node);
       return voter != nullptr && voter->waits_for_disk;
     });
@@ -199,25 +186,19 @@ private:
     return false;
   }
 
+  /// What the operator can do instead of starting a node that is down.
   [[nodiscard]] std::string describe_healing(node_id node) const {
-    if (is_quarantined(node))
-      return {}; // the problem that a peer reported includes the advice
-    const auto name = node_label(node);
     if (!has_voter(node, voter_state::down))
-      return "start " + name
-             + ", or if it is permanently lost, run `caucus admin remove "
+      return "if it is permanently lost, run `caucus admin remove "
              + std::to_string(node.value()) + '`';
     const auto seconds
       = static_cast<std::uint64_t>(facts_.replace_after.count());
     if (seconds == 0)
-      return "start " + name
-             + ": its shards are not re-replicated while self-healing is "
-               "paused";
+      return "resume self-healing: its shards are not re-replicated while "
+             "self-healing is paused";
     if (count_usable_nodes() < limits::replicas_wanted)
-      return "start " + name + ", or add a new node to replace it";
-    return "start " + name
-           + ", or wait: its shards are re-replicated after it has been down "
-             "for "
+      return "add a new node to replace it";
+    return "wait: its shards are re-replicated after it has been down for "
            + (seconds % 60 == 0 ? counted_noun(seconds / 60, "minute")
                                 : counted_noun(seconds, "second"));
   }
@@ -225,46 +206,38 @@ private:
   /// Reports a node's problems. If the cluster's state is critical, the advice
   /// does not promise self-healing.
   void check_node(const node_condition& node, bool is_critical) {
-    const auto name = node_label(node.node);
     if (!node.is_up && node.is_superseded && !is_critical
         && facts_.replace_after.count() > 0
         && has_voter(node.node, voter_state::down))
-      return add_finding(node, {" is being replaced", " are being replaced"},
-                         "do not stop any node until the shards of " + name
-                           + " have been re-replicated");
-    if (!node.is_up)
-      return add_finding(node, {" is down", " are down"},
-                         is_critical ? "" : describe_healing(node.node));
-    const auto patience
-      = "do not stop another node until " + name + " has caught up";
+      return add_node(node, "node_replacement");
+    if (!node.is_up) // a quarantine has its own advice
+      return add_node(node, "node_down",
+                      {{"alternative", describe_healing(node.node)}},
+                      !is_critical && !is_quarantined(node.node));
     if (waits_for_disk(node.node))
-      add_finding(
-        node, {" has a stalled or slow disk", " have stalled or slow disks"},
-        "check the disk that holds the data directory of " + name);
+      add_node(node, "disk_slow");
     else if (has_voter(node.node, voter_state::down))
-      add_finding(node,
-                  {" has replicas that do not respond",
-                   " have replicas that do not respond"},
-                  patience);
+      add_node(node, "replicas_unresponsive");
     else if (has_voter(node.node, voter_state::behind))
-      add_finding(node, {" is catching up", " are catching up"}, patience);
+      add_node(node, "replicas_behind");
     if (node.has_low_disk)
-      add_finding(node,
-                  {" has less free disk space than --min-free",
-                   " have less free disk space than --min-free"},
-                  "free up disk space on " + name);
+      add_node(node, "disk_full");
   }
 
-  void check_reports(const node_condition& node) {
+  /// If `has_lost_data`, replacing a damaged node would discard the last copy,
+  /// so that advice is omitted.
+  void check_reports(const node_condition& node, bool has_lost_data) {
     if (!node.files_problem.empty())
-      add_reported(node, {"the file store has a problem: " + node.files_problem,
-                          "repair the file store"});
+      add_reported(node, make_problem("file_store_failing",
+                                      {{"cause", node.files_problem}}));
     if (!node.backup_problem.empty())
       add_reported(
-        node, {node.backup_problem,
-               "check the backup destination, then run `caucus admin backup`"});
-    for (const auto& problem : node.problems)
-      add_reported(node, problem);
+        node, make_problem("backup_failed", {{"cause", node.backup_problem}}));
+    for (auto problem : node.problems) {
+      if (has_lost_data && discounts_replicas(problem))
+        problem.advice.clear();
+      add_reported(node, std::move(problem));
+    }
   }
 
   void check_placement() {
@@ -274,22 +247,23 @@ private:
                == copies;
       };
     };
-    add_groups("only one replica of ", has_copies(1));
-    add_groups("only two replicas of ", has_copies(2));
     const auto active
       = std::ranges::count(facts_.nodes, false, &node_condition::is_draining);
     if (std::cmp_less(active, limits::replicas_wanted))
-      advise("start another node: fault tolerance requires three nodes");
+      add(make_problem("too_few_nodes"));
+    add_groups("under_replicated", has_copies(1),
+               {{"replicas", "one replica"}});
+    add_groups("under_replicated", has_copies(2),
+               {{"replicas", "two replicas"}});
     check_zones();
     if (!facts_.has_controller)
-      add_problem("the cluster controller does not respond");
+      add(make_problem("controller_unresponsive"));
     else if (facts_.unsettled > 0)
-      add_problem("rebalancing "
-                  + counted_noun(facts_.unsettled, "Raft group"));
+      add(make_problem(
+        "rebalancing",
+        {{"groups", counted_noun(facts_.unsettled, "Raft group")}}));
     if (facts_.replace_after.count() == 0)
-      add_problem("self-healing is paused",
-                  "resume self-healing, for example with `caucus admin "
-                  "settings replace-after 10m`");
+      add(make_problem("healing_paused"));
   }
 
   /// Warns if a zone failure would lose a quorum. Single-zone clusters get no
@@ -301,91 +275,123 @@ private:
         zones.insert(find_zone(node.node));
     if (zones.size() < 2 || report_.survives.nodes == 0)
       return;
-    const bool is_exposed = add_groups(
-      "a single zone holds the quorum of ",
-      [this](const auto& group) { return count_spare_zones(group) == 0; });
-    if (is_exposed)
-      advise(zones.size() < limits::replicas_wanted
-               ? "start a node in a third zone"
-               : "do not take a zone offline until the replicas are spread "
-                 "over three zones");
+    const bool is_exposed
+      = add_groups("zone_holds_quorum", [this](const auto& group) {
+          return count_spare_zones(group) == 0;
+        });
+    if (is_exposed && zones.size() < limits::replicas_wanted)
+      add(make_problem("too_few_zones"));
+  }
+
+  /// Backups and uploads are optional, so only uploads that used to work cause
+  /// a warning.
+  void check_storage() {
+    if (facts_.nodes.size() == 1 && facts_.lacks_backups)
+      add(make_problem("backups_on_same_disk"));
+    if (facts_.nodes.size() == 1
+        || std::ranges::any_of(
+          facts_.nodes, [](auto& node) { return !node.files_problem.empty(); }))
+      return;
+    if (facts_.has_local_file_store)
+      add(make_problem("files_not_shared"));
+    else if (facts_.lacks_file_store)
+      add(make_problem("no_file_store"));
   }
 
   // -- writing the report -----------------------------------------------------
 
-  /// Adds a problem that consists of `prefix` and the number of matching Raft
-  /// groups. Returns false if no group matches.
-  bool add_groups(const std::string& prefix,
-                  const std::function<bool(const group_condition&)>& matches) {
+  /// Adds `check` with the number of matching Raft groups as `{groups}`.
+  /// Returns false if no group matches.
+  bool add_groups(check_ref check,
+                  const std::function<bool(const group_condition&)>& matches,
+                  check_values values = {}) {
     std::size_t shards = 0;
-    std::string control;
-    for (std::size_t i = 0; i < facts_.groups.size(); ++i) {
-      if (!matches(facts_.groups[i]))
+    bool has_control = false;
+    for (std::size_t i = 0; i < groups_.size(); ++i) {
+      if (!matches(groups_[i]))
         continue;
       if (i == control_shard.value())
-        control = "the control group";
+        has_control = true;
       else
         ++shards;
     }
+    auto& text = values["groups"];
     if (shards > 0)
-      add_problem(prefix + counted_noun(shards, "shard")
-                  + (control.empty() ? "" : " and " + control));
-    else if (!control.empty())
-      add_problem(prefix + control);
-    return shards > 0 || !control.empty();
+      text = counted_noun(shards, "shard") + (has_control ? " and " : "");
+    if (has_control)
+      text += "the control group";
+    if (!text.empty())
+      add(make_problem(check, values));
+    return !text.empty();
   }
 
-  void add_reported(const node_condition& node, const node_problem& problem) {
-    if (problem.text.empty())
-      return advise(problem.advice);
-    add_finding(node, {": " + problem.text, ": " + problem.text},
-                problem.advice);
+  /// Adds a check whose cause starts with `{node}`.
+  void add_node(const node_condition& node, check_ref check,
+                check_values values = {}, bool has_advice = true) {
+    values["node"] = node_label(node.node);
+    auto problem = make_problem(check, values);
+    values["node"].clear();
+    problem.text = fill_in(check->cause, values);
+    if (!has_advice)
+      problem.advice.clear();
+    add(problem, fill_in(check->plural, values), &node);
   }
 
-  void add_finding(const node_condition& node, const node_finding& finding,
-                   const std::string& advice) {
-    auto same = std::ranges::find(findings_, finding, &affected_nodes::finding);
+  void add_reported(const node_condition& node, node_problem problem) {
+    if (!problem.text.empty())
+      problem.text.insert(0, ": ");
+    add(problem, problem.text, &node);
+  }
+
+  /// Merges problems that have the same text.
+  void add(const node_problem& problem, const std::string& plural = {},
+           const node_condition* node = nullptr) {
+    auto same = std::ranges::find_if(findings_, [&](const finding& known) {
+      return !problem.text.empty() && known.problem.text == problem.text
+             && known.problem.is_critical == problem.is_critical;
+    });
     if (same == findings_.end())
-      same = findings_.insert(same, affected_nodes{finding, {}});
-    same->hosts[node.node] = node.host;
-    advise(advice);
+      same = findings_.insert(same, finding{problem, plural});
+    if (node != nullptr)
+      same->hosts[node->node] = node->host;
+    std::istringstream steps{problem.advice};
+    for (std::string step; std::getline(steps, step);)
+      same->advice.push_back(step);
+    report_.checks.insert({find_check(problem.check).name, same->severity(),
+                           node ? std::optional{node->node} : std::nullopt});
   }
 
-  /// Adds each collected problem to the health report once, together with the
-  /// names of all nodes that have it.
-  void flush_findings() {
-    for (const auto& [finding, hosts] : std::exchange(findings_, {})) {
-      std::string names;
-      for (const auto& [node, host] : hosts)
-        names += (names.empty() ? "" : ", ") + node_label(node)
-                 + (host.empty() ? "" : " (" + host + ')');
-      add_problem(names
-                  + (hosts.size() == 1 ? finding.singular : finding.plural));
+  void write_report() {
+    std::ranges::stable_sort(findings_, std::greater{}, &finding::severity);
+    for (const auto& found : findings_) {
+      report_.level = std::max(report_.level, found.severity());
+      if (found.severity() != health_level::ok)
+        report_.problems.push_back(found.describe());
+      for (const auto& step : found.advice)
+        if (std::ranges::count(report_.advice, step) == 0)
+          report_.advice.push_back(step);
     }
   }
 
-  void add_problem(std::string problem, const std::string& advice = {}) {
-    if (!problem.empty())
-      report_.problems.push_back(std::move(problem));
-    advise(advice);
-  }
-
-  void advise(const std::string& advice) {
-    if (!advice.empty() && std::ranges::count(report_.advice, advice) == 0)
-      report_.advice.push_back(advice);
-  }
-
-  struct affected_nodes {
-    node_finding finding;
-    std::map<node_id, std::string> hosts;
-  };
-
   const health_facts& facts_;
-  std::vector<affected_nodes> findings_; // not yet added to `report_`
+  const group_conditions groups_;
+  std::vector<finding> findings_;
   health_report report_;
 };
 
 } // namespace
+
+group_conditions health_facts::mark_damaged_voters() const {
+  std::set<node_id> damaged;
+  for (const auto& node : nodes)
+    if (std::ranges::any_of(node.problems, discounts_replicas))
+      damaged.insert(node.node);
+  auto marked = groups;
+  for (auto& group : marked)
+    for (auto& voter : group.voters)
+      voter.is_damaged = damaged.contains(voter.node);
+  return marked;
+}
 
 health_report evaluate_health(const health_facts& facts) {
   return health_evaluator{facts}.evaluate();

@@ -1,29 +1,17 @@
 // Evaluates cluster health for monitoring and for `caucus admin status`.
 #pragma once
 
-#include "cluster/health/node_problem.hpp"
+#include "cluster/health/checks.hpp"
 #include "cluster/health/voters.hpp"
-#include "model/conversations/message.hpp"
 
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace caucus::cluster {
-
-enum class health_level : std::uint8_t {
-  ok,
-  warning,  // all users can send, but an operator should investigate
-  critical, // some users cannot send, or a duplicate cluster exists
-  last = critical,
-};
-
-[[nodiscard]] constexpr std::string_view
-to_string(health_level level) noexcept {
-  return name_in({"ok", "warning", "critical"}, level);
-}
 
 struct node_condition {
   node_id node{};
@@ -46,11 +34,15 @@ struct health_facts {
   bool has_controller = true;
   std::size_t unsettled = 0;            // Raft groups that are being rebalanced
   std::chrono::seconds replace_after{}; // 0 if self-healing is paused
-  /// Uploads are enabled, but there is no shared file store.
-  bool lacks_shared_files = false;
+  /// Uploads are enabled, but there is no file store, or only one in a node's
+  /// data directory.
+  bool lacks_file_store = false;
+  bool has_local_file_store = false;
   bool lacks_backups = false; // this node has no --backup-to on another disk
-  std::vector<std::string> settings_problems{}; // human-readable
-  std::vector<node_problem> settings_warnings{};
+  std::vector<node_problem> settings_problems{};
+
+  /// Returns `groups`, in which the voters of damaged nodes are marked.
+  [[nodiscard]] group_conditions mark_damaged_voters() const;
 };
 
 /// Fault tolerance: how many more nodes or zones can fail, in the worst case,
@@ -60,9 +52,18 @@ struct failure_margin {
   std::optional<std::uint32_t> zones{}; // empty if no node has a zone
 };
 
+struct failing_check {
+  std::string_view name;
+  health_level severity{};
+  std::optional<node_id> node{}; // empty if it concerns the whole cluster
+
+  auto operator<=>(const failing_check&) const = default;
+};
+
 struct health_report {
   health_level level = health_level::ok;
   failure_margin survives{};
+  std::set<failing_check> checks{};
   // The remaining fields are human-readable text.
   std::string summary{};               // `survives` in words
   std::vector<std::string> problems{}; // most severe first

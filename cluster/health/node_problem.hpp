@@ -9,9 +9,9 @@
 
 namespace caucus {
 
-/// `caucus admin status` merges problems with the same `text` into one warning,
-/// prefixed with the reporting nodes. `text` must therefore contain no node
-/// name or counter.
+/// Create one with `make_problem` (checks.hpp). `caucus admin status` merges
+/// problems with the same `text` into one warning, prefixed with the reporting
+/// nodes. `text` must therefore contain no node name or counter.
 struct node_problem {
   static constexpr version_number added_in = 4;
 
@@ -20,7 +20,13 @@ struct node_problem {
   std::string text{};
   std::string advice{};                 // what the operator should do
   std::optional<node_id> quarantined{}; // set if the problem is a quarantine
-  bool is_critical = false; // the problem makes the node reject messages
+  bool is_critical = false;
+  /// The name of the failing check. Other nodes receive it only once the
+  /// cluster has version 5.
+  std::string check{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_problem::check, 5}};
 
   bool operator==(const node_problem&) const = default;
 };

@@ -13,12 +13,13 @@ namespace {
 bool keeps_majority_without(const group_condition& group,
                             std::optional<node_id> node) {
   const auto* voter = node ? group.find_voter(*node) : nullptr;
-  const bool loses_voter
-    = !node || (voter && voter->state == voter_state::ready);
+  const bool loses_voter = !node || (voter && voter->is_reliable());
   return group.count_spare() >= (loses_voter ? 1 : 0);
 }
 
 std::string describe_voter(const voter_condition& voter) {
+  if (voter.is_damaged)
+    return node_label(voter.node) + " has damaged data";
   if (voter.waits_for_disk)
     return node_label(voter.node) + " has a stalled or slow disk";
   const auto state = name_in(
@@ -29,10 +30,14 @@ std::string describe_voter(const voter_condition& voter) {
 
 } // namespace
 
-std::vector<std::string> find_stop_obstacles(const group_conditions& groups,
+std::vector<std::string> find_stop_obstacles(const health_facts& facts,
                                              std::optional<node_id> node) {
   std::set<std::string> obstacles;
-  for (const auto& group : groups) {
+  for (const auto& reporter : facts.nodes)
+    for (const auto& problem : reporter.problems)
+      if (find_check(problem.check).on_stop == stop_effect::forbids_stop)
+        obstacles.insert(node_label(reporter.node) + ": " + problem.text);
+  for (const auto& group : facts.mark_damaged_voters()) {
     if (keeps_majority_without(group, node))
       continue;
     if (!group.has_leader) {
@@ -45,10 +50,12 @@ std::vector<std::string> find_stop_obstacles(const group_conditions& groups,
       obstacles.insert("shards with fewer than three replicas are unavailable "
                        "while one replica is stopped");
     for (const auto& voter : group.voters)
-      if ((voter.state != voter_state::ready || voter.waits_for_disk)
-          && voter.node != node)
+      if ((!voter.is_reliable() || voter.waits_for_disk) && voter.node != node)
         obstacles.insert(describe_voter(voter));
   }
+  // Only the controller knows the other nodes' problems.
+  if (obstacles.empty() && !facts.has_controller)
+    obstacles.insert(make_problem("controller_unresponsive").text);
   return {obstacles.begin(), obstacles.end()};
 }
 

@@ -27,6 +27,13 @@ struct voter_condition {
   /// True if the voter lags or its Raft group is stalled, and the voter's node
   /// reports slow disk writes.
   bool waits_for_disk = false;
+  /// The voter works, but may fail at any time, because its data is damaged.
+  bool is_damaged = false;
+
+  /// Whether the voter counts towards the fault tolerance.
+  [[nodiscard]] bool is_reliable() const {
+    return state == voter_state::ready && !is_damaged;
+  }
 };
 
 using raft_group_voters = std::vector<voter_condition>;
@@ -42,12 +49,12 @@ struct group_condition {
     return std::ranges::count(voters, state, &voter_condition::state);
   }
 
-  /// Counts the ready voters in excess of a quorum. A negative result means
-  /// that the Raft group cannot commit.
+  /// Counts the reliable voters in excess of a quorum. May be negative.
   [[nodiscard]] std::ptrdiff_t count_spare() const {
     if (is_stalled)
       return -1;
-    return count(voter_state::ready) - (std::ssize(voters) / 2 + 1);
+    return std::ranges::count_if(voters, &voter_condition::is_reliable)
+           - (std::ssize(voters) / 2 + 1);
   }
 
   /// Whether so many voters are down that no leader can be elected.

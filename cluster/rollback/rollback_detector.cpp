@@ -1,6 +1,7 @@
 // Detects data directories that were rolled back to an older state.
 #include "cluster/rollback/rollback_detector.hpp"
 
+#include "cluster/health/checks.hpp"
 #include "cluster/node_label.hpp"
 #include "cluster/rollback/disk_stamp.hpp"
 #include "model/limits.hpp"
@@ -13,11 +14,6 @@
 namespace caucus::cluster {
 
 namespace {
-
-constexpr const char* advice_after_lost_commits
-  = "keep all data directories, stop all nodes, and run `caucus admin recover` "
-    "with the directory whose messages you want to keep "
-    "(docs/guides/recover.md)";
 
 /// Each start of the node begins a new run. Returns the id of the run that
 /// wrote this RocksDB sequence number, or 0 if it predates all recorded runs.
@@ -109,21 +105,12 @@ std::optional<node_id> find_fork(const disk_report& first,
 }
 
 node_problem describe_quarantine(node_id node, quarantine_cause cause) {
-  const auto name = node_label(node);
-  if (cause == quarantine_cause::contradicted)
-    return {name
-              + " has committed data that the other nodes have lost, so it is "
-                "quarantined to keep that data",
-            advice_after_lost_commits, node};
-  return {
-    name
-      + " was rolled back to an older copy of its disk, so it is "
-        "quarantined and does not vote",
-    "if the other nodes have a quorum, stop " + name
-      + ", move its data directory aside, and start it again: it rejoins as a "
-        "new node. If they cannot reach a quorum, keep all data directories, "
-        "and run `caucus admin recover` (docs/guides/recover.md)",
-    node};
+  const check_values values{{"node", node_label(node)}};
+  auto problem = cause == quarantine_cause::contradicted
+                   ? make_problem("commits_lost", values)
+                   : make_problem("node_rolled_back", values);
+  problem.quarantined = node;
+  return problem;
 }
 
 void rollback_detector::start(disk_report stored, disk_run run,
@@ -181,13 +168,11 @@ rollback_detector::check_peer(const disk_report& peer) {
   // have formed a quorum with that node. If they connected, Raft would
   // overwrite one side's commits.
   if (forked)
-    return node_problem{
-      node_label(std::min(own_.node, peer.own.node)) + " and "
-        + node_label(std::max(own_.node, peer.own.node))
-        + " have diverged, because " + node_label(*forked)
-        + " has voted after a rollback; they stay disconnected to keep their "
-          "data",
-      advice_after_lost_commits};
+    return make_problem(
+      "histories_diverged",
+      {{"nodes", node_label(std::min(own_.node, peer.own.node)) + " and "
+                   + node_label(std::max(own_.node, peer.own.node))},
+       {"node", node_label(*forked)}});
   for (const auto& seen : peer.others) {
     if (seen.node == own_.node)
       continue;

@@ -136,8 +136,10 @@ private:
       hand_over(thread, std::move(socket));
     if (stopped_)
       return;
-    if (error && error != asio::error::connection_aborted)
+    if (error && error != asio::error::connection_aborted) {
+      io_.counters().rejected.add();
       return pause();
+    }
     accept();
   }
 

@@ -26,7 +26,7 @@ private:
 template <class Number>
 struct server_numbers {
   Number accepted{};       // TCP connections
-  Number rejected{};       // TCP connections beyond connections_max
+  Number rejected{};       // beyond connections_max, or `accept` failed
   Number limited{};        // rejections by per-IP limits
   Number tls_handshakes{}; // successful TLS handshakes
   Number tls_failed{};     // TLS handshakes that failed or took too long

@@ -221,6 +221,22 @@ json errors_json() {
   return array_of(rows);
 }
 
+json health_checks_json() {
+  strings rows;
+  for (const auto& check : cluster::check_table::rows)
+    rows.push_back(object_of(
+      {{"name", quote(check.name)},
+       {"severity", quote(to_string(check.severity))},
+       {"cause", quote(check.cause)},
+       {"advice", quote(check.advice)},
+       {"delay_s", std::to_string(check.delay.count())},
+       {"discounts_replicas",
+        to_json(check.on_stop == cluster::stop_effect::discounts_replicas)},
+       {"forbids_stop",
+        to_json(check.on_stop == cluster::stop_effect::forbids_stop)}}));
+  return array_of(rows);
+}
+
 // -- events -------------------------------------------------------------------
 
 std::vector<description> events;
@@ -289,7 +305,8 @@ json contract_json() {
   auto result = object_of({{"operations", array_of(rows)},
                            {"declarations", array_of(declarations)},
                            {"events", events_json()},
-                           {"errors", errors_json()}});
+                           {"errors", errors_json()},
+                           {"health_checks", health_checks_json()}});
   json schemas = "{}";
   for (const auto& [name, body] : named_schemas)
     add(schemas, name, body);

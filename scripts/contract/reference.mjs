@@ -1,4 +1,4 @@
-// Writes docs/reference/operations.md, and the tables of docs/reference/permissions.md.
+// Writes docs/reference/operations.md and health_checks.md, and the tables of docs/reference/permissions.md.
 import { joinGiven, nameOf, quote, ref, usedSchemas } from "./contract.mjs";
 
 const CALLERS = {
@@ -175,4 +175,46 @@ export function rightsPage({ declarations, commands }, page) {
       ),
     )
     .replace(/^(\| \*\*(\w+)\*\* \|[^|]*\|).*/gm, (_, start, right) => `${start} ${usesOf(right).join(", ")} |`);
+}
+
+/// Shows a placeholder such as `{file}` as FILE, and links to a guide that the text names.
+function checkText(text) {
+  return text
+    .replace(/\{(\w+)\}/g, (_, name) => name.toUpperCase())
+    .replace(/docs\/(guides\/[\w.#-]*\w)/g, "[$1](../$1)");
+}
+
+function duration(seconds) {
+  if (seconds % 3600 === 0) return `${seconds / 3600} h`;
+  return seconds % 60 === 0 ? `${seconds / 60} min` : `${seconds} s`;
+}
+
+function checkSection(check) {
+  return paragraphs(
+    `### ${check.name}`,
+    joinGiven([
+      `Cause: ${checkText(check.cause)}.`,
+      check.delay_s > 0 && `Reported after ${duration(check.delay_s)}.`,
+      check.discounts_replicas && "The node does not count towards the fault tolerance.",
+      check.forbids_stop && "`upgrade check` allows no node to stop.",
+    ]),
+    check.advice
+      .split("\n")
+      .map(step => `- To do: ${checkText(step)}.`)
+      .join("\n"),
+  );
+}
+
+export function healthChecksPage(checks) {
+  const headings = { critical: "Critical", warning: "Warning", ok: "Advice only" };
+  return `${paragraphs(
+    "# Health checks",
+    "[`caucus admin status`](administration.md#health-checks) reports these checks. Their names appear in its JSON " +
+      "output, in the metric `caucus_health_check` and in [alerts](../guides/monitor.md#alerts). " +
+      "Words in capitals, such as NODE, stand for a value.",
+    Object.entries(headings).flatMap(([severity, heading]) => [
+      `## ${heading}`,
+      ...checks.filter(check => check.severity === severity).map(checkSection),
+    ]),
+  )}\n`;
 }

@@ -15,6 +15,8 @@ using phrases = std::vector<std::string>;
 
 const node_id one{1}, two{2}, three{3}, four{4}, five{5};
 
+const auto keep_running = std::string{find_check("under_replicated").advice};
+
 /// Three nodes, which all vote in all Raft groups.
 struct trio : health_facts {
   trio() {
@@ -58,7 +60,7 @@ TEST_CASE_FIXTURE(trio, "a single node is ok, and a pair is a warning") {
   nodes.pop_back();
   groups.assign(1, {{{one}, {two}}});
   CHECK(evaluate().level == health_level::warning);
-  CHECK(evaluate().advice.at(0).starts_with("start another node"));
+  CHECK(evaluate().advice.back().starts_with("start another node"));
   nodes.pop_back();
   groups[0].voters.pop_back();
   lacks_backups = true;
@@ -77,7 +79,7 @@ TEST_CASE_FIXTURE(
   groups.back().voters[4].state = voter_state::ready;
   nodes[2].zone = "a";
   CHECK(evaluate().level == health_level::warning);
-  CHECK(evaluate().advice == phrases{"start a node in a third zone"});
+  CHECK(evaluate().advice.back() == "start a node in a third zone");
   nodes[1].zone = nodes[4].zone = "a";
   CHECK(evaluate().level == health_level::ok);
 }
@@ -87,7 +89,7 @@ TEST_CASE_FIXTURE(trio,
   set_state(0, voter_state::down);
   const auto problem = describe_quarantine(one, quarantine_cause::rolled_back);
   nodes[1].problems.push_back(problem);
-  CHECK(evaluate().advice == phrases{problem.advice});
+  CHECK(evaluate().advice == phrases{keep_running, problem.advice});
 }
 
 TEST_CASE_FIXTURE(
@@ -95,8 +97,9 @@ TEST_CASE_FIXTURE(
   "the advice for a dead node says whether self-healing will replace it") {
   set_state(0, voter_state::down);
   CHECK(evaluate().level == health_level::warning);
-  CHECK(evaluate().advice
-        == phrases{"start node 1, or add a new node to replace it"});
+  CHECK(
+    evaluate().advice
+    == phrases{"start node 1, or add a new node to replace it", keep_running});
   nodes.push_back({four});
   CHECK(evaluate().advice.at(0).ends_with("down for 10 minutes"));
   nodes[0].is_superseded = true;
@@ -123,7 +126,7 @@ TEST_CASE_FIXTURE(trio, "only a lost quorum points to `admin recover`") {
 
 TEST_CASE_FIXTURE(trio, "rebalancing, files and backups cause warnings, and a "
                         "second cluster is critical") {
-  lacks_shared_files = true;
+  lacks_file_store = true;
   CHECK(evaluate().level == health_level::ok);
   CHECK(evaluate().advice.at(0).starts_with("file uploads need a bucket"));
   nodes[2].files_problem = "it belongs to another cluster";
@@ -155,7 +158,7 @@ TEST_CASE_FIXTURE(trio, "a leader that cannot store a message is critical") {
   SUBCASE("stalled") {
     groups[3].is_stalled = true;
     CHECK(evaluate().survives.nodes == 0);
-    CHECK_FALSE(find_stop_obstacles(groups, four).empty());
+    CHECK_FALSE(find_stop_obstacles(*this, four).empty());
   }
   SUBCASE("full") {
     groups[3].has_full_leader = true;
@@ -163,22 +166,83 @@ TEST_CASE_FIXTURE(trio, "a leader that cannot store a message is critical") {
   CHECK(evaluate().level == health_level::critical);
 }
 
+TEST_CASE_FIXTURE(trio, "only uploads that used to work cause a warning") {
+  has_local_file_store = true;
+  CHECK(evaluate().level == health_level::warning);
+  nodes.resize(1);
+  groups.assign(1, {{{one}}});
+  CHECK(evaluate().level == health_level::ok);
+}
+
+TEST_CASE_FIXTURE(trio,
+                  "a node of the previous release reports unnamed problems") {
+  nodes[1].problems = {{"messages are blocked", "fix it", {}, true}};
+  CHECK(evaluate().checks
+        == std::set<failing_check>{{"unnamed", health_level::critical, two}});
+}
+
+TEST_CASE_FIXTURE(trio,
+                  "a corrupt node is no spare, and only it may be stopped") {
+  nodes[0].problems = {make_problem("database_corrupt", {{"cause", "7.sst"}})};
+  CHECK(evaluate().level == health_level::warning);
+  CHECK(evaluate().survives.nodes == 0);
+  CHECK(evaluate().advice.at(0).starts_with("replace the damaged node"));
+  CHECK(find_stop_obstacles(*this, one).empty());
+  CHECK(find_stop_obstacles(*this, three)
+        == phrases{"node 1 has damaged data"});
+  CHECK_FALSE(find_stop_obstacles(*this, std::nullopt).empty());
+}
+
+TEST_CASE_FIXTURE(trio, "the advice never discards the last copy of a shard") {
+  nodes.resize(1);
+  groups.assign(1, {{{one}}});
+  nodes[0].problems = {make_problem("database_corrupt", {{"cause", "7.sst"}})};
+  CHECK(evaluate().level == health_level::critical);
+  CHECK(evaluate().advice
+        == phrases{std::string{find_check("no_intact_replica").advice}});
+}
+
+TEST_CASE_FIXTURE(trio, "each check in the table has its declared effects") {
+  std::set<std::string_view> names;
+  for (const auto& check : check_table::rows) {
+    CAPTURE(std::string{check.name});
+    CHECK(names.insert(check.name).second);
+    CHECK_FALSE(check.cause.empty());
+    CHECK_FALSE(check.advice.empty());
+    nodes[1].problems = {{check.severity == health_level::ok ? "" : "cause",
+                          "advice",
+                          {},
+                          check.severity == health_level::critical,
+                          std::string{check.name}}};
+    CHECK(evaluate().level == check.severity);
+    CHECK(evaluate().checks
+          == std::set<failing_check>{{check.name, check.severity, two}});
+    CHECK(find_stop_obstacles(*this, one).empty()
+          == (check.on_stop == stop_effect::none));
+  }
+}
+
+TEST_CASE("a placeholder's value is inserted as it is") {
+  CHECK(fill_in("{a} and {b}", {{"a", "{b}"}, {"b", "}"}}) == "{b} and }");
+}
+
 // -- stopping a node ----------------------------------------------------------
 
 TEST_CASE_FIXTURE(
   trio, "a node may be stopped if the other ready voters are a quorum") {
-  CHECK(find_stop_obstacles(groups, std::nullopt).empty());
+  CHECK(find_stop_obstacles(*this, std::nullopt).empty());
   groups[1].voters[2].state = voter_state::behind;
-  CHECK(find_stop_obstacles(groups, one) == phrases{"node 3 is catching up"});
-  CHECK(find_stop_obstacles(groups, std::nullopt).size() == 1);
-  CHECK(find_stop_obstacles(groups, three).empty());
-  CHECK(find_stop_obstacles(groups, four).empty()); // node four is not a voter
+  CHECK(find_stop_obstacles(*this, one) == phrases{"node 3 is catching up"});
+  CHECK(find_stop_obstacles(*this, std::nullopt).size() == 1);
+  CHECK(find_stop_obstacles(*this, three).empty());
+  CHECK(find_stop_obstacles(*this, four).empty()); // node four is not a voter
 }
 
-TEST_CASE("a group with no leader or fewer than three voters forbids a stop") {
-  group_conditions groups(1, {{}, false});
+TEST_CASE_FIXTURE(
+  trio, "a group with no leader or fewer than three voters forbids a stop") {
+  groups.assign(1, {{}, false});
   for (const auto node : {one, two, three}) {
-    CHECK(find_stop_obstacles(groups, one).size() == 1);
+    CHECK(find_stop_obstacles(*this, one).size() == 1);
     groups[0].voters.push_back({node});
     groups[0].has_leader = true;
   }

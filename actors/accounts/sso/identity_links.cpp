@@ -6,6 +6,7 @@
 
 #include "actors/services/messaging.hpp"
 #include "auth/oidc/code_flow.hpp"
+#include "cluster/health/checks.hpp"
 
 namespace caucus {
 
@@ -294,11 +295,13 @@ task<auth::claims> resolve_jwt(link_context at, auth::claims who) {
 void warn_of_missing_claim(node_services& services, const std::string& issuer,
                            const std::string& claim,
                            const std::string& effect) {
-  const auto advice = "configure " + issuer + " to always send the claim `"
-                      + claim + "`; without it, " + effect;
-  if (services.status.problems.set(claim + ' ' + issuer, {.advice = advice}))
+  const auto problem
+    = make_problem("claim_missing",
+                   {{"issuer", issuer}, {"claim", claim}, {"effect", effect}});
+  if (services.status.problems.set(claim + ' ' + issuer, problem))
     services.events.add(log_level::warning,
-                        "issuer_claim_missing claim=" + claim, {}, advice);
+                        "issuer_claim_missing claim=" + claim, {},
+                        problem.advice);
 }
 
 task<link_outcome> link_account(link_context at, link_request request) {

@@ -110,9 +110,7 @@ private:
   provider_client http_{self_, deps_.sender};
   failure_monitor failures_{deps_.services->status.problems,
                             deps_.services->events,
-                            {"jwks_unavailable url=", "the JWKS URL ",
-                             "check the identity provider, and jwks_url in "
-                             "`caucus admin settings jwt-issuer`"}};
+                            "jwks_unavailable url=", "jwks_failing"};
   std::map<std::string, key_source> sources_; // by URL; only `poll` erases
 };
 

@@ -227,10 +227,8 @@ private:
   relying_party_actor::pointer self_;
   relying_party_deps deps_;
   failure_monitor failures_{deps_.services->status.problems,
-                            deps_.services->events,
-                            {"oidc_unavailable", "single sign-on (SSO)",
-                             "check the identity provider, and the issuer in "
-                             "`caucus admin settings oidc`"}};
+                            deps_.services->events, "oidc_unavailable",
+                            "sso_failing"};
   provider_client http_{self_, deps_.sender};
   shared_fetch fetches_{self_, [this] { return fetch_provider(); }};
   oidc::provider provider_; // has no keys until the first fetch

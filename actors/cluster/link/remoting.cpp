@@ -123,14 +123,22 @@ expected<void> validate_remoting(const remoting_options& options) {
   return {};
 }
 
+expected<void> load_remoting_tls(const remoting_options& options) {
+  if (!options.tls.any())
+    return {};
+  auto loaded = load_tls(options.tls);
+  if (!loaded)
+    return unexpected{loaded.error()};
+  options.context->set(std::move(*loaded));
+  return {};
+}
+
 expected<void> configure_remoting(caf::actor_system_config& config,
                                   const remoting_options& options) {
   config.load<caf::io::middleman>();
-  expected<tls_context> tls;
-  if (options.tls.any())
-    tls = load_tls(options.tls);
+  const auto tls = load_remoting_tls(options);
   if (tls)
-    load_own_middleman(config, std::move(*tls), options.on_handshake_failure);
+    load_own_middleman(config, options.context, options.on_handshake_failure);
   config.set("caf.middleman.enable-automatic-connections", false);
   config.set("caf.middleman.heartbeat-interval",
              caf::timespan{limits::remoting_heartbeat});

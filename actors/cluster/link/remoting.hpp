@@ -22,7 +22,12 @@ struct remoting_options {
   std::uint16_t port = 0;         // 0: any free port
   tls_files tls;
   handshake_failure_handler on_handshake_failure{};
+  current_tls context = std::make_shared<current_tls::element_type>();
 };
+
+/// Loads `options.tls` into `options.context`. Open connections are not
+/// affected. After an error, the previous context stays in use.
+expected<void> load_remoting_tls(const remoting_options& options);
 
 /// Validates the options. Without TLS only loopback is allowed, because every
 /// peer would be trusted as a cluster member.

@@ -1042,10 +1042,7 @@ std::shared_ptr<failure_monitor> make_push_monitor(node_problems& problems,
                                                    event_log& events) {
   return std::make_shared<failure_monitor>(
     problems, events,
-    failure_monitor::wording{
-      "push_failed service=", "the push service ",
-      "check the settings push-contact, push-fcm and push-apns, and the "
-      "node's clock and internet access"});
+    "push_failed service=", cluster::check_ref{"push_service_failing"});
 }
 
 pusher_actor spawn_pusher(caf::actor_system& system, pusher_deps deps) {

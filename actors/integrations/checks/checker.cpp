@@ -187,10 +187,10 @@ private:
   void fail_job(job failed, std::string_view why) {
     ++services_->metrics.checks.failed;
     const auto now = mono_now(self_);
-    failures_.record({.service = failed.call.check,
-                      .cause = std::string{why},
-                      .is_critical = failed.on_failure == check_action::refuse},
-                     now);
+    service_failure failure{failed.call.check, std::string{why}};
+    if (failed.on_failure == check_action::refuse)
+      failure.check = cluster::check_ref{"moderation_blocks_messages"};
+    failures_.record(failure, now);
     timer_.arm(self_, now + in_ms(limits::failure_recheck));
     check_verdict verdict{failed.on_failure};
     if (verdict.action == check_action::refuse)
@@ -206,11 +206,8 @@ private:
 
   checker_actor::pointer self_;
   services_ptr services_;
-  failure_monitor failures_{services_->status.problems,
-                            services_->events,
-                            {"check_failed webhook=", "the moderation webhook ",
-                             "fix the webhook's endpoint, or remove the "
-                             "webhook from its conversations"}};
+  failure_monitor failures_{services_->status.problems, services_->events,
+                            "check_failed webhook=", "moderation_failing"};
   std::shared_ptr<outbound::sender> sender_;
   std::map<std::string, webhook> checks_; // by name
   std::optional<mono_ms> lookup_due_;     // deadline of the lookup in flight

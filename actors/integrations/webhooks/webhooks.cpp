@@ -386,23 +386,18 @@ private:
   /// Shows paused webhooks in `status` before any request has failed. Repeats
   /// while API keys own webhooks, because those keys can end at any time.
   void report_missing_owners() {
-    std::string text;
+    std::vector<node_problem> paused;
     for (const auto& definition : webhooks_) {
       if (!definition.provenance.empty())
         timer_.arm(self_, mono_now(self_) + in_ms(limits::failure_recheck));
       if (const auto owned = check_webhook_owner(*deps_.services, definition);
           !owned)
-        text += (text.empty() ? "the webhook " : "; the webhook ")
-                + definition.name + " is paused: " + owned.error();
+        paused.push_back(
+          make_problem("webhook_paused", {{"service", definition.name},
+                                          {"cause", owned.error()}}));
     }
-    constexpr auto subject = "webhook owners";
-    auto& problems = deps_.services->status.problems;
-    if (text.empty())
-      problems.clear(subject);
-    else
-      problems.set(
-        subject,
-        {text, "add a service key with that name, or delete the webhook"});
+    deps_.services->status.problems.set_all("webhook owners",
+                                            std::move(paused));
   }
 
   /// Updates the webhook lag reported by /metrics.
@@ -520,11 +515,9 @@ private:
 
   webhooks_actor::pointer self_;
   webhooks_deps deps_;
-  failure_monitor failures_{
-    deps_.services->status.problems,
-    deps_.services->events,
-    {"webhook_failed webhook=", "the webhook ",
-     "fix the webhook's endpoint, or delete the webhook"}};
+  failure_monitor failures_{deps_.services->status.problems,
+                            deps_.services->events,
+                            "webhook_failed webhook=", "webhook_failing"};
   std::minstd_rand rng_;
   tick_timer timer_;
   /// Incremented on each leadership change, so that stale results are ignored.

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/maintenance/shard_task.hpp"
+#include "cluster/health/checks.hpp"
 #include "model/limits.hpp"
 #include "storage/rocks/database.hpp"
 
@@ -59,20 +60,15 @@ private:
   find_problem(bool has_jumped) const {
     const auto& services = *context_.services;
     if (const auto correction = services.status.clocks.correction())
-      return node_problem{std::string{"the system clock is over a minute "}
-                            + (correction < 0 ? "ahead of" : "behind")
-                            + " the other nodes",
-                          "synchronise the clocks of all nodes with NTP"};
+      return make_problem(
+        "clock_skew", {{"direction", correction < 0 ? "ahead of" : "behind"}});
     if (!has_jumped)
       return std::nullopt;
     // Long downtime also looks like a jump, so it causes a warning only if a
     // server-wide retention period is set.
-    const bool has_retention
-      = services.settings.get().keep_messages.count() > 0;
-    return node_problem{
-      has_retention ? "the date has jumped forward by over a day" : "",
-      "check the system date: a node's clock has jumped, or the node was down "
-      "for over a day. Retention will use the new date within a day"};
+    if (services.settings.get().keep_messages.count() > 0)
+      return make_problem("clock_jumped");
+    return make_problem("clock_jumped_or_down");
   }
 
   /// Initialises the retention clock from the newest timestamp in the shards'

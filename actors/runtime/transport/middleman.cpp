@@ -150,7 +150,7 @@ void block_sigpipe() {
 
 /// TLS state shared by all of a node's cluster connections.
 struct shared_tls {
-  tls_context context; // null: no TLS
+  current_tls context;
   handshake_failure_handler on_failure;
   /// Accepted sockets whose handshake has not finished.
   pending_handshakes pending{limits::remoting_handshakes_max};
@@ -171,8 +171,8 @@ public:
 
   tls_stream(std::shared_ptr<shared_tls> tls, native_socket socket,
              tls_side side)
-    : tls_(std::move(tls)), ssl_(SSL_new(tls_->context.get()), &SSL_free),
-      socket_(socket) {
+    : tls_(std::move(tls)),
+      ssl_(SSL_new(tls_->context->get().get()), &SSL_free), socket_(socket) {
     // Look up the peer address now, because it may be unavailable after a
     // failure.
     if (auto peer = mux::remote_addr_of_fd(socket))
@@ -328,7 +328,7 @@ struct connection_maker {
 
   caf::io::scribe_ptr operator()(mux::default_multiplexer& loop, int socket,
                                  tls_side side) const {
-    if (!tls->context)
+    if (!tls->context->get())
       return caf::make_counted<plain_scribe>(loop, socket);
     return caf::make_counted<tls_scribe>(loop, socket, tls, side);
   }
@@ -421,12 +421,13 @@ public:
     actor_ = system_.spawn<with_named_thread<middleman_impl>,
                            caf::detached + caf::hidden>(
       system_.middleman().named_broker<caf::io::basp_broker>("BASP"), make_);
-    system_.registry().put(registry_name(make_.tls->context != nullptr),
+    system_.registry().put(registry_name(make_.tls->context->get() != nullptr),
                            actor_);
   }
 
   void stop() override {
-    system_.registry().erase(registry_name(make_.tls->context != nullptr));
+    system_.registry().erase(
+      registry_name(make_.tls->context->get() != nullptr));
     caf::scoped_actor self{system_, true};
     self->send_exit(actor_, caf::exit_reason::kill);
     self->wait_for(actor_);
@@ -445,7 +446,7 @@ private:
 
 } // namespace
 
-void load_own_middleman(caf::actor_system_config& config, tls_context context,
+void load_own_middleman(caf::actor_system_config& config, current_tls context,
                         handshake_failure_handler on_failure) {
   const connection_maker make{};
   make.tls->context = std::move(context);

@@ -13,10 +13,10 @@
 
 namespace caucus {
 
-/// Adds the actor that opens ports and connects to other nodes. Without a
-/// `context` it uses no TLS. caf::io::middleman must be loaded too.
+/// Adds the actor that opens ports and connects to other nodes. It uses TLS
+/// if `context` holds a context. caf::io::middleman must be loaded too.
 /// `on_failure` may be null.
-void load_own_middleman(caf::actor_system_config& config, tls_context context,
+void load_own_middleman(caf::actor_system_config& config, current_tls context,
                         handshake_failure_handler on_failure);
 
 struct own_middleman {

@@ -4,6 +4,7 @@
 
 #include "actors/runtime/transport/cluster_secrets.hpp"
 #include "support/expected.hpp"
+#include "support/synchronized.hpp"
 
 #include <functional>
 #include <memory>
@@ -31,12 +32,14 @@ struct tls_files {
 
 /// OpenSSL's settings for both ends of all connections. Thread safe.
 using tls_context = std::shared_ptr<ssl_ctx_st>;
+/// The context for new connections, which a reload replaces. Null: no TLS.
+using current_tls = std::shared_ptr<synchronized<tls_context>>;
 
 /// Called on CAF's I/O thread with the peer's IP address and OpenSSL's error.
 using handshake_failure_handler
   = std::function<void(const std::string& peer, const std::string& reason)>;
 
-/// Loads the files once for all connections, which use TLS 1.3. Both ends must
+/// Loads the files for all connections, which use TLS 1.3. Both ends must
 /// have a cluster secret or a certificate signed by the CA; host names are not
 /// checked. Fails if a file is unusable, or if peers would reject this node's
 /// certificate.

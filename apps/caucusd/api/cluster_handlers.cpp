@@ -19,7 +19,7 @@ task<cluster_state> show_cluster(api_context at, admin_call call) {
     node::check_health(at.self, at.parts->services, at.parts->settings, call));
   const auto& response = checked.response;
   cluster_state state{response, fmt::format("{:x}", response.cluster.value()),
-                      checked.has_controller, checked.health};
+                      checked.facts.has_controller, checked.health};
   for (const auto& node : response.nodes)
     if (node.files && !response.files.empty()
         && node.files->store == response.files.back().id)
@@ -79,18 +79,16 @@ task<stop_check> serve(api_context at, upgrade_check op) {
     co_return error_with(errc::node_not_found,
                          "there is no node "
                            + std::to_string(op.node->value()));
-  const auto survey
-    = AWAIT(survey_replicas(at.self, at.actors(), /*probes=*/true));
-  const auto groups = survey.find_groups(at.services().status.obstacles.get());
-  stop_check check{cluster::find_stop_obstacles(groups, op.node)};
+  const auto checked = AWAIT(node::check_health(
+    at.self, at.parts->services, at.parts->settings, {}, /*probes=*/true));
+  stop_check check{cluster::find_stop_obstacles(checked.facts, op.node)};
   // Two nodes that cannot connect directly communicate through a third, which
   // may be the node to be stopped. If the local node is not involved in any
   // such relaying, it reaches all nodes directly and can take over as the
-  // relay. Otherwise stopping is unsafe.
+  // relay. Otherwise stopping is unsafe, even before the check's delay is over.
   if (check.obstacles.empty()
       && mono_now(at.self) < at.services().status.relayed_until)
-    check.obstacles.emplace_back("some nodes reach each other only through a "
-                                 "third node: check the network");
+    check.obstacles.push_back(make_problem("link_relayed").text);
   co_return check;
 }
 

@@ -77,6 +77,20 @@ void describe(auto& d, const node_purge& node) {
 
 } // namespace caucus
 
+namespace caucus::cluster {
+
+void describe(auto& d, const failing_check& check) {
+  d.object("HealthCheck", "A health check that fails.");
+  d.required("name", std::string{check.name});
+  d.required("severity", check.severity,
+             "`ok` for a check that only gives advice.");
+  d.optional("node", check.node,
+             "The affected node, or the node that reports the problem. Absent "
+             "if the check concerns the whole cluster.");
+}
+
+} // namespace caucus::cluster
+
 namespace caucus::http_ops {
 
 // -- nodes --------------------------------------------------------------------
@@ -118,8 +132,12 @@ struct cluster_state : admin_response {
     d.object("Cluster", "The state of the cluster after the request.");
     d.required("cluster", hex_id, api::hex(1, 16));
     d.required("health", health.level,
-               "`critical` means that some users cannot send messages, or may "
-               "be connected to a second cluster with the same name.");
+               "The highest severity of the failing health checks. `critical` "
+               "means that some users cannot chat, or that an outage or data "
+               "loss is imminent.");
+    d.optional(
+      "checks", std::vector(health.checks.begin(), health.checks.end()),
+      "The failing health checks, including those that only give advice.");
     d.optional("detects_stalls", true,
                "Whether `health` accounts for stalled disks.");
     d.required("survives", fault_tolerance{health.survives});

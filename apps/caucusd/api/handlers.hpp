@@ -112,9 +112,9 @@ task<net::account_response> serve(const api_context&, const two_factor_remove&);
 task<shown_settings> serve(api_context, setting_list);
 task<shown_settings> serve(api_context, setting_put);
 
-/// Lists conflicting or unusable settings, and ignored options, for `caucus
-/// admin status`.
-[[nodiscard]] std::vector<std::string>
+/// Lists unsafe, conflicting or unusable settings, and ignored options, for
+/// `caucus admin status`.
+[[nodiscard]] std::vector<node_problem>
 find_settings_problems(const node::node_settings::state& here,
                        const admin_response& cluster);
 

@@ -154,8 +154,14 @@ void audit_account_request(api_context at,
     audit_failure(at, event, response.error);
 }
 
-void audit_outcome(const api_context& at,
-                   const net::account_response& response) {
+/// Updates the audit log and the metrics.
+void record_outcome(const api_context& at,
+                    const net::account_response& response) {
+  if (at.request->declared.cost != http_ops::rate_class::request) {
+    auto& metrics = at.parts->services->metrics;
+    ++metrics.logins;
+    metrics.login_errors += is_server_error(response.error) ? 1 : 0;
+  }
   if (at.request->declared.audit == http_ops::logged::afterwards)
     audit_account_request(at, response);
   else if (auto& request = *at.audited)
@@ -166,11 +172,11 @@ template <class Response, class Result>
 void send_result(Result result, const api_context& at,
                  const on_response& done) {
   if constexpr (std::is_same_v<Result, net::account_response>) {
-    audit_outcome(at, result);
+    record_outcome(at, result);
     if (result.error != errc::none)
       return done(http_ops::make_rejection(result));
   } else {
-    audit_outcome(at, {});
+    record_outcome(at, {});
   }
   done(http_ops::make_success(at.request->status,
                               net::encode_object(Response{std::move(result)})));
@@ -184,7 +190,7 @@ void send_result(task<Result> work, const api_context& at,
   std::move(work).then([at, done](caf::expected<Result> result) {
     if (result)
       return send_result<Response>(std::move(*result), at, done);
-    audit_outcome(at, {code_of(result)});
+    record_outcome(at, {code_of(result)});
     if (at.services().status.stopping && retryable(code_of(result))
         && !is_privileged(at.request->declared.sender))
       done(net::http_error(errc::shutting_down, {}));
@@ -209,7 +215,7 @@ void serve_call(const api_context& at, const on_response& done) {
     return done(*call.mistake);
   if (must_log_in_again(at)) {
     at.audit(call.line.text);
-    audit_outcome(at, {errc::login_too_old});
+    record_outcome(at, {errc::login_too_old});
     return done(net::http_error(errc::login_too_old, {}));
   }
   if (call.declared.audit == http_ops::logged::yes)

@@ -1,6 +1,8 @@
 // Handlers that list and change the cluster-wide settings.
 #include "actors/cluster/diagnosis/diagnosis.hpp"
 #include "apps/caucusd/api/handlers.hpp"
+#include "apps/caucusd/settings/setting_warnings.hpp"
+#include "cluster/health/checks.hpp"
 #include "support/counted_noun.hpp"
 #include "support/encoding/base64.hpp"
 
@@ -13,10 +15,6 @@ namespace caucus::http_ops {
 using namespace caucus::node;
 
 namespace {
-
-constexpr const char* no_settings_text
-  = "the cluster has no settings yet, so message retention is paused: start "
-    "every node";
 
 /// The cluster-wide settings from the cluster controller's response, which may
 /// be newer than this node's cached copy.
@@ -180,7 +178,9 @@ task<shown_settings> serve(api_context at, setting_put op) {
   const auto here = at.parts->settings->get();
   const auto stored = newest_settings(here, cluster);
   if (!stored)
-    co_return error_with(errc::upgrade_pending, no_settings_text);
+    co_return error_with(
+      errc::upgrade_pending,
+      node::describe_warning(make_problem("settings_missing")));
   if (cluster.format.version < find_setting(op.name)->added_in)
     co_return error_with(errc::upgrade_pending);
   if (source_of(op.name, here, stored) == setting_source::option)
@@ -226,32 +226,30 @@ task<shown_settings> serve(api_context at, setting_put op) {
   co_return shown;
 }
 
-std::vector<std::string>
+std::vector<node_problem>
 find_settings_problems(const node_settings::state& here,
                        const admin_response& cluster) {
   const auto stored = newest_settings(here, cluster);
-  std::vector<std::string> problems;
+  auto problems = here.warnings;
   if (!stored && cluster.format.version != 0)
-    problems.emplace_back(no_settings_text);
+    problems.push_back(make_problem("settings_missing"));
   for (const auto& name : stored.value_or(stored_settings{}).undecided)
-    problems.push_back(
-      fmt::format("the nodes disagree about --{0}: set the value with `caucus "
-                  "admin settings {0} VALUE`",
-                  name));
+    problems.push_back(make_problem("setting_undecided", {{"setting", name}}));
   for (const auto& [name, why] : here.problems)
     problems.push_back(
-      fmt::format("the setting {} is unusable: {}", name, why));
+      make_problem("setting_unusable", {{"setting", name}, {"cause", why}}));
   std::map<std::string, std::vector<node_id>> ignoring; // by option
   for (const auto& node : cluster.nodes)
     if (node.options && !here.is_single)
       for (const auto& option : find_ignored(stored, *node.options))
         ignoring[option.name].push_back(node.row.node);
-  for (const auto& [name, nodes] : ignoring)
-    problems.push_back(
-      (nodes.size() == 1 ? fmt::format("node {} ignores its", nodes[0].value())
-                         : fmt::format("{} nodes ignore their", nodes.size()))
-      + " --" + name
-      + ", which differs from the cluster's setting: remove the option");
+  for (const auto& [name, nodes] : ignoring) {
+    const auto who = nodes.size() == 1
+                       ? fmt::format("node {} ignores its", nodes[0].value())
+                       : fmt::format("{} nodes ignore their", nodes.size());
+    problems.push_back(make_problem("option_ignored",
+                                    {{"who_ignores", who}, {"setting", name}}));
+  }
   return problems;
 }
 

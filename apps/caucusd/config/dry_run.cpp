@@ -1,6 +1,7 @@
 // Implements `caucusd --check-config`.
 #include "apps/caucusd/config/dry_run.hpp"
 
+#include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
 #include "apps/caucusd/metrics/metrics_token.hpp"
 #include "apps/caucusd/node.hpp"
@@ -102,6 +103,18 @@ std::vector<node_problem> require_valid_settings(const config& options) {
   return loaded.get().warnings;
 }
 
+/// Throws if the certificate has expired, although a node would start with it.
+void check_expiry(const certificate_watch& watch,
+                  std::vector<node_problem>& warnings) {
+  for (const auto& [label, certificate] : watch.get())
+    if (const auto problem
+        = cluster::check_certificate(certificate, now_ms())) {
+      if (problem->is_critical)
+        stop_with(problem->text);
+      warnings.push_back(*problem);
+    }
+}
+
 } // namespace
 
 expected<std::vector<node_problem>> dry_run(const config& options) {
@@ -123,6 +136,8 @@ expected<std::vector<node_problem>> dry_run(const config& options) {
       require_local_host(remoting.host);
       require_separate_ports(options);
     }
+    check_expiry(certificate_watch::for_clients(options), warnings);
+    check_expiry(certificate_watch::for_cluster(options), warnings);
     return warnings;
   } catch (const std::exception& why) {
     return unexpected{why.what()};

@@ -50,9 +50,8 @@ bool has_slow_disks(const node_services& services) {
 }
 
 cluster::health_facts gather_health_facts(const node_services& services,
-                                          const checked_cluster& checked,
+                                          const admin_response& response,
                                           const replica_survey& survey) {
-  const auto& response = checked.response;
   const auto low_disks = services.status.low_disks.get();
   const auto settings = services.settings.get();
   cluster::health_facts facts;
@@ -74,21 +73,20 @@ cluster::health_facts gather_health_facts(const node_services& services,
        .problems = notices.problems});
   }
   facts.groups = survey.find_groups(services.status.obstacles.get());
-  facts.has_controller = checked.has_controller;
   facts.unsettled = response.unsettled;
   facts.replace_after = settings.replace_after;
   facts.lacks_backups = !services.status.backups.get().is_on_other_disk;
-  facts.lacks_shared_files
-    = settings.max_file != 0
-      && (response.files.empty() || response.files.back().is_local());
+  if (settings.max_file != 0) {
+    facts.lacks_file_store = response.files.empty();
+    facts.has_local_file_store
+      = !response.files.empty() && response.files.back().is_local();
+  }
   return facts;
 }
 
 void report_stalled_log(node_problems& problems) {
   if (is_log_stalled())
-    problems.set("log",
-                 {"log output is blocked, so log and audit lines may be lost",
-                  "check the process that reads stderr"});
+    problems.set("log", make_problem("log_blocked"));
   else
     problems.clear("log");
 }
@@ -135,7 +133,8 @@ cluster::readiness_facts read_readiness_facts(const node_services& services) {
 
 task<checked_cluster>
 check_health(caf::scheduled_actor* self, services_ptr services,
-             std::shared_ptr<const node_settings> settings, admin_call call) {
+             std::shared_ptr<const node_settings> settings, admin_call call,
+             bool probes) {
   report_stalled_log(services->status.problems);
   // The controller actor writes cluster metadata to disk, so a stalled disk can
   // block it. A status query therefore uses a short timeout and falls back to
@@ -145,25 +144,24 @@ check_health(caf::scheduled_actor* self, services_ptr services,
   auto request
     = ask(self, services->actors.controller, call,
           is_optional ? limits::replica_lag_max : limits::admin_timeout);
-  const bool probes = has_slow_disks(*services);
+  probes = probes || has_slow_disks(*services);
   const auto survey = AWAIT(survey_replicas(self, services->actors, probes));
   const auto response = AWAIT_RESULT(std::move(request));
   const auto map = services->settings.map.get();
   if (!response && (call.op != admin_op::list || !map))
     co_return response.error();
   checked_cluster checked;
-  checked.has_controller = static_cast<bool>(response);
   checked.response = response
                        ? *response
                        : respond_without_controller(*services, *map, survey);
   for (auto& seen : checked.response.nodes)
     if (seen.row.node == services->actors.node) // use fresh local data
       seen.notices = services->status.notices();
-  auto facts = gather_health_facts(*services, checked, survey);
-  facts.settings_problems
+  checked.facts = gather_health_facts(*services, checked.response, survey);
+  checked.facts.has_controller = static_cast<bool>(response);
+  checked.facts.settings_problems
     = http_ops::find_settings_problems(settings->get(), checked.response);
-  facts.settings_warnings = settings->get().warnings;
-  checked.health = cluster::evaluate_health(facts);
+  checked.health = cluster::evaluate_health(checked.facts);
   co_return checked;
 }
 

@@ -5,7 +5,9 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/requests.hpp"
 #include "apps/caucusd/health/health_check.hpp"
+#include "apps/caucusd/health/measurements.hpp"
 #include "model/limits.hpp"
+#include "model/limits/health.hpp"
 
 #include <algorithm>
 
@@ -24,12 +26,26 @@ public:
   health_monitor_actor::behavior_type make_behavior() {
     self_->send(self_, caf::tick_atom_v);
     return {[this](caf::tick_atom) {
+      check_node_regularly().detach();
       await_catch_up().detach();
       report_regularly().detach();
     }};
   }
 
 private:
+  /// Waits for no other actor, so a stuck actor cannot hide its symptoms.
+  task<> check_node_regularly() {
+    auto& services = *deps_.services;
+    for (;;) {
+      const auto now = mono_now(self_);
+      services.status.problems.set_all(
+        "measurements",
+        checker_.update(add_measurements(deps_.measure(), services, now), now,
+                        services.now()));
+      AWAIT(delay(self_, limits::health_sample_interval));
+    }
+  }
+
   task<> await_catch_up() {
     auto& services = *deps_.services;
     cluster::catch_up_watch watch{services.actors.node, deps_.is_empty};
@@ -65,6 +81,7 @@ private:
 
   health_monitor_actor::pointer self_;
   health_monitor_deps deps_;
+  cluster::node_checker checker_;
 };
 
 } // namespace

@@ -4,6 +4,7 @@
 #include "actors/services/services.hpp"
 #include "apps/caucusd/settings/node_settings.hpp"
 #include "cluster/health/health.hpp"
+#include "cluster/health/node_checker.hpp"
 
 #include <functional>
 #include <memory>
@@ -15,6 +16,8 @@ struct health_monitor_deps {
   std::shared_ptr<const node_settings> settings;
   bool is_empty = false; // the node has started without a replica
   std::function<void(const cluster::health_report&)> on_report;
+  /// Returns the measurements that are not in `services`.
+  std::function<cluster::node_measurements()> measure;
 };
 
 using health_monitor_actor = caf::typed_actor<
@@ -23,7 +26,8 @@ using health_monitor_actor = caf::typed_actor<
 
 /// Spawns the actor that sets `node_status::has_caught_up` once this node's
 /// replicas are up to date. It evaluates cluster health then, and every
-/// limits::health_interval. `services` must be fully initialised.
+/// limits::health_interval. It also keeps the node's own checks in
+/// `node_status::problems` up to date. `services` must be fully initialised.
 health_monitor_actor spawn_health_monitor(caf::actor_system& system,
                                           health_monitor_deps deps);
 

@@ -1,8 +1,6 @@
 // Formats /metrics in the Prometheus text format 0.0.4.
 #include "apps/caucusd/metrics/metrics.hpp"
 
-#include "auth/certificates.hpp"
-#include "support/file.hpp"
 #include "support/invariant.hpp"
 
 #include <caf/telemetry/collector/prometheus.hpp>
@@ -110,7 +108,7 @@ void append_server_metrics(std::string& out, const net::server_counts& counts) {
      {"caucus_connections_accepted_total", "TCP connections accepted.",
       counts.accepted},
      {"caucus_connections_refused_total",
-      "TCP connections rejected because of the connection limit.",
+      "TCP connections rejected because of the connection or file limit.",
       counts.rejected},
      {"caucus_connections_evicted_total",
       "Connections closed at the client buffer or connection limit.",
@@ -298,28 +296,6 @@ void append_disk_metrics(std::string& out, const std::string& prefix,
                    "Raft log entries per batch.", stats.entries_per_batch);
   append_histogram(out, prefix + "_batch_duration_seconds",
                    "Time to write one batch.", stats.batch_us, us_as_seconds);
-}
-
-void certificate_gauges::read(const std::string& label,
-                              const std::filesystem::path& file) {
-  if (std::error_code ignored; !std::filesystem::is_regular_file(file, ignored))
-    return;
-  const auto expiry
-    = auth::find_earliest_expiry(read_whole_file(file.string()));
-  std::lock_guard guard{mutex_};
-  if (expiry)
-    expiries_[label] = std::max<unix_ms>(*expiry, 0);
-}
-
-void certificate_gauges::append(std::string& out) const {
-  std::vector<metric> numbers;
-  std::lock_guard guard{mutex_};
-  for (const auto& [label, expiry_ms] : expiries_)
-    numbers.push_back({"caucus_certificate_expiry_timestamp_seconds",
-                       "Expiry time of a loaded certificate, in Unix time.",
-                       static_cast<std::uint64_t>(expiry_ms / 1000),
-                       fmt::format("{{certificate=\"{}\"}}", label)});
-  append_numbers(out, numbers);
 }
 
 void cluster_gauges::update(const node_report& mine, const cluster_map& map) {

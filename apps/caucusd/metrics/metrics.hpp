@@ -11,8 +11,6 @@
 
 #include <caf/actor_system.hpp>
 
-#include <filesystem>
-#include <map>
 #include <mutex>
 #include <string>
 #include <vector>
@@ -50,19 +48,6 @@ void append_job_metrics(std::string& out, const maintenance_counts& counts);
 /// The batch statistics of one disk writer, as histograms named `<prefix>_...`.
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats);
-
-/// The expiry times of the loaded certificates. Thread safe.
-class certificate_gauges {
-public:
-  /// Reads a PEM file. Ignores a file that is missing or has no certificate.
-  void read(const std::string& label, const std::filesystem::path& file);
-
-  void append(std::string& out) const;
-
-private:
-  mutable std::mutex mutex_;
-  std::map<std::string, unix_ms> expiries_; // by label; guarded by mutex_
-};
 
 /// The node's role in the cluster. Cached from its last status report to the
 /// cluster controller, so /metrics never blocks on an actor. Thread safe.

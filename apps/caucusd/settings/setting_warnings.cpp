@@ -1,22 +1,22 @@
 // Finds settings that are valid, but unsafe or likely to lock users out.
 #include "apps/caucusd/settings/setting_warnings.hpp"
 
+#include "cluster/health/checks.hpp"
+
 namespace caucus::node {
 
 namespace {
 
 void add_issuer_warnings(const auth::issuer& issuer,
                          std::vector<node_problem>& found) {
-  const auto name = "jwt-issuer " + issuer.name;
+  const cluster::check_values named{{"issuer", issuer.name}};
   const auto advise = [&](const std::string& text) {
-    found.push_back({.advice = name + ": " + text});
+    found.push_back(make_problem("jwt_issuer_advice",
+                                 {{"issuer", issuer.name}, {"advice", text}}));
   };
   const auto& sso = issuer.sso;
   if (issuer.audience.empty() && sso)
-    found.push_back({name
-                       + " has no audience=, so its JWTs are rejected unless "
-                         "their `aud` is the client_id of oidc",
-                     "set audience= in " + name});
+    found.push_back(make_problem("jwt_audience_required", named));
   else if (issuer.audience.empty())
     advise("set audience=; without it, JWTs that have an `aud` are rejected");
   if (issuer.user_claim != "sub")
@@ -25,11 +25,7 @@ void add_issuer_warnings(const auth::issuer& issuer,
   if (!sso)
     return;
   if (!issuer.rules.inherited.empty() || !sso->rules.inherited.empty())
-    found.push_back({name
-                       + " and oidc have different restrictions, so JWTs and "
-                         "SSO logins are rejected unless they satisfy both",
-                     "set the same group=, domain= and domain_claim= in oidc "
-                     "and jwt-issuer"});
+    found.push_back(make_problem("jwt_restrictions_differ", named));
   if (!sso->admin_value.empty())
     advise("send the claim `" + sso->admin_claim
            + "` in every JWT; a JWT without it demotes an admin");
@@ -46,10 +42,7 @@ std::vector<node_problem> find_setting_warnings(const parsed_settings& values,
                                                 bool is_open_by_default) {
   std::vector<node_problem> found;
   if (is_open_by_default)
-    found.push_back(
-      {.advice = "registration is open by default, so anyone who can reach "
-                 "this node can create an account: run `caucus admin settings "
-                 "registration invite`, or choose `open`"});
+    found.push_back(make_problem("registration_open"));
   for (const auto& issuer : values.issuers)
     add_issuer_warnings(issuer, found);
   return found;

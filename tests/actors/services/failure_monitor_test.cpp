@@ -16,7 +16,7 @@ struct monitor_fixture {
 
   node_problems problems;
   event_log events;
-  failure_monitor monitor{problems, events, {"failed name=", "hook ", "fix"}};
+  failure_monitor monitor{problems, events, "failed name=", "webhook_failing"};
 };
 
 TEST_CASE_FIXTURE(monitor_fixture,
@@ -27,7 +27,7 @@ TEST_CASE_FIXTURE(monitor_fixture,
   REQUIRE(lines.size() == 1);
   CHECK(lines[0].text == R"(msg=failed name=a reason="HTTP 403")");
   monitor.expire(in_ms(limits::failure_lifetime) - 1);
-  CHECK(problems.get().at(0).text == "hook a is failing: HTTP 403");
+  CHECK(problems.get().at(0).text == "the webhook a is failing: HTTP 403");
   monitor.expire(in_ms(limits::failure_lifetime));
   CHECK(problems.get().empty());
 }

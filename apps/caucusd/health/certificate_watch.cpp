@@ -1,0 +1,57 @@
+// Tracks the certificates that the node has loaded, and notices renewed files.
+#include "apps/caucusd/health/certificate_watch.hpp"
+
+#include "auth/certificates.hpp"
+#include "support/file.hpp"
+
+namespace caucus::node {
+
+namespace {
+
+/// Skips a pipe, because only TLS may consume its content.
+std::string read_regular_file(const std::filesystem::path& file) {
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored)
+           ? read_whole_file(file.string())
+           : "";
+}
+
+} // namespace
+
+certificate_watch certificate_watch::for_clients(const config& options) {
+  return {{{"client", options.access.tls_cert}}, options.access.tls_key};
+}
+
+certificate_watch certificate_watch::for_cluster(const config& options) {
+  const auto& links = options.cluster;
+  if (!links.listen)
+    return {{}, {}};
+  return {{{"cluster", links.tls_cert}, {"cluster_ca", links.tls_ca}},
+          links.tls_key};
+}
+
+certificate_watch::certificate_watch(
+  std::map<std::string, std::filesystem::path> files, std::filesystem::path key)
+  : files_(std::move(files)), key_(std::move(key)) {
+  read();
+  mark_loaded(); // the node does not start if TLS rejects the files
+}
+
+/// Compares the content, because a renewal may replace a symbolic link or keep
+/// the modification time. The key counts too, because it may be written after
+/// its certificate.
+bool certificate_watch::read() {
+  auto content = read_regular_file(key_);
+  read_.clear();
+  for (const auto& [label, file] : files_) {
+    const auto pem = read_regular_file(file);
+    content += pem;
+    if (const auto valid = auth::find_earliest_expiry(pem))
+      read_[label] = {file.string(), label == "client", valid->not_before_ms,
+                      valid->not_after_ms};
+  }
+  const auto hash = std::hash<std::string>{}(content);
+  return std::exchange(content_hash_, hash) != hash;
+}
+
+} // namespace caucus::node
