@@ -7,6 +7,8 @@
 #include "support/thread_name.hpp"
 
 #include <curl/curl.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -51,8 +53,15 @@ curl_socket_t open_socket(void* data, curlsocktype, curl_sockaddr* where) {
     call.result.forbidden = true;
     return CURL_SOCKET_BAD;
   }
-  return ::socket(where->family, where->socktype | SOCK_CLOEXEC,
-                  where->protocol);
+  const auto opened
+    = ::socket(where->family, where->socktype | SOCK_CLOEXEC, where->protocol);
+  // libcurl reuses an HTTP/2 connection even if its requests time out. If the
+  // server's address has gone, the kernel must therefore close the connection,
+  // which by default takes 15 minutes.
+  if (const auto ms = static_cast<unsigned>(call.http_request.timeout.count());
+      opened != CURL_SOCKET_BAD && call.http_request.http2)
+    ::setsockopt(opened, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof ms);
+  return opened;
 }
 
 /// Buffers the response body. Aborts the transfer (returns 0) at the size

@@ -60,6 +60,12 @@ long in_seconds(std::chrono::seconds time) {
   return time.count();
 }
 
+/// Whether a healthy bucket responds with this HTTP status. 416 means that a
+/// read starts beyond the object's end.
+bool is_expected(long status) {
+  return status / 100 == 2 || status == 404 || status == 416;
+}
+
 class bucket_store final : public object_store {
 public:
   bucket_store(const store_access& access, const std::atomic<bool>& stopping,
@@ -154,7 +160,10 @@ private:
     curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &call.status);
     long proxy_status = 0;
     curl_easy_getinfo(curl.get(), CURLINFO_HTTP_CONNECTCODE, &proxy_status);
-    keep_handle(std::move(curl));
+    if (code == CURLE_OK && is_expected(call.status))
+      keep_handle(std::move(curl));
+    else
+      close_idle_handles();
     auto response = code == CURLE_OK
                       ? read_s3_response(call.status, std::move(call.body))
                       : failure(curl_easy_strerror(code));
@@ -234,6 +243,15 @@ private:
     curl_easy_reset(curl.get());
     const std::lock_guard lock{mutex_};
     idle_.push_back(std::move(curl));
+  }
+
+  /// After a failure, the bucket may have another address. Each handle caches
+  /// the old one, and libcurl reuses an HTTP/2 connection even if its requests
+  /// time out.
+  void close_idle_handles() {
+    std::vector<curl_handle> closed; // destroyed after the lock is released
+    const std::lock_guard lock{mutex_};
+    closed.swap(idle_);
   }
 
   const std::optional<bucket_url> parts_;
