@@ -48,6 +48,12 @@ inline constexpr std::chrono::days backup_pin_time{1};
 /// How much data from earlier backups each backup reads back for verification.
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
 inline constexpr std::size_t backup_read_back_objects = 64;
+/// Maximum damaged objects of one shard that a restore or a backup records. One
+/// record suffices to make the next backup replace the whole shard.
+inline constexpr std::size_t backup_damage_records_max = 16;
+/// Maximum snapshots of one shard that a backup reads to tell deleted uploads
+/// from lost ones. The next backup decides about the remaining uploads.
+inline constexpr unsigned backup_shard_passes = 4;
 
 /// Maximum Raft log entries and bytes that a replica retains for backups. A
 /// backup starts early at a quarter of either limit. Above the limit, the log

@@ -3,9 +3,15 @@
 //
 //   cluster-ID/backups/NUMBER-TIME-NODE  a manifest, which is written last
 //   cluster-ID/backups/pin-MS-MANIFEST   an empty `backup_pin`
+//   cluster-ID/backups/damaged-OBJECT    empty; records that OBJECT is damaged
 //   cluster-ID/shard-N/NUMBER-HASH       the target of an object_ref
 //   cluster-ID/erasures/RANDOM           an erasure_list (deleted accounts)
-//   cluster-ID/claim                     the only mutable object
+//   cluster-ID/claim                     a `claim`; mutable
+//   cluster-ID/latest                    the last manifest's name; mutable
+//
+// Pins and damage records have no content and no directory of their own,
+// because a node may be unable to read what an operator's account has created.
+// Release 1.1 ignores damage records and `latest`.
 #pragma once
 
 #include "model/files/file.hpp"

@@ -23,14 +23,6 @@
 
 namespace caucus::backups {
 
-namespace {
-
-using path_set = std::set<std::string>;
-
-/// A pin has no content and no directory of its own, because the node may be
-/// unable to read files that the operator's account has created.
-constexpr const char* pin_prefix = "pin-";
-
 path_set find_used(repository& target, shard_id shard,
                    const object_list& indexes) {
   path_set used;
@@ -64,6 +56,10 @@ path_set find_used(repository& target, shard_id shard,
   use({std::next(opened.begin()), opened.end()});
   return used;
 }
+
+namespace {
+
+constexpr const char* pin_prefix = "pin-";
 
 struct pruning {
   repository& target;
@@ -101,6 +97,10 @@ struct pruning {
   /// Corruption in one shard must not stop garbage collection in the others.
   void collect_garbage(const std::vector<object_list>& kept) const {
     std::optional<damage> last_damage;
+    const auto note = [&](const damage& found) {
+      target.record_damage(found);
+      last_damage = found;
+    };
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       try {
         const shard_id shard{i};
@@ -108,12 +108,11 @@ struct pruning {
         for (const auto& shards : kept)
           if (!shards.empty())
             indexes.push_back(shards.at(i));
-        const auto lost = remove_unused(directory_of(shard),
-                                        find_used(target, shard, indexes));
-        if (!lost.empty())
-          last_damage.emplace(*lost.begin(), true);
+        for (const auto& lost : remove_unused(
+               directory_of(shard), find_used(target, shard, indexes)))
+          note({lost, true});
       } catch (const damage& found) {
-        last_damage = found;
+        note(found);
       }
     if (last_damage)
       throw *last_damage;

@@ -10,8 +10,8 @@ namespace caucus::backups {
 
 /// Call this after writing the backup `newest`. Always deletes expired
 /// manifests. Every `rules.keep` backups, and once a day, it also deletes
-/// unreferenced objects, and throws `damage` if a retained backup lacks an
-/// object.
+/// unreferenced objects. If a retained backup lacks an object, it records and
+/// throws that `damage`.
 ///
 /// Safe to interrupt, and to run while other nodes write or prune.
 void prune(repository& target, const manifest& newest, const policy& rules,
@@ -31,6 +31,11 @@ private:
   repository& target_;
   std::string path_;
 };
+
+/// Returns the paths of all objects that these backups of one shard consist of.
+/// Each of `indexes` refers to a `shard_index`. Throws `damage`.
+[[nodiscard]] path_set find_used(repository& target, shard_id shard,
+                                 const object_list& indexes);
 
 /// Throws `damage` if an object of this shard's backup is missing. `index`
 /// refers to the `shard_index` that lists the objects.

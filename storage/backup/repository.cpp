@@ -11,6 +11,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <iomanip>
 #include <sstream>
 #include <tuple>
@@ -24,6 +25,14 @@ constexpr std::string_view cluster_prefix = "cluster-";
 /// the content would be ambiguous, because an uploaded file can contain any
 /// bytes.
 constexpr const char* compressed_suffix = ".zst";
+constexpr const char* shard_directory_prefix = "shard-";
+constexpr std::string_view damage_prefix = "damaged-";
+constexpr const char* latest_path = "latest";
+
+std::string damage_record_of(std::string path) {
+  std::ranges::replace(path, '/', '.');
+  return manifests_directory + std::string{damage_prefix} + path;
+}
 
 void throw_if_failed(const files::result& step) {
   if (!step.ok())
@@ -75,7 +84,7 @@ template std::string encode_list(const object_list&);
 template std::string encode_list(const file_list&);
 
 std::string directory_of(shard_id shard) {
-  return "shard-" + std::to_string(shard.value()) + '/';
+  return shard_directory_prefix + std::to_string(shard.value()) + '/';
 }
 
 std::string path_of(shard_id shard, const object_ref& object) {
@@ -92,6 +101,22 @@ std::string cluster_text(cluster_id cluster) {
   std::ostringstream out;
   out << std::hex << cluster.value();
   return out.str();
+}
+
+std::string format_utc(unix_ms time, const char* format) {
+  const std::time_t seconds = time / 1000;
+  std::tm fields{};
+  ::gmtime_r(&seconds, &fields);
+  std::ostringstream out;
+  out << std::put_time(&fields, format);
+  return out.str();
+}
+
+std::string describe_use(const file_row& file) {
+  if (file.seq == message_seq{})
+    return "the avatar or unsent upload of " + file.owner.value();
+  return "the message or group image at seq " + std::to_string(file.seq.value())
+         + " in " + file.conv.value();
 }
 
 repository::repository(files::object_store_ptr store, cluster_id cluster,
@@ -170,7 +195,7 @@ std::string repository::download(const std::string& path) {
     found = store_->read(name, 0, limits::backup_object_bytes_max);
   }
   if (found.code == files::outcome::missing)
-    throw damage{describe(path), true};
+    throw damage{path, true, describe({})};
   throw_if_failed(found);
   return std::move(found.bytes);
 }
@@ -183,7 +208,7 @@ std::string repository::read(const std::string& path) {
   auto bytes = frame ? decompress(*frame, limits::backup_object_bytes_max)
                      : key_.open(root_ + path, box);
   if (!bytes)
-    throw damage{describe(path), false};
+    throw damage{path, false, describe({})};
   return std::move(*bytes);
 }
 
@@ -218,6 +243,27 @@ std::vector<std::string> repository::list_manifests() {
   return names;
 }
 
+void repository::write_manifest(const manifest& backup) {
+  // Manifests are not compressed, so that every release can read their version.
+  write(manifests_directory + backup.name(), to_bytes(backup));
+  write(latest_path, backup.name());
+}
+
+std::string repository::find_newest_name() {
+  // Read `latest` first, so that a concurrent backup cannot make it newer than
+  // the listing.
+  std::string latest;
+  try {
+    latest = read(latest_path);
+  } catch (const damage&) {
+    // It only serves to detect a lost manifest.
+  }
+  const auto names = list_manifests();
+  return names.empty() || leading_number(latest) > leading_number(names.back())
+           ? latest
+           : names.back();
+}
+
 std::optional<manifest>
 repository::load_newest(const std::vector<std::string>& names) {
   for (auto name = names.rbegin(); name != names.rend(); ++name)
@@ -239,7 +285,7 @@ repository::load_newest(const std::vector<std::string>& names) {
 erasure_list repository::load_erasures() {
   const auto names = list(erasures_directory);
   if (names.empty())
-    throw damage{describe(erasures_directory), true};
+    throw damage{erasures_directory, true, describe({})};
   erasure_list all;
   for (const auto& name : names)
     decode_each<remove_user>(
@@ -261,8 +307,10 @@ bool repository::has_erasures() {
   }
 }
 
-void repository::add_erasures(erasure_list found) {
+void repository::add_erasures(erasure_list found, bool is_complete) {
   const auto names = list(erasures_directory);
+  if (names.empty() && !is_complete)
+    throw damage{erasures_directory, true, describe({})};
   std::string hash_before;
   for (const auto& name : names)
     try {
@@ -271,10 +319,10 @@ void repository::add_erasures(erasure_list found) {
         describe(erasures_directory + name), known,
         [&found](remove_user one) { push_checked(found, std::move(one)); });
       hash_before = key_.hash(known);
-    } catch (const damage&) {
-      // Skip this unreadable list of deleted accounts. If it is corrupt, the
-      // caller has rebuilt the full list in `found`. If it is missing, another
-      // node has just merged it into a new list.
+    } catch (const damage& unreadable) {
+      // If the list is missing, another node has just merged it into a new one.
+      if (!unreadable.is_missing && !is_complete)
+        throw;
     }
   const auto after = encode_list(without_repeats(std::move(found)));
   if (names.size() == 1 && key_.hash(after) == hash_before)
@@ -282,6 +330,26 @@ void repository::add_erasures(erasure_list found) {
   write(erasures_directory + files::random_hex(), after);
   for (const auto& name : names)
     remove(erasures_directory + name);
+}
+
+void repository::record_damage(const damage& found) {
+  const auto directory = found.path.substr(0, found.path.find('/'));
+  if (directory.starts_with(shard_directory_prefix)
+      && ++damage_counts_[directory] <= limits::backup_damage_records_max)
+    write(damage_record_of(found.path), "");
+}
+
+path_set repository::list_damage() {
+  path_set paths;
+  for (auto name : list(manifests_directory, std::string{damage_prefix})) {
+    std::ranges::replace(name, '.', '/');
+    paths.insert(name.substr(damage_prefix.size()));
+  }
+  return paths;
+}
+
+void repository::forget_damage(const std::string& path) {
+  remove(damage_record_of(path));
 }
 
 } // namespace caucus::backups

@@ -6,7 +6,9 @@
 #include "storage/files/object_store.hpp"
 
 #include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <stdexcept>
 
 namespace caucus::backups {
@@ -14,12 +16,18 @@ namespace caucus::backups {
 /// Thrown if the backup store is reachable, but an object is missing or
 /// corrupt.
 struct damage : std::runtime_error {
-  damage(const std::string& object, bool missing)
-    : runtime_error(object + (missing ? " is missing" : " is damaged")),
-      is_missing(missing) {}
+  /// `location` precedes `object` in the message.
+  damage(const std::string& object, bool missing,
+         const std::string& location = {})
+    : runtime_error(location + object
+                    + (missing ? " is missing" : " is damaged")),
+      path(object), is_missing(missing) {}
 
+  std::string path; // relative to the cluster's directory
   bool is_missing;
 };
+
+using path_set = std::set<std::string>;
 
 inline constexpr const char* manifests_directory = "backups/";
 inline constexpr const char* erasures_directory = "erasures/";
@@ -32,6 +40,10 @@ inline constexpr const char* claim_path = "claim";
 [[nodiscard]] std::string prefix_of(std::uint64_t number);
 /// Formats a cluster id in hex, as `caucus admin status` shows it.
 [[nodiscard]] std::string cluster_text(cluster_id cluster);
+/// Formats a time in UTC, with a `std::put_time` format.
+[[nodiscard]] std::string format_utc(unix_ms time, const char* format);
+/// Names the message or avatar that uses `file`, for the operator.
+[[nodiscard]] std::string describe_use(const file_row& file);
 
 /// Like `to_bytes`, but allocates once, and throws if memory is short.
 template <class Item>
@@ -76,6 +88,13 @@ public:
   /// The names of all manifests, the oldest first.
   [[nodiscard]] std::vector<std::string> list_manifests();
 
+  /// Stores the manifest, which completes its backup.
+  void write_manifest(const manifest& backup);
+
+  /// The name of the newest backup, even if its manifest has been lost. Empty
+  /// if there is no backup.
+  [[nodiscard]] std::string find_newest_name();
+
   /// Loads the newest intact manifest, or returns nullopt if `names` is empty.
   /// Throws if none is readable, for example because the key is wrong.
   [[nodiscard]] std::optional<manifest>
@@ -85,10 +104,19 @@ public:
   /// `damage` if there is no such list.
   [[nodiscard]] erasure_list load_erasures();
   [[nodiscard]] bool has_erasures();
-  /// Merges `found` and the stored lists of deleted accounts into one new list,
-  /// dropping corrupt lists. It deletes only the lists that it has read, so
-  /// nodes may call it concurrently.
-  void add_erasures(erasure_list found);
+  /// Merges `found` and the stored lists of deleted accounts into one new list.
+  /// Throws `damage` if those lists are corrupt or lost, unless `found` is the
+  /// complete list. It deletes only the lists that it has read, so nodes may
+  /// call it concurrently.
+  void add_erasures(erasure_list found, bool is_complete);
+
+  /// Records that an object of a shard is damaged, so that no later backup
+  /// builds on it. Ignores other objects, which every backup reads anyway.
+  /// Throws if the backup destination is read-only.
+  void record_damage(const damage& found);
+  /// The paths of the objects that are recorded as damaged.
+  [[nodiscard]] path_set list_damage();
+  void forget_damage(const std::string& path);
 
 private:
   [[nodiscard]] std::string download(const std::string& path);
@@ -101,6 +129,7 @@ private:
   std::string root_;
   cipher key_;
   std::uint64_t sent_ = 0;
+  std::map<std::string, std::size_t> damage_counts_; // by shard directory
 };
 
 } // namespace caucus::backups

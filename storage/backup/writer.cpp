@@ -16,10 +16,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
-#include <ctime>
-#include <iomanip>
 #include <map>
-#include <sstream>
 #include <utility>
 
 namespace caucus::backups {
@@ -61,6 +58,8 @@ struct backup_run {
   unix_ms began_ms = 0;
   unix_ms parent_began_ms = 0;
   version_number version = 0; // the manifest's cluster version
+  path_set recorded_damage{};
+  path_set replaced_damage{}; // recorded, but not used by the previous backup
   std::set<shard_id> absent{};
   bool has_rolled_back = false;
   std::string found_damage{};
@@ -69,6 +68,23 @@ struct backup_run {
   std::string file_problem{};
   std::vector<log_index> applied{};
 };
+
+/// Takes the snapshots for the shards from `next` onwards.
+void freeze_from(backup_run& run, shard_id next, manifest& new_manifest) {
+  auto behind = new_manifest.behind;
+  run.absent = run.from.freeze(new_manifest);
+  std::erase_if(behind, [next](shard_id shard) { return shard >= next; });
+  for (const auto shard : new_manifest.behind)
+    if (shard >= next)
+      behind.push_back(shard);
+  new_manifest.behind = std::move(behind);
+  run.version = std::max(run.version, new_manifest.format.version);
+  new_manifest.format.version = run.version;
+  if (run.needs_all_erasures && run.number > 1 && !new_manifest.behind.empty())
+    throw std::runtime_error{
+      "the backup's list of deleted accounts is lost, and rebuilding it "
+      "requires a leader for every shard"};
+}
 
 /// Backs up one shard and updates its `shard_index`.
 class shard_writer {
@@ -81,7 +97,7 @@ public:
     index_ = run_.target.load<shard_index>(shard_, earlier);
     reuse({earlier, index_.rows, index_.files});
     if (!run_.absent.contains(shard_))
-      update(std::ranges::count(new_manifest.behind, shard_) > 0);
+      update_in_passes(new_manifest);
     else if (earlier.number == 0 && shard_ != control_shard)
       throw std::runtime_error{"no reachable node has shard "
                                + std::to_string(shard_.value())};
@@ -95,7 +111,22 @@ public:
   }
 
 private:
-  void update(bool may_be_behind) {
+  /// An upload that the file store lacks may have been deleted since the
+  /// snapshot was taken. Only a later snapshot can tell, so the shard's backup
+  /// is extended to one. Without leaders, that snapshot could be stale too.
+  void update_in_passes(manifest& new_manifest) {
+    for (unsigned pass = 1; !run_.absent.contains(shard_); ++pass) {
+      update(std::ranges::count(new_manifest.behind, shard_) > 0,
+             run_.needs_all_erasures && pass == 1);
+      if (just_missed_.empty() || !new_manifest.behind.empty()
+          || pass == limits::backup_shard_passes)
+        return;
+      missed_before_snapshot_.merge(just_missed_);
+      freeze_from(run_, shard_, new_manifest);
+    }
+  }
+
+  void update(bool may_be_behind, bool needs_all_rows) {
     const auto jobs = find_row(key_in(data_table::job_queue));
     const auto purge_through
       = jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
@@ -106,7 +137,7 @@ private:
     // The control group (the Raft group for cluster metadata) always gets a
     // full backup, because its Raft log contains the file store's S3
     // credentials.
-    const bool needs_base = shard_ == control_shard || run_.needs_all_erasures
+    const bool needs_base = shard_ == control_shard || needs_all_rows
                             || is_full_due(purge_through) || !append_log();
     if (needs_base)
       write_base();
@@ -292,9 +323,13 @@ private:
     for (auto& file : known)
       keep_if_wanted(std::move(file));
     index_.missing_files.clear();
-    for (const auto& [name, id] : wanted_) {
+    lost_files_ = 0;
+    for (const auto& [name, id] : std::exchange(wanted_, {})) {
+      const bool is_lost = missed_before_snapshot_.contains(name);
+      if (is_lost)
+        report_lost_file(name, id);
       const auto began = run_.from.now();
-      if (run_.files_left_ms <= 0 || !copy_file(name, id))
+      if (is_lost || run_.files_left_ms <= 0 || !copy_file(name))
         push_checked(index_.missing_files, id);
       run_.files_left_ms -= run_.from.now() - began;
     }
@@ -304,7 +339,7 @@ private:
 
   /// Returns false on failure instead of throwing: a corrupt file or a file
   /// store outage must not prevent messages from being backed up.
-  bool copy_file(const std::string& name, const file_id& id) {
+  bool copy_file(const std::string& name) {
     stored_file file{name};
     files::sha256_hasher hasher;
     constexpr auto size = limits::backup_piece_bytes;
@@ -319,10 +354,8 @@ private:
       hasher.add(piece.bytes);
       has_more = piece.bytes.size() == size;
       if (!has_more && !name.starts_with(hasher.hex())) {
-        run_.file_problem = "the file store has lost or damaged " + name
-                            + ". Put that file back, or delete "
-                            + describe_use(id);
-        ++lost_files_;
+        just_missed_.insert(name);
+        check_growth(just_missed_);
         return false;
       }
       file.pieces.push_back(put(piece.bytes));
@@ -331,13 +364,13 @@ private:
     return true;
   }
 
-  std::string describe_use(const file_id& id) {
+  void report_lost_file(const std::string& name, const file_id& id) {
     const auto file = decode_row<file_row>(
       find_row(key_in(data_table::file, id.value())).value_or(""));
-    if (file.seq == message_seq{})
-      return "the avatar or unsent upload of " + file.owner.value();
-    return "the message or group image at seq "
-           + std::to_string(file.seq.value()) + " in " + file.conv.value();
+    run_.file_problem = "the file store has lost or damaged " + name
+                        + ". Put that file back, or delete "
+                        + describe_use(file);
+    ++lost_files_;
   }
 
   // -- writing objects to the backup destination ------------------------------
@@ -387,8 +420,27 @@ private:
   // The backup number of each reusable object, by content hash.
   std::map<std::string, std::uint64_t> numbers_;
   std::optional<std::vector<std::string>> sent_;
+  // Uploads that were absent or corrupt when they were read, by object name.
+  std::set<std::string> just_missed_;
+  std::set<std::string> missed_before_snapshot_;
   std::uint64_t lost_files_ = 0;
 };
+
+/// Throws `damage` if the shard's previous backup, `earlier`, uses an object
+/// that is recorded as damaged.
+void check_recorded_damage(backup_run& run, shard_id shard,
+                           const object_ref& earlier) {
+  std::optional<path_set> used;
+  for (const auto& path : run.recorded_damage) {
+    if (!path.starts_with(directory_of(shard)))
+      continue;
+    if (!used)
+      used = find_used(run.target, shard, {earlier});
+    if (used->contains(path))
+      throw damage{path, false};
+    run.replaced_damage.insert(path);
+  }
+}
 
 /// Backs up one shard. Periodically verifies the previous backup too, because
 /// later incremental backups would inherit any corruption.
@@ -396,34 +448,19 @@ void write_shard(backup_run& run, shard_id shard, const object_ref& earlier,
                  manifest& new_manifest) {
   const bool is_behind = std::ranges::count(new_manifest.behind, shard) > 0;
   try {
+    check_recorded_damage(run, shard, earlier);
     if (!is_behind && run.number % run.rules.keep == 0)
       check_objects(run.target, shard, earlier);
     if (!is_behind && run.number % limits::raft_group_count == shard.value())
       read_back(run.target, shard, earlier, run.number);
     shard_writer{run, shard}.write(earlier, new_manifest);
   } catch (const damage& found) {
+    run.target.record_damage(found); // in case this backup fails
     if (is_behind) // a full backup from a lagging replica could lose data
       throw;
     run.found_damage = found.what();
     shard_writer{run, shard}.write({}, new_manifest);
   }
-}
-
-/// Takes the snapshots for the shards from `next` onwards.
-void freeze_from(backup_run& run, shard_id next, manifest& new_manifest) {
-  auto behind = new_manifest.behind;
-  run.absent = run.from.freeze(new_manifest);
-  std::erase_if(behind, [next](shard_id shard) { return shard >= next; });
-  for (const auto shard : new_manifest.behind)
-    if (shard >= next)
-      behind.push_back(shard);
-  new_manifest.behind = std::move(behind);
-  run.version = std::max(run.version, new_manifest.format.version);
-  new_manifest.format.version = run.version;
-  if (run.needs_all_erasures && run.number > 1 && !new_manifest.behind.empty())
-    throw std::runtime_error{
-      "the backup's list of deleted accounts is lost, and rebuilding it "
-      "requires a leader for every shard"};
 }
 
 /// If a snapshot is lost, the current shard starts again from a new snapshot,
@@ -444,13 +481,8 @@ void write_shards(backup_run& run, const object_list& earlier,
 }
 
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
-  const std::time_t seconds = now / 1000;
-  std::tm fields{};
-  ::gmtime_r(&seconds, &fields);
-  std::ostringstream out;
-  out << prefix_of(number) << std::put_time(&fields, "%Y-%m-%dT%H%M%SZ-")
-      << writer.value();
-  return out.str();
+  return prefix_of(number) + format_utc(now, "%Y-%m-%dT%H%M%SZ-")
+         + std::to_string(writer.value());
 }
 
 } // namespace
@@ -471,6 +503,9 @@ bool began_before(const std::string& name, unix_ms time) {
 written_backup write_backup(repository& target, const source& from,
                             manifest new_manifest, const policy& rules) {
   const auto began = from.now();
+  // List the damage before the manifests: a record is deleted only after the
+  // manifests that make it unnecessary have been written.
+  auto recorded_damage = target.list_damage();
   const auto names = target.list_manifests();
   auto parent = target.load_newest(names).value_or(manifest{});
   // Copy the token signing keys from the previous backup, because this node may
@@ -483,7 +518,8 @@ written_backup write_backup(repository& target, const source& from,
                  !target.has_erasures(),
                  began,
                  names.empty() ? 0 : parent.began_ms(),
-                 parent.format.version};
+                 parent.format.version,
+                 std::move(recorded_damage)};
   // Reuse objects only from the newest manifest. Concurrent pruning may delete
   // those of any other.
   if (names.empty() || parent.name() != names.back())
@@ -502,10 +538,12 @@ written_backup write_backup(repository& target, const source& from,
   if (!target.key().has_key())
     new_manifest.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
-    target.add_erasures(std::move(run.erasures));
-  // Manifests are not compressed, so that every release can read their version.
-  target.write(manifests_directory + new_manifest.name(),
-               to_bytes(new_manifest));
+    target.add_erasures(std::move(run.erasures), run.needs_all_erasures);
+  target.write_manifest(new_manifest);
+  // A record outlives the backup that replaces its object, because a concurrent
+  // backup that has missed the record may become the next one's parent.
+  for (const auto& path : run.replaced_damage)
+    target.forget_damage(path);
   return {std::move(new_manifest), std::move(run.file_problem),
           std::move(run.found_damage), std::move(run.applied)};
 }

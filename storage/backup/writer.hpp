@@ -27,8 +27,8 @@ struct source {
   std::function<void()> on_progress = [] {};
   /// Takes the snapshots to back up. Called after the previous backup has been
   /// loaded, so that the snapshots are never older than that backup, and again
-  /// after `snapshot_lost`. May update the draft manifest. Returns the shards
-  /// with no reachable replica.
+  /// after `snapshot_lost` or if an upload is absent. May update the draft
+  /// manifest. Returns the shards with no reachable replica.
   std::function<std::set<shard_id>(manifest&)> freeze
     = [](manifest&) { return std::set<shard_id>{}; };
 };
@@ -53,7 +53,8 @@ writers_of(const std::vector<std::string>& names);
 /// `high_water_mark_ms` and `behind`, either in `new_manifest` or in the
 /// callback `source::freeze`. That callback also adds to the signing keys
 /// (`token_key`) inherited from the previous backup. An unreachable shard is
-/// carried over from that backup. After a failure, earlier backups remain
+/// carried over from that backup. A shard whose previous backup is damaged is
+/// uploaded from scratch. After a failure, earlier backups remain
 /// intact, and the next call reuses the objects that were already uploaded.
 [[nodiscard]] written_backup write_backup(repository& target,
                                           const source& from,

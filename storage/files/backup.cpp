@@ -11,9 +11,7 @@ namespace caucus::files {
 result restore_files(const std::vector<upload_source>& copies,
                      const std::string& data, node_id self,
                      store_layout& layout) {
-  if (layout.empty())
-    return {};
-  const auto last = layout.back();
+  const auto last = layout.empty() ? store_row{} : layout.back();
   bool has_any = false;
   bool has_last = false;
   for (const auto& copy : copies) {
@@ -22,7 +20,9 @@ result restore_files(const std::vector<upload_source>& copies,
     if (auto read = read_marker(*open_directory(from), found);
         read.code == outcome::failed)
       return read;
-    if (std::ranges::count(layout, found.id, &store_row::id) == 0)
+    if (found.id == unknown_store)
+      found.id = last.id;
+    else if (std::ranges::count(layout, found.id, &store_row::id) == 0)
       continue;
     if (auto copied
         = copy_objects(from, data + '/' + local_directory, copy.is_wanted);

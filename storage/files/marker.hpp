@@ -10,6 +10,9 @@ inline constexpr const char* marker_name = "caucus-store";
 /// The owner in the marker file of a directory that no cluster may write to: a
 /// backup, or the source of a file migration.
 inline constexpr const char* no_owner = "nobody";
+/// The id in the marker file of uploads that were unpacked from a backup whose
+/// list of file stores is lost.
+inline constexpr const char* unknown_store = "unknown";
 
 struct marker {
   std::string id{};

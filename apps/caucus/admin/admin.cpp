@@ -483,6 +483,8 @@ int restore(const admin_options& options) {
                  .progress = print_progress});
   std::cout << options.data << " is ready: caucusd --data " << options.data
             << " starts a new cluster with it\n";
+  if (fetched.has_loss)
+    print_progress("warning: the data that is listed above is lost");
   if (!fetched.erasures.empty())
     print_progress("the erasures are applied. The node's next purge removes "
                    "the erased text from disk");
@@ -838,7 +840,8 @@ void add_backup_verbs(CLI::App& admin, admin_options& into) {
     add_backup_options(*command, into)->required();
   renewed.add_flag(
     "--give-up-shards", into.gives_up_shards,
-    "Skip damaged shards, and lose their accounts and conversations");
+    "Restore a damaged backup, and lose the data that depends on its damaged "
+    "objects");
   renewed.add_option("--data", into.data, "Data directory to create")
     ->type_name("DIR")
     ->required();

@@ -57,6 +57,9 @@ backup_listing describe_backups(const files::object_store_ptr& store,
         if (backup.format.version < oldest_served_version)
           out.append(", needs ").append(previous_release);
       }
+      // `load_newest` skips a damaged manifest.
+      (void)from.load<backups::manifest>(backups::manifests_directory
+                                         + from.find_newest_name());
     } catch (const std::runtime_error& why) { // perhaps another encryption key
       out.append("\n  ").append(why.what());
       listing.is_whole = false;
@@ -87,19 +90,33 @@ std::optional<backups::repository> choose_cluster(const std::string& url,
   return backups::repository{store, clusters.front(), key};
 }
 
-/// Returns the backup `name`, or else the newest. If that is damaged, there is
-/// no automatic fallback: the operator must name an older backup.
+/// If the manifest is damaged, there is no automatic fallback: the operator
+/// must name another backup, such as `intact`.
+backups::manifest load_chosen(backups::repository& from,
+                              const std::string& name,
+                              const std::string& intact) {
+  try {
+    return from.load<backups::manifest>(backups::manifests_directory + name);
+  } catch (const backups::damage& found) {
+    throw std::runtime_error{
+      std::string{found.what()}
+      + ". If the cluster is running, run `caucus admin backup`. Otherwise use "
+        "the newest readable backup, with --backup "
+      + intact};
+  }
+}
+
+/// Returns the backup `name`, or else the newest.
 backups::manifest choose_backup(backups::repository& from,
                                 const std::string& name) {
-  const auto names = from.list_manifests();
-  const auto newest = from.load_newest(names).value();
+  const auto newest = from.load_newest(from.list_manifests()).value();
   if (!name.empty()
       && std::ranges::count(newest.kept, name, &backups::kept_backup::name)
            == 0)
     throw std::runtime_error{"there is no backup " + name
                              + ": see `caucus admin backup list`"};
-  auto backup = from.load<backups::manifest>(
-    backups::manifests_directory + (name.empty() ? names.back() : name));
+  auto backup = load_chosen(from, name.empty() ? from.find_newest_name() : name,
+                            newest.name());
   // Restoring an older backup must not bring back a revoked signing key.
   if (auth::key_ring keys{backup.token_key}; keys.merge(newest.token_key))
     backup.token_key = keys.encode();
@@ -125,19 +142,59 @@ std::optional<backups::backup_pin> try_pin(backups::repository& from,
 }
 
 /// Loads the stored list of deleted accounts. A damaged list is an error unless
-/// `--erasures` provides a replacement.
+/// `--erasures` provides a replacement, or the operator accepts losses in the
+/// newest backup, whose data contains the same deletions.
 backups::erasure_list fetch_erasures(backups::repository& from,
                                      const admin_options& options) {
   try {
     return from.load_erasures();
   } catch (const backups::damage& found) {
-    if (options.erasures.empty())
+    if (options.erasures.empty()
+        && !(options.gives_up_shards && options.backup.empty()))
       throw std::runtime_error{
         std::string{found.what()}
-        + ": pass the list of deleted accounts with --erasures"};
+        + ". If the cluster is running, run `caucus admin backup`. Otherwise "
+          "pass the list of deleted accounts with --erasures, or restore the "
+          "newest backup with --give-up-shards"};
     print_progress(found.what());
+    if (options.erasures.empty())
+      print_progress("the list of deleted accounts is lost: only the account "
+                     "deletions in the restored data apply");
     return {};
   }
+}
+
+/// Unpacks `backup` into `to`, and reports and records all damage. Returns
+/// whether data was lost.
+bool unpack_and_report(backups::repository& from,
+                       const backups::manifest& backup,
+                       const std::filesystem::path& to) {
+  bool has_loss = false;
+  std::optional<std::string> write_error;
+  const auto on_object = [&](const backups::damage& found) {
+    print_progress(found.what());
+    try {
+      if (!write_error)
+        from.record_damage(found);
+    } catch (const std::runtime_error& why) {
+      write_error = why.what();
+    }
+  };
+  const auto on_loss = [&has_loss](const std::string& line) {
+    has_loss = true;
+    print_progress("restored from this backup, " + line);
+  };
+  node::unpack_backup(from, backup, to, {on_object, on_loss});
+  if (write_error)
+    print_progress("the damage could NOT be recorded (" + *write_error
+                   + "), so new backups may still depend on the damaged "
+                     "objects. Run `backup verify` with write access, or set "
+                     "--backup-to to a new location");
+  else if (has_loss)
+    print_progress("the damage is recorded in this location, so the next "
+                   "backup to it will be intact. If the cluster is running, "
+                   "run `caucus admin backup`");
+  return has_loss;
 }
 
 } // namespace
@@ -210,18 +267,11 @@ fetched_backup::fetched_backup(const admin_options& options,
     lost_files = backup.missing_files;
     directories
       = {directory_.emplace(scratch / "caucus-fetched").path() / "backup"};
-    const auto on_file = [this](const std::string& line) {
-      ++lost_files;
-      print_progress(line);
-    };
-    const auto on_shard = [&options](const std::string& line) {
-      if (!options.gives_up_shards)
-        throw std::runtime_error{
-          line + ". Try another --backup, or restore with --give-up-shards"};
-      print_progress("a shard of the backup is lost: " + line);
-    };
-    node::unpack_backup(*from, backup, directories.front(),
-                        {on_file, on_shard});
+    has_loss = unpack_and_report(*from, backup, directories.front());
+    if (has_loss && !options.gives_up_shards)
+      throw std::runtime_error{
+        "the backup is damaged. Try another --backup, or restore with "
+        "--give-up-shards to accept the losses that are listed above"};
   }
 }
 

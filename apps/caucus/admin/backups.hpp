@@ -26,7 +26,8 @@ class fetched_backup {
 public:
   /// Downloads to a new directory in `scratch`, and prints the chosen backup to
   /// stderr. If there are backups of several clusters, `--cluster` or `wanted`
-  /// must select one. Throws std::runtime_error.
+  /// must select one. Throws std::runtime_error, also if damage loses data and
+  /// `--give-up-shards` is not set.
   fetched_backup(const admin_options& options,
                  const std::filesystem::path& scratch, cluster_id wanted = {});
 
@@ -34,7 +35,8 @@ public:
   /// Account deletions to replay: those stored with the backup, plus those in
   /// `--erasures`.
   std::vector<remove_user> erasures;
-  std::uint64_t lost_files = 0;
+  std::uint64_t lost_files = 0; // uploads that the backup never contained
+  bool has_loss = false;        // some data was skipped because of damage
 
 private:
   std::optional<temporary_directory> directory_;

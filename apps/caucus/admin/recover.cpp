@@ -71,7 +71,7 @@ void add_recover(CLI::App& admin, admin_options& into) {
     ->needs(from);
   command.add_flag("--give-up-shards", into.gives_up_shards,
                    "Skip shards that have no replica or backup, and lose their "
-                   "accounts and conversations");
+                   "accounts and conversations. Also accept a damaged backup");
   command.add_flag("-y,--yes", into.is_confirmed,
                    "Skip the confirmation prompt");
 }

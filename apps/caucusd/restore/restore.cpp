@@ -187,12 +187,13 @@ private:
   /// Whether the directory or bucket that the old cluster last used for uploads
   /// has survived.
   [[nodiscard]] bool has_file_store() const {
+    if (control_.map.files.empty() || request_.has_lost_file_store)
+      return false;
     const auto& last = control_.map.files.back();
-    return !request_.has_lost_file_store
-           && std::ranges::any_of(plan_.sources(), [&](const auto& source) {
-                return source.is_survivor
-                       && (!last.is_local() || source.owner.node == last.node);
-              });
+    return std::ranges::any_of(plan_.sources(), [&](const auto& source) {
+      return source.is_survivor
+             && (!last.is_local() || source.owner.node == last.node);
+    });
   }
 
   /// Whether to copy the object `name` from `source`. Even a surviving file
@@ -216,7 +217,7 @@ private:
 
   void write_files(const fs::path& dir, storage::state_store& tables) {
     auto& layout = control_.map.files;
-    if (layout.empty() || request_.is_store_only)
+    if (request_.is_store_only)
       return;
     const bool keeps_store = has_file_store();
     std::vector<files::upload_source> directories;
@@ -237,11 +238,12 @@ private:
       std::erase_if(layout, is_shared);
       std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
     }
-    if (layout.empty())
+    if (layout.empty() && !before.empty())
       request_.progress("no restore source contains the uploaded files");
-    else if (const auto& url = layout.back().access.url; !url.empty())
+    else if (!layout.empty() && !layout.back().is_local())
       request_.progress(
-        "the new cluster has read-only access to the files in " + url
+        "the new cluster has read-only access to the files in "
+        + layout.back().access.url
         + ", until you run `caucus admin files move --take-over`");
   }
 

@@ -68,8 +68,7 @@ test("an object that is missing or has a flipped bit is found", async () => {
   for (const kind of ["/backups/", "/shard-", "/erasures/"]) assert(objects.join().includes(kind), kind);
   for (const file of objects) {
     const flipped = readFileSync(file).map((byte, i) => (i === 5 ? byte ^ 1 : byte));
-    // A missing manifest is not corruption: it means that the backup was never completed.
-    for (const damaged of file.includes("/backups/") ? [flipped] : [null, flipped]) {
+    for (const damaged of [null, flipped]) {
       const { code, text } = await withDamage(file, damaged, () => verify(backup));
       assert.equal(code, 1, `${file}: ${text}`);
       assert.match(text, /is (damaged|missing)/);
@@ -77,26 +76,28 @@ test("an object that is missing or has a flipped bit is found", async () => {
   }
 });
 
-test("a damaged upload does not stop a restore", async () => {
+test("a restore skips a damaged upload only with --give-up-shards", async () => {
   const piece = filesIn(backup).find(file => readFileSync(file).includes(album.files[0].bytes));
+  const restore = (...args) =>
+    withDamage(piece, "other", () =>
+      caucus("admin", "restore", "--from", backup, "--data", join(place, "without"), ...args),
+    );
+  assert.equal((await restore()).code, 1);
   assert.match(
-    await succeeds(
-      withDamage(piece, "other", () => caucus("admin", "restore", "--from", backup, "--data", join(place, "without"))),
-    ),
-    /file is lost/,
+    await succeeds(restore("--give-up-shards")),
+    RegExp(`loses the uploaded file of the message .* at seq ${album.files[0].seq} in ${album.conv}`),
   );
 });
 
-test("a restore can skip a damaged shard", async () => {
+test("without write access, the operator learns that the damage is not recorded", async () => {
   const rows = filesIn(backup).find(file => readFileSync(file).includes("Album"));
-  assert.match(
-    await succeeds(
-      withDamage(rows, "other", () =>
-        caucus("admin", "restore", "--from", backup, "--data", join(place, "less"), "--give-up-shards"),
-      ),
-    ),
-    /shard of the backup is lost/,
+  // Permissions would not stop root. Every write needs this directory.
+  const unfinished = join(backup, readdirSync(backup)[0], "backups", "unfinished");
+  const { code, text } = await withDamage(unfinished, "no directory", () =>
+    withDamage(rows, "other", () => verify(backup)),
   );
+  assert.equal(code, 1);
+  assert.match(text, /could NOT be recorded .* set --backup-to to a new location/);
 });
 
 test("a backup that never had an attached file fails", async () => {

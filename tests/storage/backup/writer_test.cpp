@@ -8,7 +8,8 @@
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/backup/writer.hpp"
-#include "storage/files/guarded_store.hpp"
+#include "storage/files/digest.hpp"
+#include "storage/files/orphans.hpp"
 #include "support/memory_guard.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
@@ -85,6 +86,28 @@ struct memory_store final : files::object_store {
   std::function<void()> interrupt;
 };
 
+struct memory_uploads final : files::file_store {
+  files::result put(const std::string&, const files::local_file&) override {
+    return files::failure("backups do not use it");
+  }
+  files::result read(const std::string& name, std::uint64_t,
+                     std::size_t) override {
+    before_read();
+    if (!objects.contains(name))
+      return {files::outcome::missing};
+    return {.bytes = objects[name]};
+  }
+  files::result remove(const std::string&) override {
+    return files::failure("backups do not use it");
+  }
+  [[nodiscard]] expected<void> check_uploads_enabled() const override {
+    return {};
+  }
+
+  std::map<std::string, std::string> objects;
+  std::function<void()> before_read = [] {};
+};
+
 struct rig {
   rig() {
     commit(shard_of(ann), create_user{ann});
@@ -119,6 +142,23 @@ struct rig {
     for (auto& byte : text)
       byte = static_cast<char>(random());
     say(text);
+  }
+
+  void upload(const std::string& bytes) {
+    const auto sha256 = files::sha256_hex(bytes);
+    const auto id = make_file_id(shard_of(group), node_id{}, sha256);
+    commit(shard_of(group), begin_file{{id, ann, group, bytes.size()}, true});
+    commit(shard_of(group), start_storing{id, sha256, now});
+    commit(shard_of(group), finish_storing{id, now});
+    uploads.objects[object_name(id, sha256)] = bytes;
+  }
+
+  /// Deletes the first upload as a user would, and collects its garbage.
+  void delete_upload() {
+    const auto name = uploads.objects.begin()->first;
+    commit(shard_of(group),
+           cancel_file{files::parse_object_name(name).value(), ann, now});
+    uploads.objects.erase(name);
   }
 
   void delete_group_and_purge() {
@@ -186,18 +226,35 @@ struct rig {
     return rows;
   }
 
-  bool restores_same_rows() {
+  struct restored {
+    std::string rows{};
+    std::vector<std::string> losses{};
+  };
+
+  restored restore(const std::function<void(const damage&)>& on_damage
+                   = [](const damage&) {}) {
     const test::temp_dir dir;
     const auto copy = test::open_in_memory();
+    restored result;
     unpack(target, newest(), *copy, dir.path(),
-           {{}, [](const std::string&) {}});
-    return rows_of(*copy) == rows_of(*db);
+           {on_damage, [&](auto& line) { result.losses.push_back(line); }});
+    result.rows = rows_of(*copy);
+    return result;
+  }
+
+  bool restores_same_rows() {
+    const auto result = restore();
+    return result.rows == rows_of(*db) && result.losses.empty();
+  }
+
+  std::string& stored(const object_ref& object) {
+    return store->objects.at("cluster-1/" + path_of(shard_of(group), object));
   }
 
   std::unique_ptr<storage::database> db = test::open_in_memory();
   std::shared_ptr<memory_store> store = std::make_shared<memory_store>();
   repository target{store, cluster_id{1}, {}};
-  files::guarded_store uploads;
+  memory_uploads uploads;
   policy rules{.keep = 1};
   unix_ms now = snowflake::epoch_ms;
   unix_ms backup_ms = 0;
@@ -388,6 +445,114 @@ TEST_CASE_FIXTURE(
   CHECK(restores_same_rows());
 }
 
+TEST_CASE_FIXTURE(rig,
+                  "no backup builds on an object that a restore rejected") {
+  rules.keep = 1000;
+  upload("in the file list");
+  back_up();
+  upload("in the index");
+  for (std::size_t i = 0; i < limits::backup_inline_segments_max + 2; ++i) {
+    say("text");
+    back_up();
+  }
+  const auto shard = shard_of(group);
+  const auto index = newest_index();
+  object_list objects{newest().shards[shard.value()],
+                      index.rows,
+                      target.load<object_list>(shard, index.rows).at(0),
+                      index.log_lists.at(0),
+                      index.log.at(0),
+                      index.files,
+                      index.new_files.at(0).pieces.at(0)};
+  target.for_each_file(shard, index.files, [&](const stored_file& file) {
+    objects.push_back(file.pieces.at(0));
+  });
+  const auto intact = store->objects;
+  for (const auto& object : objects) {
+    CAPTURE(&object - objects.data());
+    store->objects = intact;
+    target = {store, cluster_id{1}, {}};
+    stored(object).pop_back();
+    CHECK(restore([this](auto& found) {
+            target.record_damage(found);
+          }).losses.size()
+          == 1);
+    back_up();
+    CHECK(restores_same_rows());
+    CHECK(back_up() < 3000);
+    CHECK(target.list_damage().empty());
+  }
+}
+
+TEST_CASE_FIXTURE(rig, "pruning records a missing object") {
+  rules.keep = 100;
+  back_up();
+  const auto shard = shard_of(group);
+  const auto chunk = path_of(
+    shard, target.load<object_list>(shard, newest_index().rows).at(0));
+  target.remove(chunk);
+  CHECK_THROWS_AS(prune(target, newest(), {.keep = 1}, [] {}), damage);
+  CHECK(target.list_damage() == path_set{chunk});
+}
+
+TEST_CASE_FIXTURE(rig, "a restore keeps what precedes the damage") {
+  rules.keep = 100;
+  back_up();
+  say("kept");
+  backup_ms = now + 60'000;
+  back_up();
+  const auto kept = rows_of(*db);
+  const auto kept_until = format_utc(backup_ms, "%Y-%m-%d %H:%M:%S UTC");
+  backup_ms += 60'000;
+  say("lost");
+  SUBCASE("a log segment") {
+    back_up();
+    const auto segment = newest_index().log.back();
+    say("depends on the lost segment");
+    back_up();
+    stored(segment).clear();
+  }
+  SUBCASE("the index") {
+    back_up();
+    stored(newest().shards[shard_of(group).value()]).clear();
+  }
+  SUBCASE("a chunk of a new full backup") {
+    cut_log();
+    back_up();
+    stored(target.load<object_list>(shard_of(group), newest_index().rows).at(0))
+      .clear();
+  }
+  const auto result = restore();
+  CHECK(result.rows == kept);
+  REQUIRE(result.losses.size() == 1);
+  CHECK(result.losses[0]
+        == "shard " + std::to_string(shard_of(group).value())
+             + " loses the changes after " + kept_until);
+}
+
+TEST_CASE_FIXTURE(rig, "an upload that is deleted during a backup is no loss") {
+  SUBCASE("in a full backup") {}
+  SUBCASE("in an incremental backup") {
+    back_up();
+  }
+  upload("one");
+  upload("two");
+  uploads.before_read = [this] {
+    if (uploads.objects.size() == 2)
+      delete_upload();
+  };
+  back_up();
+  CHECK(uploads.objects.size() == 1);
+  CHECK(newest().missing_files == 0);
+  CHECK(restores_same_rows());
+
+  upload("three");
+  uploads.objects.clear();
+  back_up();
+  CHECK(newest().lost_files == 1);
+  CHECK(newest().is_complete());
+}
+
 TEST_CASE_FIXTURE(rig, "a pinned backup is not pruned until the pin expires") {
   back_up();
   const auto first = newest();
@@ -430,6 +595,19 @@ TEST_CASE_FIXTURE(rig, "a corrupt erasure list is rebuilt") {
   store->objects.lower_bound("cluster-1/erasures/")->second = "damaged";
   back_up();
   CHECK(target.load_erasures().at(0).user == ann);
+}
+
+TEST_CASE_FIXTURE(rig, "new erasures do not replace a corrupt erasure list") {
+  back_up();
+  const auto list = store->objects.lower_bound("cluster-1/erasures/");
+  SUBCASE("corrupt") {
+    list->second = "damaged";
+  }
+  SUBCASE("lost") {
+    store->objects.erase(list);
+  }
+  CHECK_THROWS_AS(target.add_erasures({{ann}}, false), damage);
+  CHECK(!target.has_erasures());
 }
 
 TEST_CASE_FIXTURE(rig, "an unencrypted backup contains no signing key") {
