@@ -201,32 +201,42 @@ private:
                          problem.advice);
   }
 
-  /// Advises the operator to delete another cluster's backups that are beyond
-  /// the retention period. They are never pruned automatically: this cluster
-  /// may be a restore drill, and the other may be running with failing backups.
-  void report_abandoned_backups() {
+  /// Reports the backups of clusters that this one may have replaced. A cluster
+  /// that started empty may have done so by accident, so it warns for as long
+  /// as backups are retained. Afterwards, the advice is to delete them. They
+  /// are never pruned automatically: this cluster may be a restore drill, and
+  /// the other may be running with failing backups.
+  void report_other_clusters() {
     const auto oldest = services_.now()
                         - in_ms(std::chrono::days{deps_.rules.keep_daily + 1}
                                 + deps_.rules.interval);
+    const auto bootstrap_ms
+      = parse_number<unix_ms>(deps_.facts->get(fact_bootstrap_ms).value_or(""))
+          .value_or(0);
+    const bool is_new = bootstrap_ms > oldest;
+    // A backup's name has only whole seconds.
+    const auto ended_before = is_new ? bootstrap_ms + 1000 : oldest;
     std::string directories;
     try {
       for (const auto id : backups::repository::find_clusters(deps_.target))
         if (const auto names
             = backups::repository{deps_.target, id, {}}.list_manifests();
             id != deps_.cluster && !names.empty()
-            && backups::began_before(names.back(), oldest))
+            && backups::began_before(names.back(), ended_before))
           directories += " cluster-" + backups::cluster_text(id);
     } catch (const std::exception&) {
       return; // the credentials may cover only this cluster's directory
     }
-    const auto problem
-      = make_problem("backups_abandoned", {{"destination", deps_.target->url()},
-                                           {"directories", directories}});
+    const cluster::check_values values{{"destination", deps_.target->url()},
+                                       {"directories", directories}};
+    const auto problem = is_new ? make_problem("backups_not_restored", values)
+                                : make_problem("backups_abandoned", values);
     if (directories.empty())
-      services_.status.problems.clear("backup_abandoned");
-    else if (services_.status.problems.set("backup_abandoned", problem))
-      services_.events.add(log_level::warning, "backup_abandoned", {},
-                           problem.advice);
+      services_.status.problems.clear("other_backups");
+    else if (services_.status.problems.set("other_backups", problem))
+      services_.events.add(log_level::warning,
+                           is_new ? "backup_not_restored" : "backup_abandoned",
+                           {}, is_new ? problem.text : problem.advice);
   }
 
   caf::result<backup_report> run_now(const back_up& request) {
@@ -239,6 +249,8 @@ private:
     const auto report = run(store);
     if (report.name.empty())
       return error_with(errc::conflict, report.problem);
+    if (store == deps_.target)
+      report_other_clusters();
     return report;
   }
 
@@ -256,8 +268,10 @@ private:
     // make backups: they would be stale, and cause good ones to be pruned.
     if (services_.status.rollback.is_quarantined())
       return;
-    if (!started_)
+    if (!started_) {
       started_ = mono_now(self_);
+      report_other_clusters();
+    }
     const auto map = services_.settings.map.get();
     const bool is_starting
       = (!map || map->format.version == 0
@@ -288,7 +302,7 @@ private:
             ? deps_.rules.find_early_due_time(*newest, claimed, node(), now)
             : deps_.rules.find_due_time(newest, claimed, node(), now);
       if (due > now) {
-        report_abandoned_backups();
+        report_other_clusters();
         return due - now;
       }
       if (run(deps_.target).is_complete) {

@@ -11,6 +11,11 @@
 
 namespace caucus {
 
+/// The key, in the node's local metadata, of the time when this node
+/// bootstrapped an empty cluster. A restored, recovered or repaired data
+/// directory lacks it.
+inline constexpr std::string_view fact_bootstrap_ms = "bootstrap_ms";
+
 struct backup_deps {
   services_ptr services;
   cluster_id cluster;

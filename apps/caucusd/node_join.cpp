@@ -1,4 +1,5 @@
 // Determines the node's id and its cluster, before any actor starts.
+#include "actors/backup/backup.hpp"
 #include "actors/cluster/link/remoting.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/sequencer/sequencer.hpp"
@@ -48,6 +49,12 @@ given_settings find_required_options(const config& options) {
         required.erase(name);
       }
   return required;
+}
+
+/// Stores the identity of a cluster that starts with no data.
+void save_new_cluster(storage::node_store& facts, const identity& self) {
+  stop_on_error(save_identity(facts, self));
+  stop_on_error(facts.put(fact_bootstrap_ms, std::to_string(now_ms())));
 }
 
 } // namespace
@@ -241,14 +248,14 @@ void node::bootstrap_cluster(const cluster::bootstrap_vote& vote) {
   identity_ = {self, initial.map.cluster, initial.map};
   stop_on_error(begin_initial_groups(db_->log(), initial, self),
                 directory_label(options_.data));
-  stop_on_error(save_identity(db_->node(), identity_));
+  save_new_cluster(db_->node(), identity_);
 }
 
 void node::begin_cluster(node_id self, cluster_id id) {
   identity_ = {self, id};
   stop_on_error(begin_raft_groups(db_->log(), self),
                 directory_label(options_.data));
-  stop_on_error(save_identity(db_->node(), identity_));
+  save_new_cluster(db_->node(), identity_);
 }
 
 /// Loads the token signing key, which all nodes of a cluster share.

@@ -172,6 +172,10 @@ inline constexpr health_check rows[]{
    "to survive a disk failure, set --backup-to to a bucket or another disk"},
   {"backups_unencrypted", ok, "backups go to a bucket without a key",
    "backups are not encrypted, so anyone who can read the bucket can read all messages: set --backup-key-file, with a new prefix in --backup-to"},
+  {"backups_not_restored", warning,
+   "this cluster started with no data, but {destination} holds the backups of an earlier cluster:{directories}",
+   "if the data directory is missing, stop the node, and mount the directory or restore those backups with `caucus admin restore --cluster ID` (docs/guides/backup.md#restore)\n"
+   "if you meant to start afresh, move those backups elsewhere, and run `caucus admin backup`"},
   {"backups_abandoned", ok, "the destination holds expired backups of other clusters",
    "expired backups of other clusters still hold deleted data. If those clusters no longer exist, delete these directories in {destination}:{directories}"},
   {"file_store_failing", warning, "the file store has a problem: {cause}", "repair the file store"},

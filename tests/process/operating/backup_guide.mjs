@@ -52,16 +52,20 @@ export async function followBackupGuide(t, target, more = []) {
 
   const empty = await start(options.map(value => (value === "12" ? "1" : value)));
   for (let i = 0; i < 2; ++i) await succeeds(adminAt(empty, "backup"));
+  const cluster = /cluster (\w+)/.exec(listed)[1];
+  const warning = RegExp(`started with no data.*cluster-${cluster}`);
+  await until("the warning", async () => warning.test((await adminAt(empty, "status")).text));
   await empty.kill();
   assert((await succeeds(run("backup list"))).includes(listed));
   assert.match((await run("restore")).text, /choose a cluster with --cluster/);
 
-  await succeeds(run("restore", "--cluster", /cluster (\w+)/.exec(listed)[1], "--backup", older.name));
+  await succeeds(run("restore", "--cluster", cluster, "--backup", older.name));
   assert.deepEqual(readdirSync(place), ["backup.key", "restored"]);
   assert.deepEqual(readFileSync(join(place, "restored/token.key")), readFileSync(join(node.data, "token.key")));
   const restored = await start(options, join(place, "restored"));
   album.files.pop();
   await album.check(restored); // uses a token from before the restore
   assert.match(await succeeds(adminAt(restored, "erasures")), /"bob"/);
+  assert.doesNotMatch((await adminAt(restored, "status")).text, /started with no data/);
   return { restored, album };
 }

@@ -1,6 +1,6 @@
 // Backs up a five-node cluster under load, in which no node holds all shards, and starts a new cluster from the backup.
 import assert from "node:assert/strict";
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
@@ -194,14 +194,6 @@ test("backups continue after a failure, the death of the backup node, and a loss
   await untilStatus(/the backup failed: .*Not a directory/);
   rmSync(dir);
   await untilStatus(/^(?![^]*backups? failed)/);
-  const [expired, recent] = [2020, 2999].map(year => {
-    const directory = join(dir, `cluster-${year}`);
-    mkdirSync(join(directory, "backups"), { recursive: true });
-    writeFileSync(join(directory, "backups", `0000000001-${year}-01-01T000000Z-0`), "");
-    return directory;
-  });
-  await untilStatus(/expired backups of other clusters.*: cluster-2020(?! cluster)/);
-  for (const directory of [expired, recent]) rmSync(directory, { recursive: true });
   await (await findWriter()).kill();
   await (await findWriter()).kill();
   await until("an incomplete backup", async () => (await adminAt(cluster.alive[0], "backup")).code === 3);

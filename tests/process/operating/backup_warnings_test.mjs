@@ -1,0 +1,98 @@
+// Tests that the warnings about backups appear, and that they end.
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { constants, createSecureServer } from "node:http2";
+import { join } from "node:path";
+import { buffer } from "node:stream/consumers";
+import { test } from "node:test";
+import { succeeds } from "../files/album.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { issueCertificate } from "../lib/certs.mjs";
+import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
+import { call } from "../lib/back_end.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
+
+const dayS = 86400;
+
+test("a new cluster warns about the backups of its predecessor, until they expire", async t => {
+  const dir = tempDir();
+  const clocks = new WrongClocks();
+  // The second cluster is still making backups, so it has not been replaced.
+  for (const year of [2020, 2999]) {
+    const manifests = join(dir, `cluster-${year}`, "backups");
+    mkdirSync(manifests, { recursive: true });
+    writeFileSync(join(manifests, `0000000001-${year}-01-01T000000Z-0`), "");
+  }
+  const node = await Node.start({ args: ["--backup-to", dir], wrap: clocks.wrap("node") });
+  t.after(async () => {
+    await node.remove();
+    clocks.remove();
+    rmSync(dir, { recursive: true });
+  });
+  const untilStatus = pattern =>
+    until(`${pattern} in the status`, async () => {
+      const text = JSON.stringify((await call(node, adminToken(node, 30 * dayS), "GET", "admin/cluster")).body);
+      return pattern.test(text) && text;
+    });
+
+  assert.doesNotMatch(await untilStatus(/started with no data.*cluster-2020/), /cluster-2999|expired backups/);
+  assert.notEqual((await adminAt(node, "status")).code, 0);
+  await node.stop();
+  clocks.set("node", 9 * dayS * 1000);
+  await node.up();
+  assert.doesNotMatch(
+    await untilStatus(/expired backups of other clusters.*cluster-2020/),
+    /cluster-2999|with no data/,
+  );
+});
+
+/// Starts a minimal S3 server that speaks HTTP/2. It fails every request on the connections in `dead`,
+/// without closing them.
+async function startBucket(t, dir) {
+  issueCertificate(dir, "bucket");
+  const [key, cert] = ["key", "pem"].map(kind => readFileSync(join(dir, `bucket.${kind}`)));
+  const [connections, dead, objects] = [new Set(), new Set(), new Map()];
+  const server = createSecureServer({ key, cert }).listen(0, "127.0.0.1");
+  server.on("session", session => connections.add(session.on("error", () => {})));
+  server.on("stream", async (stream, { ":method": method, ":path": target }) => {
+    stream.on("error", () => {});
+    if (dead.has(stream.session)) return stream.close(constants.NGHTTP2_INTERNAL_ERROR);
+    const { pathname, searchParams } = new URL(target, "https://bucket");
+    const name = pathname.replace("/backups/", "");
+    const respond = (status, body) => {
+      stream.respond({ ":status": status });
+      stream.end(body);
+    };
+    if (searchParams.has("prefix")) {
+      const keys = [...objects.keys()].filter(one => one.startsWith(searchParams.get("prefix")));
+      return respond(200, `${keys.map(one => `<Key>${one}</Key>`).join("")}<IsTruncated>false</IsTruncated>`);
+    }
+    if (method === "PUT") objects.set(name, await buffer(stream));
+    if (method === "DELETE") objects.delete(name);
+    if (method !== "GET") return respond(200);
+    return objects.has(name) ? respond(200, objects.get(name)) : respond(404, "<Code>NoSuchKey</Code>");
+  });
+  await once(server, "listening");
+  t.after(() => server.close());
+  return { url: `s3://backups?endpoint=https://127.0.0.1:${server.address().port}`, connections, dead };
+}
+
+test("a failed HTTP/2 connection to the bucket is not used again", async t => {
+  const dir = tempDir();
+  const { url, connections, dead } = await startBucket(t, dir);
+  const wrap = ["env", `SSL_CERT_FILE=${dir}/ca.pem`, "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret"];
+  const node = await Node.start({ args: ["--backup-to", url], wrap });
+  t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
+  const warns = async () => /the backup failed/.test((await adminAt(node, "status")).text);
+  await until("the first backup", async () => (await node.counters("backup_sent_bytes"))[0] > 0);
+  await succeeds(adminAt(node, "backup")); // waits for the requests that follow the first backup
+
+  for (const connection of connections) dead.add(connection);
+  assert.equal((await adminAt(node, "backup")).code, 1);
+  await until("the warning", warns);
+  await succeeds(adminAt(node, "backup"));
+  await until("the warning to end", async () => !(await warns()));
+});
