@@ -14,6 +14,7 @@ const char* name_of(lead_obstacle obstacle) noexcept {
     case lead_obstacle::slow_disk: return "slow_disk";
     case lead_obstacle::low_disk: return "low_disk";
     case lead_obstacle::stopping: return "this node is shutting down";
+    case lead_obstacle::slow_network: return "slow_network";
   }
   return "none";
 }
@@ -22,26 +23,20 @@ const char* name_of(lead_obstacle obstacle) noexcept {
 
 namespace caucus::cluster {
 
-void disk_health::look(const disk_facts& seen, mono_ms now) noexcept {
+void disk_health::look(const disk_facts& seen, mono_ms now) {
   check_latency(seen, now);
   check_free_space(seen.free);
 }
 
-void disk_health::check_latency(const disk_facts& seen, mono_ms now) noexcept {
-  const auto limit = slow_ ? limits::disk_well : limits::disk_slow;
-  if (seen.oldest_write >= limit) {
-    if (!slow_) {
-      const bool relapse = now - well_at_ < in_ms(limits::disk_relapse_time);
-      recovery_ = relapse
-                    ? std::min(2 * recovery_, in_ms(limits::disk_recovery_max))
-                    : in_ms(limits::disk_recovery_min);
-    }
-    slow_ = true;
-    slow_at_ = now;
-  } else if (slow_ && now - slow_at_ >= recovery_) {
-    slow_ = false;
-    well_at_ = now;
+void disk_health::check_latency(const disk_facts& seen, mono_ms now) {
+  if (seen.synced_at >= next_sample_at_) {
+    syncs_.add(seen.sync_us);
+    next_sample_at_ = seen.synced_at + in_ms(limits::disk_sample_interval);
   }
+  const bool are_syncs_slow = syncs_.stay_above(in_us(limits::disk_well));
+  const auto limit = slow_.is_active() ? limits::disk_well : limits::disk_slow;
+  slow_.observe(are_syncs_slow || seen.oldest_write >= limit, now);
+  has_slow_syncs_ = are_syncs_slow || (has_slow_syncs_ && slow_.is_active());
 }
 
 void disk_health::check_free_space(std::uint64_t free) noexcept {
@@ -60,7 +55,7 @@ void disk_health::check_free_space(std::uint64_t free) noexcept {
 lead_obstacle disk_health::obstacle() const noexcept {
   if (space_level_ != disk_space_level::enough)
     return lead_obstacle::low_disk;
-  return slow_ ? lead_obstacle::slow_disk : lead_obstacle::none;
+  return slow_.is_active() ? lead_obstacle::slow_disk : lead_obstacle::none;
 }
 
 } // namespace caucus::cluster

@@ -19,6 +19,15 @@ template <class Duration>
   return std::chrono::duration_cast<std::chrono::milliseconds>(span).count();
 }
 
+/// Microseconds of a monotonic clock, for times that can be below 1 ms.
+using mono_us = std::int64_t;
+
+/// Converts a duration to microseconds.
+template <class Duration>
+[[nodiscard]] constexpr mono_us in_us(Duration span) {
+  return std::chrono::duration_cast<std::chrono::microseconds>(span).count();
+}
+
 /// The beginning of the day (UTC).
 [[nodiscard]] constexpr unix_ms day_of(unix_ms time) {
   return time - time % in_ms(std::chrono::days{1});

@@ -23,6 +23,12 @@ public:
     std::swap(value_, value); // the old value is destroyed outside the lock
   }
 
+  /// Calls `change` with a reference to the value, while holding the lock.
+  void update(auto change) {
+    std::lock_guard lock{mutex_};
+    change(value_);
+  }
+
 private:
   mutable std::mutex mutex_;
   T value_{};

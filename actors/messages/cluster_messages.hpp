@@ -8,6 +8,7 @@
 #include "cluster/backup_replicas.hpp"
 #include "cluster/bootstrap/greeting.hpp"
 #include "cluster/disk_health.hpp"
+#include "cluster/link_latency.hpp"
 #include "cluster/membership_step.hpp"
 #include "cluster/pubsub/pubsub_mail.hpp"
 #include "cluster/raft/raft_peer.hpp"
@@ -144,8 +145,12 @@ struct link_changed {
   node_id peer;
   boot_id boot;
   bool up = false;
-  /// The TCP connection was closed, which suggests that the peer process died.
-  bool was_closed = false;
+};
+
+/// A peer has probably died or hung: its TCP connection was closed, or it
+/// has fallen silent. Never sent to another node.
+struct peer_suspected {
+  node_id peer;
 };
 
 /// Reports whether a node is fit to lead shards. The node's rebalancer forwards
@@ -314,8 +319,10 @@ struct link_ack {
 struct link_ping {
   std::uint64_t epoch = 0;
   unix_ms now_ms = 0; // the sender's wall clock
+  std::optional<cluster::ping_timing> timing{};
 
-  static constexpr std::tuple added_fields{added_field{&link_ping::now_ms, 4}};
+  static constexpr std::tuple added_fields{added_field{&link_ping::now_ms, 4},
+                                           added_field{&link_ping::timing, 5}};
 };
 
 /// Closes the cluster link after a failure, or because the sender is stopping.

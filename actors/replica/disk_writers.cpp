@@ -5,6 +5,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "cluster/disk_health.hpp"
+#include "cluster/health/checks.hpp"
 #include "cluster/raft/invariant.hpp"
 #include "model/limits.hpp"
 
@@ -55,8 +56,11 @@ private:
     const disk_batch timer{*stats_, self_};
     if (auto status = store_->write(batch); !status)
       return fail("write", status.error());
+    const auto sync_begin = mono_now_us(self_);
     if (auto status = store_->sync(); !status)
       return fail("sync", status.error());
+    stats_->sync_us = mono_now_us(self_) - sync_begin;
+    stats_->synced_at = mono_now(self_);
     timer.written(jobs.size(), entries);
     for (const auto& job : jobs)
       self_->send(job.from, log_written{job.ticket});
@@ -164,6 +168,7 @@ public:
       = seen.free / limits::upload_min_free_factor >= deps_.min_free;
     status.space_level.store(disk_health_.space_level(),
                              std::memory_order_relaxed);
+    publish_syncs();
     if (const auto now = disk_health_.obstacle();
         now != std::exchange(told_, now)) {
       self->send(deps_.services->actors.rebalancer,
@@ -178,11 +183,26 @@ private:
   [[nodiscard]] cluster::disk_facts facts(mono_ms now) const {
     cluster::disk_facts seen;
     seen.free = free_;
-    for (const auto& one : deps_.writers)
+    for (const auto& one : deps_.writers) {
       if (const auto since = one->busy_since_ms.load(std::memory_order_relaxed))
         seen.oldest_write
           = std::max(seen.oldest_write, std::chrono::milliseconds{now - since});
+      if (const mono_ms at = one->synced_at; at > seen.synced_at) {
+        seen.synced_at = at;
+        seen.sync_us = one->sync_us;
+      }
+    }
     return seen;
+  }
+
+  void publish_syncs() {
+    auto& status = deps_.services->status;
+    status.sync_us = disk_health_.sync_us();
+    if (disk_health_.has_slow_syncs())
+      status.problems.set(
+        "syncs", make_problem("syncs_slow", {{"directory", deps_.directory}}));
+    else
+      status.problems.clear("syncs");
   }
 
   void log(lead_obstacle now) {
@@ -194,8 +214,9 @@ private:
     if (now == lead_obstacle::slow_disk)
       events.add(
         log_level::warning, "disk_slow", {},
-        "a disk write is taking more than a second: leadership moves to other "
-        "nodes, if any, until the disk recovers; check the disk");
+        "a disk write is taking more than a second, or most syncs are slow: "
+        "leadership moves to other nodes, if any, until the disk recovers; "
+        "check the disk");
     if (now == lead_obstacle::low_disk)
       events.add(log_level::error, "disk_low", {},
                  "free disk space is below --min-free: this node rejects "

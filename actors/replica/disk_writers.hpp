@@ -44,6 +44,7 @@ struct disk_guard_deps {
   /// Returns the free disk space in bytes, or nullopt if it is unknown.
   std::function<std::optional<std::uint64_t>()> free;
   std::uint64_t min_free = 0;
+  std::string directory{}; // the data directory, for `caucus admin status`
 };
 
 /// Checks disk latency and free space every limits::disk_look_interval. Updates

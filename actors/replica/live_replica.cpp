@@ -284,10 +284,9 @@ void live_replica::tick() {
   arm_timer();
 }
 
-/// Treats the leader as possibly failed as soon as its connection closes. The
-/// kernel closes a killed process's sockets immediately, long before an
-/// election timeout.
-void live_replica::on_link_closed(node_id peer) {
+/// Treats the leader as possibly failed before the election timeout. For
+/// example, the kernel closes a killed process's sockets immediately.
+void live_replica::on_peer_suspected(node_id peer) {
   if (node_of(raft_.leader()) != peer)
     return;
   raft_.suspect_leader(mono_now(self_));

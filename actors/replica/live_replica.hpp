@@ -54,7 +54,7 @@ public:
   void written(const log_written& result);
   void applied(entries_applied& done);
   void tick();
-  void on_link_closed(node_id peer);
+  void on_peer_suspected(node_id peer);
 
   [[nodiscard]] replica_id id() const noexcept { return id_; }
   [[nodiscard]] log_term term() const noexcept { return raft_.current_term(); }

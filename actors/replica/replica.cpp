@@ -52,9 +52,9 @@ public:
       [this](const transfer_leader& request) {
         return live_ ? live_->transfer(request) : unavailable<void>();
       },
-      [this](const link_changed& change) {
-        if (live_ && change.was_closed)
-          live_->on_link_closed(change.peer);
+      [this](const peer_suspected& suspicion) {
+        if (live_)
+          live_->on_peer_suspected(suspicion.peer);
       },
       [this](const cut_log& request) {
         if (live_)

@@ -20,6 +20,12 @@ template <class Self>
     .count();
 }
 
+/// Like `mono_now`, but in microseconds.
+template <class Self>
+[[nodiscard]] mono_us mono_now_us(Self* self) {
+  return in_us(self->clock().now().time_since_epoch());
+}
+
 /// One CAF timer for many deadlines. Sends the actor a caf::tick_atom when the
 /// earliest one is due.
 class tick_timer {

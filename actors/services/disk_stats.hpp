@@ -21,6 +21,9 @@ struct disk_stats {
   power_histogram batch_us;
   /// When the current batch began, on the actor clock. 0 while idle.
   std::atomic<std::int64_t> busy_since_ms{0};
+  /// Log writer only: how long the last sync took, and when it ended.
+  std::atomic<std::int64_t> sync_us{0};
+  std::atomic<mono_ms> synced_at{0};
 
   void merge_histograms(const disk_stats& other) noexcept {
     jobs_per_batch.merge(other.jobs_per_batch);

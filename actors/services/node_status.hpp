@@ -8,6 +8,7 @@
 #include "actors/services/presence_directory.hpp"
 #include "actors/services/read_floor.hpp"
 #include "cluster/disk_health.hpp"
+#include "cluster/link_latency.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/cluster/backup_status.hpp"
 #include "model/limits.hpp"
@@ -123,6 +124,12 @@ struct node_status {
   low_disk_nodes low_disks;
   /// Age of the oldest unfinished disk write. Updated in disk_writers.cpp.
   std::atomic<mono_ms> pending_write_ms{0};
+  /// The typical duration of a Raft log sync, or 0. Updated by the disk guard.
+  std::atomic<std::int64_t> sync_us{0};
+  /// Updated by the cluster links.
+  synchronized<cluster::link_latencies> link_latencies;
+  /// The time to reach a quorum and back, or 0. Updated by the rebalancer.
+  std::atomic<std::int64_t> round_trip_us{0};
   /// Why this node or any reachable peer is unfit to lead shards, such as a
   /// slow disk. Updated by the rebalancer.
   synchronized<lead_obstacles> obstacles;
@@ -141,7 +148,7 @@ struct node_status {
   [[nodiscard]] node_notices notices() const {
     const auto backup = backups.get();
     return {other_cluster.get(), backup.problem, backup.last_ms,
-            problems.get()};
+            problems.get(),      round_trip_us,  sync_us};
   }
 };
 

@@ -440,6 +440,7 @@ void node_core::start_disk_guard() {
                       stats_.appliers.end());
   deps.free = outside_.free_disk_bytes;
   deps.min_free = outside_.min_free_bytes;
+  deps.directory = options_.data;
   keep(spawn_disk_guard(*system_, std::move(deps)));
 }
 

@@ -3318,6 +3318,16 @@ export interface PushKey {
 export interface ClusterStatusFields {
 }
 
+/** A health check that fails. */
+export interface HealthCheck {
+  name: string;
+  /** `ok` for a check that only gives advice. */
+  severity: "ok" | "warning" | "critical";
+  /** The affected node, or the node that reports the problem. Absent if the check concerns the
+   * whole cluster. */
+  node?: number;
+}
+
 /** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every
  * shard keeps an up-to-date quorum. */
 export interface Survives {
@@ -3357,6 +3367,12 @@ export interface Node {
   versions?: Versions;
   /** The file store error that the node reports. */
   files_problem?: string;
+  /** The node's median round-trip time to the other nodes, in microseconds. Absent until it has
+   * been measured. */
+  round_trip_us?: number;
+  /** The median duration of the node's recent disk syncs, in microseconds. Absent until it has
+   * been measured. */
+  sync_us?: number;
 }
 
 /** A shard's oldest long-running job, or other background work. */
@@ -3391,9 +3407,11 @@ export interface FileStores {
 /** The state of the cluster after the request. */
 export interface Cluster {
   cluster: string;
-  /** `critical` means that some users cannot send messages, or may be connected to a second
-   * cluster with the same name. */
+  /** The highest severity of the failing health checks. `critical` means that some users cannot
+   * chat, or that an outage or data loss is imminent. */
   health: "ok" | "warning" | "critical";
+  /** The failing health checks, including those that only give advice. */
+  checks?: HealthCheck[];
   /** Whether `health` accounts for stalled disks. */
   detects_stalls?: true;
   /** Fault tolerance: how many more nodes or zones can fail, in the worst case, while every

@@ -4579,7 +4579,12 @@ components:
             - ok
             - warning
             - critical
-          description: "`critical` means that some users cannot send messages, or may be connected to a second cluster with the same name."
+          description: The highest severity of the failing health checks. `critical` means that some users cannot chat, or that an outage or data loss is imminent.
+        checks:
+          type: array
+          items:
+            $ref: "#/components/schemas/HealthCheck"
+          description: The failing health checks, including those that only give advice.
         detects_stalls:
           type: boolean
           description: Whether `health` accounts for stalled disks.
@@ -6736,6 +6741,27 @@ components:
             $ref: "#/components/schemas/ConvId"
           additionalProperties:
             $ref: "#/components/schemas/Head"
+    HealthCheck:
+      type: object
+      description: A health check that fails.
+      required:
+        - name
+        - severity
+      properties:
+        name:
+          type: string
+        severity:
+          type: string
+          enum:
+            - ok
+            - warning
+            - critical
+          description: "`ok` for a check that only gives advice."
+        node:
+          type: integer
+          minimum: 0
+          description: The affected node, or the node that reports the problem. Absent if the check concerns the whole cluster.
+          format: int64
     HistoryMode:
       type: string
       enum:
@@ -8687,6 +8713,16 @@ components:
         files_problem:
           type: string
           description: The file store error that the node reports.
+        round_trip_us:
+          type: integer
+          minimum: 0
+          description: The node's median round-trip time to the other nodes, in microseconds. Absent until it has been measured.
+          format: int64
+        sync_us:
+          type: integer
+          minimum: 0
+          description: The median duration of the node's recent disk syncs, in microseconds. Absent until it has been measured.
+          format: int64
     NodeOption:
       type: object
       description: The value of a setting in one node's startup options.

@@ -52,6 +52,29 @@ inline constinit std::size_t link_requests_max = 16 * 1024;
 inline constexpr auto link_ping_interval = 500ms;
 /// A peer that sends nothing for this long is considered down.
 inline constexpr auto link_timeout = 3s;
+/// A link's round-trip time is the median of this many heartbeats.
+inline constexpr std::size_t link_round_trip_samples = 5;
+/// If a link's timer fires this late, its node counts as overloaded for
+/// `link_overload_time`, and the link takes no round-trip samples.
+inline constexpr auto link_timer_late = 100ms;
+inline constexpr auto link_overload_time = 3s;
+/// With this many unacknowledged bytes, a link takes no round-trip samples.
+inline constexpr std::size_t link_congested_bytes = link_credit_bytes_min;
+/// Followers start an election if their leader's node is silent for
+/// `link_silence`, but only if every round trip in the last `link_calm_time`
+/// was below `link_calm_round_trip`. Otherwise `raft_election` applies.
+inline constexpr std::chrono::milliseconds link_silence = 700ms;
+inline constexpr auto link_calm_time = 10s;
+inline constexpr auto link_calm_round_trip = 25ms;
+/// A node transfers its leaderships if its round trip exceeds the best peer's
+/// by `network_slow` for `network_slow_time`. That time lets the peers report a
+/// delay that affects them too. The node recovers below `network_well`.
+inline constexpr auto network_slow = 250ms;
+inline constexpr auto network_slow_time = 3s;
+inline constexpr auto network_well = 125ms;
+/// `status` shows a warning if a link's round trip is at least `network_slow`
+/// for this long, and neither end has a slow network.
+inline constexpr auto slow_link_time = 10s;
 /// If a peer is unreachable or a shard is leaderless for longer than this,
 /// clients are asked to fetch missed events (`resync`) once all shards have a
 /// leader. If a shard is still leaderless after a second such period, clients

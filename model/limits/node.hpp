@@ -67,12 +67,19 @@ inline constexpr auto disk_look_interval = 250ms;
 /// If a disk write takes this long, the node transfers its Raft leaderships.
 inline constexpr std::chrono::milliseconds disk_slow = 1s;
 /// A node with a slow disk may lead again once its write latency has stayed
-/// below `disk_well` for `disk_recovery_min`. That period doubles, up to the
-/// maximum, whenever the disk is slow again within `disk_relapse_time`.
+/// below `disk_well` for `fault_recovery_min`.
 inline constexpr std::chrono::milliseconds disk_well = 250ms;
-inline constexpr std::chrono::milliseconds disk_recovery_min = 2s;
-inline constexpr std::chrono::milliseconds disk_recovery_max = 5min;
-inline constexpr std::chrono::milliseconds disk_relapse_time = 10min;
+/// A node samples the duration of at most one Raft log sync per interval. If
+/// most of the last samples reach `disk_well`, the node transfers its
+/// leaderships, and `status` shows a warning.
+inline constexpr std::chrono::milliseconds disk_sample_interval = 1s;
+inline constexpr std::size_t disk_samples = 9;
+/// How long a slow disk or network must be healthy before its node may lead
+/// again. That period doubles, up to the maximum, whenever the fault returns
+/// within `fault_relapse_time`.
+inline constexpr std::chrono::milliseconds fault_recovery_min = 2s;
+inline constexpr std::chrono::milliseconds fault_recovery_max = 5min;
+inline constexpr std::chrono::milliseconds fault_relapse_time = 10min;
 /// The readiness check fails if a disk write has been pending for this long.
 inline constexpr std::chrono::milliseconds disk_stalled = 10s;
 /// The default of `--min-free` is the smaller of these two amounts. With less

@@ -24,13 +24,24 @@ struct disk {
     for (auto passed = 0ms; passed < time;
          passed += limits::disk_look_interval) {
       now += std::chrono::milliseconds{limits::disk_look_interval}.count();
-      monitor.look({oldest, free}, now);
+      monitor.look({oldest, free, sync_us, synced_at}, now);
     }
+  }
+
+  /// One sync that takes `time`, and then no writes for `pause`.
+  void sync(std::chrono::milliseconds time, std::chrono::milliseconds pause) {
+    now += time.count();
+    sync_us = in_us(time);
+    synced_at = now;
+    monitor.look({0ms, free, sync_us, synced_at}, now);
+    watch(pause, 0ms);
   }
 
   cluster::disk_health monitor{min_free};
   mono_ms now = 1000;
   std::uint64_t free = 10 * min_free;
+  std::int64_t sync_us = 0;
+  mono_ms synced_at = 0;
 };
 
 } // namespace
@@ -48,7 +59,7 @@ TEST_CASE_FIXTURE(disk,
 TEST_CASE_FIXTURE(
   disk, "a slow disk counts as healthy after some time without a slow write") {
   watch(250ms, 5s);
-  watch(limits::disk_recovery_min - 500ms, 0ms);
+  watch(limits::fault_recovery_min - 500ms, 0ms);
   CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
   SUBCASE("it is healthy then") {
     watch(500ms, 0ms);
@@ -56,9 +67,42 @@ TEST_CASE_FIXTURE(
   }
   SUBCASE("a slow write restarts the time") {
     watch(250ms, 300ms);
-    watch(limits::disk_recovery_min - 500ms, 0ms);
+    watch(limits::fault_recovery_min - 500ms, 0ms);
     CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
   }
+}
+
+TEST_CASE("a disk is slow if most syncs are, however few there are") {
+  for (const auto pause : {0ms, 1000ms, 600'000ms}) {
+    CAPTURE(pause.count());
+    disk one;
+    for (int i = 0; i < 20; ++i)
+      one.sync(2ms, pause);
+    for (int i = 0; i < (pause == 0ms ? 10 : 5); ++i)
+      one.sync(700ms, pause);
+    CHECK(one.monitor.has_slow_syncs());
+    CHECK(one.monitor.obstacle() == lead_obstacle::slow_disk);
+    CHECK(one.monitor.sync_us() == 700'000);
+    one.watch(1min, 0ms); // silence is no sign of recovery
+    CHECK(one.monitor.has_slow_syncs());
+    one.sync(2ms, limits::fault_recovery_min);
+    CHECK_FALSE(one.monitor.has_slow_syncs());
+    CHECK(one.monitor.obstacle() == lead_obstacle::none);
+  }
+}
+
+TEST_CASE_FIXTURE(disk, "occasional slow syncs raise no warning") {
+  for (int round = 0; round < 20; ++round) {
+    for (int i = 0; i < 4; ++i) {
+      sync(900ms, 1s);
+      CHECK(monitor.obstacle() == lead_obstacle::none);
+    }
+    for (int i = 0; i < 5; ++i)
+      sync(2ms, 1s);
+  }
+  watch(5s, 5s); // one write hangs
+  CHECK(monitor.obstacle() == lead_obstacle::slow_disk);
+  CHECK_FALSE(monitor.has_slow_syncs());
 }
 
 TEST_CASE_FIXTURE(disk, "each relapse doubles the time, up to a limit") {
@@ -71,13 +115,13 @@ TEST_CASE_FIXTURE(disk, "each relapse doubles the time, up to a limit") {
     }
     return time;
   };
-  for (auto time = limits::disk_recovery_min; time < 256s; time *= 2)
+  for (auto time = limits::fault_recovery_min; time < 256s; time *= 2)
     CHECK(time_to_recover() == time);
   CHECK(time_to_recover() == 256s);
-  CHECK(time_to_recover() == limits::disk_recovery_max);
-  CHECK(time_to_recover() == limits::disk_recovery_max);
-  watch(limits::disk_relapse_time, 0ms);
-  CHECK(time_to_recover() == limits::disk_recovery_min);
+  CHECK(time_to_recover() == limits::fault_recovery_max);
+  CHECK(time_to_recover() == limits::fault_recovery_max);
+  watch(limits::fault_relapse_time, 0ms);
+  CHECK(time_to_recover() == limits::fault_recovery_min);
 }
 
 TEST_CASE_FIXTURE(

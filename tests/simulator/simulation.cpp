@@ -30,6 +30,8 @@ public:
     if (random().percent(30)) // so that self-healing starts during a fault
       site_.settings["replace-after"] = "2s";
     site_.serve = std::bind_front(&workload::serve, clients_.get());
+    if (node_count() > 1 && random().percent(15))
+      site_.links.spread_out(node_count());
     start_cluster();
     bool is_set_up = false;
     clients_->set_up([&is_set_up] { is_set_up = true; });
@@ -39,16 +41,16 @@ public:
     clients_->start(duration);
     faults_.start(duration,
                   std::bind_front(&workload::react_to, clients_.get()));
-    loop_.run_for(duration);
-    run_phase("healing", [this] {
-      return std::ranges::count(faults(), fault::ongoing, &fault::end) > 0
-               ? "a fault continues"
-               : "";
-    });
+    if (random().percent(20))
+      degrade_one_node(duration);
+    else
+      loop_.run_for(duration);
+    run_phase("healing", [this] { return find_ongoing_fault(); });
     clients_->stop();
     run_phase("convergence", [this] { return clients_->find_unconverged(); });
     clients_->finish();
     run_phase("readiness", [this] { return find_unready(); });
+    run_phase("balancing", [this] { return find_misplaced_leader(nodes_); });
     run_phase("draining", [this] { return find_unfinished_work(nodes_); });
     if (const auto found = find_unequal_row(nodes_); !found.empty())
       fail("replicas differ: " + found);
@@ -94,6 +96,35 @@ private:
     while (nodes_.size() < node_count())
       nodes_.emplace_back(site_, nodes_.size()).join(*random().pick(first));
     run_phase("bootstrap", [this] { return find_unready(); });
+  }
+
+  /// A node with a slow network or disk must give up its shards, and must not
+  /// get them back while the fault lasts. It outlasts the other faults.
+  void degrade_one_node(micros duration) {
+    auto& target = random().pick(nodes_);
+    const auto how = node_count() > 1 && random().percent(60)
+                       ? lead_obstacle::slow_network
+                       : lead_obstacle::slow_disk;
+    const auto repair = faults_.degrade(target, how);
+    loop_.run_for(duration);
+    run_phase("other faults", [this] { return find_ongoing_fault(1); });
+    const auto find = [&] {
+      // The clients have stopped, and only writes reveal a slow disk.
+      caf::anon_send(target.services().actors.router,
+                     read_barrier{control_shard});
+      return find_leadership_of(nodes_, target, how);
+    };
+    run_phase("leadership transfer", find);
+    loop_.run_for(in_ms(limits::leader_settle) * millisecond + second);
+    if (const auto found = find(); !found.empty())
+      fail("during a lasting fault: " + found);
+    repair();
+  }
+
+  std::string find_ongoing_fault(std::ptrdiff_t allowed = 0) const {
+    return std::ranges::count(faults(), fault::ongoing, &fault::end) > allowed
+             ? "a fault continues"
+             : "";
   }
 
   std::string find_unready() {

@@ -1,4 +1,4 @@
-// Renders the cluster's health and, for each node, its leader and replica counts, connections and lag.
+// Renders the cluster's health and, for each node, its leader and replica counts, connections, lag and latencies.
 
 import { isolate, numberText, t, tn } from "../i18n/i18n.js";
 import { h, reconcile } from "../ui/dom.js";
@@ -20,6 +20,9 @@ function linkWords(node, cluster) {
   if (node.node === cluster.controller) return t("controller");
   return node.up ? t("link up") : t("link down");
 }
+
+/** Rounds microseconds to milliseconds, with one decimal below 10 ms. */
+const milliseconds = us => (us < 10000 ? Math.round(us / 100) / 10 : Math.round(us / 1000));
 
 function card(node, cluster, groups) {
   const health = node.state === "removed" ? "gone" : node.up ? "up" : "down";
@@ -47,6 +50,10 @@ function card(node, cluster, groups) {
         { class: "node-facts" },
         tn("{count} client, lag {lag}", "{count} clients, lag {lag}", node.connections, { lag: node.lag }),
       ),
+    "round_trip_us" in node &&
+      h("p", { class: "node-facts" }, t("Round trip: {time} ms", { time: milliseconds(node.round_trip_us) })),
+    "sync_us" in node &&
+      h("p", { class: "node-facts" }, t("Disk sync: {time} ms", { time: milliseconds(node.sync_us) })),
     h("p", { class: "node-address" }, node.client_url),
     node.cluster_address !== "none" && // a node without a cluster port
       h("p", { class: "node-address" }, node.cluster_address),

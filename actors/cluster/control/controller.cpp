@@ -251,9 +251,11 @@ private:
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
           mine.notices = deps_.services->status.notices();
-          if (deps_.services->settings.cluster_version() < version_1_2)
+          if (deps_.services->settings.cluster_version() < version_1_2) {
+            mine.notices->sync_us = 0;
             for (auto& problem : mine.notices->problems)
               problem.check.clear();
+          }
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);

@@ -4,10 +4,12 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/backoff.hpp"
+#include "cluster/health/checks.hpp"
 #include "cluster/leader_balance.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/membership_step.hpp"
 #include "cluster/move_slots.hpp"
+#include "cluster/network_health.hpp"
 #include "model/limits.hpp"
 
 #include <algorithm>
@@ -126,6 +128,7 @@ private:
     self_->delayed_send(self_, limits::rebalancer_tick, caf::tick_atom_v);
     ++ticks_;
     end_quiesce();
+    watch_network();
     const auto all = !may_lead(services_->actors.node);
     for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
       if (i % ticks_per_round == ticks_ % ticks_per_round || all
@@ -299,9 +302,38 @@ private:
 
   // -- moving leadership away from unsuitable nodes ---------------------------
 
-  void on_fitness(const node_fitness& fitness) {
-    if (quiesce_since_ && fitness.node == services_->actors.node)
+  void watch_network() {
+    auto& status = services_->status;
+    const bool was_slow = network_.is_slow();
+    network_.look(status.link_latencies.get(), mono_now(self_));
+    status.round_trip_us = network_.round_trip_us();
+    if (network_.is_slow())
+      status.problems.set("network", make_problem("network_slow"));
+    else if (network_.has_slow_link())
+      status.problems.set("network", make_problem("link_slow"));
+    else
+      status.problems.clear("network");
+    if (network_.is_slow() == was_slow)
       return;
+    if (was_slow)
+      services_->events.add(log_level::info, "network_well", {},
+                            "the network has recovered");
+    else
+      services_->events.add(
+        log_level::warning, "network_slow", {},
+        "this node's round trip is much longer than that of other nodes: "
+        "leadership moves to them until the network recovers");
+    on_fitness({services_->actors.node, reported_obstacle_});
+  }
+
+  void on_fitness(node_fitness fitness) {
+    if (fitness.node == services_->actors.node) {
+      if (quiesce_since_)
+        return;
+      reported_obstacle_ = fitness.obstacle;
+      if (fitness.obstacle == lead_obstacle::none && network_.is_slow())
+        fitness.obstacle = lead_obstacle::slow_network;
+    }
     services_->status.low_disks.put(fitness.node, fitness.obstacle
                                                     == lead_obstacle::low_disk);
     if (fitness.obstacle == lead_obstacle::none)
@@ -586,6 +618,9 @@ private:
   cluster::leadership_transfer_slots leaving_;
   /// Nodes that are unfit to lead, with the reason. May include this node.
   lead_obstacles unfit_;
+  /// This node's obstacle apart from its network, which ranks below all others.
+  lead_obstacle reported_obstacle_ = lead_obstacle::none;
+  cluster::network_health network_;
   std::size_t ticks_ = 0;
   std::optional<mono_ms> quiesce_since_;
   std::vector<promise> quiescing_;

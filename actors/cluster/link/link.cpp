@@ -13,6 +13,7 @@
 #include "actors/services/dropped_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "cluster/map_rules.hpp"
+#include "cluster/round_trip_meter.hpp"
 #include "cluster/version_rules.hpp"
 #include "support/expected.hpp"
 
@@ -46,8 +47,10 @@ public:
       wait_(limits::link_retry_min, limits::link_retry_max), rng_(fresh_seed()),
       next_epoch_(deps_.boot.value()) {
     self_->set_down_handler([this](const caf::down_msg& message) {
-      if (connection_ && message.source == remote_)
-        down("the connection was lost", true);
+      if (!connection_ || message.source != remote_)
+        return;
+      down("the connection was lost");
+      suspect_peer();
     });
     // A single handler forwards all link_actor messages to the peer.
     handle_all_of<link_actor>(self_, [this] { carry(); });
@@ -89,6 +92,8 @@ public:
     ended_ = true;
     deps_.services->actors.links.remove_link(peer_.node, self_as<link_actor>());
     down("this node closed the link");
+    deps_.services->status.link_latencies.update(
+      [this](auto& links) { links.erase(peer_.node); });
     if (deps_.dialer)
       caf::anon_send_exit(deps_.dialer, caf::exit_reason::user_shutdown);
   }
@@ -269,9 +274,17 @@ private:
   }
 
   void on_ping(const link_ping& ping) {
-    if (note_sign_of_life(ping.epoch) && ping.now_ms > 0)
+    if (!note_sign_of_life(ping.epoch))
+      return;
+    if (ping.now_ms > 0)
       deps_.services->status.clocks.put(peer_.node,
                                         ping.now_ms - deps_.services->now());
+    if (!ping.timing)
+      return;
+    meter_.receive(*ping.timing, connection_->is_congested(),
+                   mono_now_us(self_));
+    peer_round_trip_us_ = ping.timing->node_round_trip_us;
+    publish_latency();
   }
 
   void on_batch(const link_batch& batch) {
@@ -508,6 +521,7 @@ private:
     connection_.emplace(epoch, up_at_, deps_.services->cache_percent,
                         deps_.services->actors.links.send_memory);
     rollback_.begin_epoch();
+    meter_.restart();
     remote_ = remote;
     via_ = via;
     peer_boot_ = greeting.boot;
@@ -530,7 +544,7 @@ private:
     report({});
   }
 
-  void down(const std::string& why, bool was_closed = false) {
+  void down(const std::string& why) {
     if (!connection_)
       return;
     deps_.services->actors.links.drop(peer_.node);
@@ -542,6 +556,7 @@ private:
     }
     send_to_peer(caf::make_message(link_bye{connection_->epoch()}));
     connection_.reset();
+    publish_latency();
     remote_ = nullptr;
     via_.reset();
     writer_ = {};
@@ -553,7 +568,7 @@ private:
       reject(each, errc::timeout);
     for (const auto& each : left.unsent)
       reject(each, errc::unavailable);
-    announce_change(false, was_closed);
+    announce_change(false);
     report(why);
     if (is_dialer() && !ended_)
       dial_later();
@@ -563,6 +578,7 @@ private:
     self_->delayed_send(self_, limits::link_ping_interval, caf::tick_atom_v);
     const auto now = mono_now(self_);
     pulse_.tick(now);
+    meter_.tick(mono_now_us(self_));
     if (deps_.services->status.rollback.is_quarantined())
       down(link_rollback_check::quarantined);
     drop_outdated_peer();
@@ -576,10 +592,49 @@ private:
       return;
     }
     const auto ping = caf::make_message(
-      link_ping{connection_->epoch(), deps_.services->now()});
+      link_ping{connection_->epoch(), deps_.services->now(), stamp_ping()});
     send_to_peer(ping);
     if (pulse_.suspects_peer())
       send_via_all(ping);
+    watch_silence(now);
+  }
+
+  [[nodiscard]] std::optional<cluster::ping_timing> stamp_ping() {
+    if (deps_.services->settings.cluster_version() < version_1_2)
+      return std::nullopt;
+    const auto now = mono_now_us(self_);
+    return cluster::ping_timing{
+      now, meter_.take_echo(connection_->is_congested(), now),
+      deps_.services->status.round_trip_us};
+  }
+
+  void publish_latency() {
+    const cluster::link_latency latency{
+      meter_.round_trip_us(), peer_round_trip_us_, connection_.has_value()};
+    if (latency.round_trip_us != 0)
+      deps_.services->status.link_latencies.update(
+        [&](auto& links) { links[peer_.node] = latency; });
+  }
+
+  /// Suspects a peer whose silence reaches limits::link_silence before the next
+  /// tick. A hung process, unlike a killed one, keeps its sockets open.
+  void watch_silence(mono_ms now) {
+    const auto left = in_ms(limits::link_silence) - connection_->silence(now);
+    if (left < 0 || left > in_ms(limits::link_ping_interval))
+      return;
+    self_->run_delayed(std::chrono::milliseconds{left}, [this] {
+      if (connection_ && meter_.is_calm(mono_now_us(self_))
+          && connection_->silence(mono_now(self_))
+               >= in_ms(limits::link_silence))
+        suspect_peer();
+    });
+  }
+
+  /// Makes the peer's followers start an election. The pre-vote fails while
+  /// another follower still receives the leader's heartbeats.
+  void suspect_peer() {
+    for (const auto& replica : deps_.services->actors.replicas)
+      self_->send(replica, peer_suspected{peer_.node});
   }
 
   /// Reports the link state to the link manager. `removed` means that,
@@ -595,8 +650,8 @@ private:
   /// Reports the link's state to the pub/sub broker first, then to the router.
   /// The router makes the peer's clients resync, and the broker's subscriptions
   /// must be up to date by then.
-  void announce_change(bool is_up, bool was_closed = false) {
-    const link_changed change{peer_.node, peer_boot_, is_up, was_closed};
+  void announce_change(bool is_up) {
+    const link_changed change{peer_.node, peer_boot_, is_up};
     if (const auto& broker = deps_.services->actors.broker)
       self_->send(broker, change);
     self_->send(deps_.services->actors.router, change);
@@ -750,6 +805,8 @@ private:
   bool awaits_welcome_ = false; // a direct link_hello is in flight
   std::uint32_t failures_ = 0;  // failed dials since the last success
   link_pulse pulse_;
+  cluster::round_trip_meter meter_{mono_now_us(self_)};
+  std::int64_t peer_round_trip_us_ = 0; // from the peer's last heartbeat
   bool ended_ = false;
   /// The members below belong to the current connection to the peer, and are
   /// empty while the link is down.

@@ -56,6 +56,11 @@ public:
                                 : limits::link_credit_bytes_min);
   }
 
+  /// Whether a heartbeat may wait noticeably behind other data.
+  [[nodiscard]] bool is_congested() const noexcept {
+    return waiting_bytes() >= limits::link_congested_bytes;
+  }
+
   /// Whether the backlog is so large that the link must be reset.
   [[nodiscard]] bool overrun() const noexcept {
     if (const auto& pool = in_flight_.pool();
@@ -127,8 +132,13 @@ public:
 
   void heard(mono_ms now) noexcept { heard_ = now; }
 
+  /// The time since the peer's last message.
+  [[nodiscard]] mono_ms silence(mono_ms now) const noexcept {
+    return now - heard_;
+  }
+
   [[nodiscard]] bool dead(mono_ms now) const noexcept {
-    return now - heard_ >= in_ms(limits::link_timeout);
+    return silence(now) >= in_ms(limits::link_timeout);
   }
 
 private:

@@ -29,9 +29,8 @@ using replica_actor = caf::typed_actor<
   caf::result<void>(change_members),
   // Transfers leadership. Responds once the transfer has started.
   caf::result<void>(transfer_leader),
-  // From the router. If the cluster link to the leader was closed, an election
-  // begins.
-  caf::result<void>(link_changed),
+  // From a cluster link. If the peer is the leader, an election begins.
+  caf::result<void>(peer_suspected),
   // INTERNAL: compacts the Raft log to remove deleted text. The purger repeats
   // this message until the compaction is done.
   caf::result<void>(cut_log),

@@ -331,8 +331,6 @@ private:
       note_missing(change.peer);
     for (const auto& shard : services_->actors.shards)
       self_->send(shard, change);
-    for (const auto& replica : services_->actors.replicas)
-      self_->send(replica, change);
     self_->send(services_->actors.controller, change);
     self_->send(services_->actors.rebalancer, change);
     if (!change.up)

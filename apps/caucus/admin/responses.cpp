@@ -83,6 +83,16 @@ std::string versions_text(const json& node) {
            : field_text(*found, "lowest") + '-' + field_text(*found, "highest");
 }
 
+/// Formats an optional field in microseconds as milliseconds.
+std::string latency_text(const json& node, const char* field) {
+  if (!node.contains(field))
+    return "-";
+  const auto ms = node.at(field).get<double>() / 1000;
+  std::ostringstream out;
+  out << std::fixed << std::setprecision(ms < 10 ? 1 : 0) << ms << "ms";
+  return out.str();
+}
+
 /// A hint to finish the upgrade, if a node supports a newer cluster version.
 std::string line_of_upgrade(const json& cluster) {
   const auto is_newer = [&cluster](const json& node) {
@@ -244,8 +254,8 @@ std::string table_of_nodes(const json& cluster) {
     return cluster.contains("controller") ? field_text(node, field) : "?";
   };
   std::vector<row> rows{{"NODE", "STATE", "LINK", "LEADS", "REPLICAS", "LAG",
-                         "CLIENTS", "VERSIONS", "URL", "CLUSTER ADDRESS",
-                         "ZONE"}};
+                         "CLIENTS", "RTT", "SYNC", "VERSIONS", "URL",
+                         "CLUSTER ADDRESS", "ZONE"}};
   for (const auto& node : cluster.at("nodes"))
     rows.push_back(
       {field_text(node, "node"), field_text(node, "state"),
@@ -253,6 +263,7 @@ std::string table_of_nodes(const json& cluster) {
        // Current and target number of replicas.
        field_text(node, "replicas") + '/' + field_text(node, "placed"),
        reported(node, "lag"), reported(node, "connections"),
+       latency_text(node, "round_trip_us"), latency_text(node, "sync_us"),
        versions_text(node), field_text(node, "client_url"),
        field_text(node, "cluster_address"), node.value("zone", "-")});
   if (!cluster.contains(json::json_pointer{"/survives/zones"}))

@@ -44,6 +44,12 @@ void describe(auto& d, const admin_node& node) {
              "node is down.");
   d.optional("files_problem", node.files ? node.files->problem : "",
              "The file store error that the node reports.");
+  d.optional("round_trip_us", node.notices ? node.notices->round_trip_us : 0,
+             "The node's median round-trip time to the other nodes, in "
+             "microseconds. Absent until it has been measured.");
+  d.optional("sync_us", node.notices ? node.notices->sync_us : 0,
+             "The median duration of the node's recent disk syncs, in "
+             "microseconds. Absent until it has been measured.");
 }
 
 void describe(auto& d, const job_brief& job) {

@@ -298,6 +298,18 @@ void append_disk_metrics(std::string& out, const std::string& prefix,
                    "Time to write one batch.", stats.batch_us, us_as_seconds);
 }
 
+void append_link_metrics(std::string& out,
+                         const cluster::link_latencies& links) {
+  constexpr std::string_view name = "caucus_link_round_trip_seconds";
+  out += fmt::format("# HELP {0} Median round-trip time to a peer.\n"
+                     "# TYPE {0} gauge\n",
+                     name);
+  for (const auto& [peer, link] : links)
+    if (link.is_up)
+      out += fmt::format("{}{{peer=\"{}\"}} {}\n", name, peer.value(),
+                         static_cast<double>(link.round_trip_us) / 1e6);
+}
+
 void cluster_gauges::update(const node_report& mine, const cluster_map& map) {
   std::uint64_t led = 0;
   std::uint64_t unsettled = 0;

@@ -49,6 +49,10 @@ void append_job_metrics(std::string& out, const maintenance_counts& counts);
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats);
 
+/// The round-trip time of each cluster link that is up.
+void append_link_metrics(std::string& out,
+                         const cluster::link_latencies& links);
+
 /// The node's role in the cluster. Cached from its last status report to the
 /// cluster controller, so /metrics never blocks on an actor. Thread safe.
 class cluster_gauges {

@@ -32,7 +32,7 @@ struct waiter_state {
             caucus::test::no_change,
             caucus::test::no_transfer,
             caucus::test::no_cut,
-            caucus::test::no_link,
+            caucus::test::no_suspicion,
             [](const log_written&) {},
             [this](const entries_applied& result) {
               for (const auto& one : result.entries)

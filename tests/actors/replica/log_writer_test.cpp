@@ -29,7 +29,7 @@ struct waiter_state {
       caucus::test::no_change,
       caucus::test::no_transfer,
       caucus::test::no_cut,
-      caucus::test::no_link,
+      caucus::test::no_suspicion,
       [this](const log_written& result) { tickets.push_back(result.ticket); },
       [](const entries_applied&) {},
       [](caf::tick_atom) {}};

@@ -17,6 +17,7 @@ constexpr auto two_nodes = R"({"cluster":"c0ffee","cluster_version":2,
 {"node":1,"state":"active","cluster_address":"10.0.0.1:9000",
  "client_url":"http://a:8080","since":5,"up":true,"connections":7,
  "leaders":33,"replicas":65,"placed":64,"lag":2,
+ "round_trip_us":612400,"sync_us":840,
  "versions":{"lowest":1,"highest":2}},
 {"node":12,"state":"draining","cluster_address":"10.0.0.2:9000",
  "client_url":"http://b:8080","since":5,"up":false,"connections":0,
@@ -27,11 +28,14 @@ constexpr auto two_nodes = R"({"cluster":"c0ffee","cluster_version":2,
 TEST_CASE("the table has headings and a line for each node") {
   CHECK(table_of_nodes(json::parse(two_nodes))
         == "cluster c0ffee, version 2, controller on node 1\n"
-           "NODE  STATE     LINK  LEADS  REPLICAS  LAG  CLIENTS  VERSIONS  "
+           "NODE  STATE     LINK  LEADS  REPLICAS  LAG  CLIENTS  RTT    SYNC   "
+           "VERSIONS  "
            "URL            CLUSTER ADDRESS\n"
-           "1     active    up    33     65/64     2    7        1-2       "
+           "1     active    up    33     65/64     2    7        612ms  0.8ms  "
+           "1-2       "
            "http://a:8080  10.0.0.1:9000\n"
-           "12    draining  down  0      3/1       0    0        ?         "
+           "12    draining  down  0      3/1       0    0        -      -      "
+           "?         "
            "http://b:8080  10.0.0.2:9000\n");
 }
 

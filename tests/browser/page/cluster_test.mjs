@@ -106,11 +106,20 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     assert.equal(await page.locator(".node").count(), 3);
     response = {
       status: 200,
-      json: cluster([row(0), row(1, { state: "draining", leaders: 0, lag: 7 }), row(2, { up: false, zone: "c" })], 12),
+      json: cluster(
+        [
+          row(0),
+          row(1, { state: "draining", leaders: 0, lag: 7, round_trip_us: 612400, sync_us: 840 }),
+          row(2, { up: false, zone: "c" }),
+        ],
+        12,
+      ),
     };
     await card(2).getByText("link down").waitFor();
     await card(1).getByText("draining").waitFor();
     await card(1).getByText("3 clients, lag 7").waitFor();
+    await card(1).getByText("Round trip: 612 ms").waitFor();
+    await card(1).getByText("Disk sync: 0.8 ms").waitFor();
     await sees("rebalancing 12 Raft groups");
     await sees("start node 2, or run caucus admin remove 2");
     await card(2).getByText("zone c").waitFor();

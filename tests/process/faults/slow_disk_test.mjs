@@ -2,8 +2,12 @@
 // while the disk is slow.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { call } from "../lib/back_end.mjs";
+import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Node } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
@@ -58,4 +62,30 @@ test("a leader whose fsync takes seconds transfers its leadership", async () => 
     await cluster.remove();
     disks.remove();
   }
+});
+
+test("a single node whose syncs take 700 ms shows a warning that names the disk", async t => {
+  const disks = new SlowDisks();
+  const node = await Node.start({ wrap: disks.wrap("disk") });
+  t.after(async () => {
+    disks.remove();
+    await node.remove();
+  });
+  const client = await Client.open(node, (await node.accounts("ann"))[0]);
+  const { conv } = await client.ask("conv.create", { kind: "group", title: "notes", members: [] });
+  const status = async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body;
+
+  disks.slow("disk", 700);
+  const warned = await until("a warning", async () => {
+    await client.send(conv, "hello");
+    const seen = await status();
+    return seen.problems.some(text => text.includes(`disk of ${node.data} is slow`)) && seen;
+  });
+  assert.equal(warned.health, "warning");
+  assert(warned.nodes[0].sync_us >= 700000);
+
+  // The warning ends although nobody sends.
+  disks.repair("disk");
+  client.terminate();
+  await until("the warning to end", async () => !(await status()).problems.join().includes("disk of"), { pause: 500 });
 });

@@ -121,6 +121,35 @@ std::string find_unfinished_work(machines& nodes) {
   return {};
 }
 
+std::string find_misplaced_leader(machines& nodes) {
+  for (auto& node : nodes)
+    if (const auto all = node.services().status.obstacles.get(); !all.empty())
+      return fmt::format("n{} knows of {} on n{}", node.number,
+                         name_of(all.begin()->second),
+                         all.begin()->first.value());
+  const auto& services = nodes.front().services();
+  const auto map = services.settings.map.get();
+  for (const auto& [shard, holders] : map->placement)
+    if (services.actors.leaders.server(shard) != holders.at(0))
+      return fmt::format("n{} does not lead shard {}", holders[0].value(),
+                         shard.value());
+  return {};
+}
+
+std::string find_leadership_of(machines& nodes, machine& degraded,
+                               lead_obstacle expected) {
+  const auto& actors = degraded.services().actors;
+  for (auto& node : nodes)
+    if (node.services().status.obstacles.get()
+        != lead_obstacles{{actors.node, expected}})
+      return fmt::format("n{} does not see {} on n{} alone", node.number,
+                         name_of(expected), degraded.number);
+  if (const auto led = actors.leaders.led_by(actors.node).size();
+      led > 0 && nodes.size() > 1)
+    return fmt::format("n{} leads {} shards", degraded.number, led);
+  return {};
+}
+
 std::string find_unequal_row(machines& nodes) {
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     const shard_id shard{i};

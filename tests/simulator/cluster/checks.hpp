@@ -10,6 +10,15 @@ namespace caucus::simulator {
 /// replica that is missing or behind.
 std::string find_unfinished_work(machines& nodes);
 
+/// A node that has an obstacle to leading, or a shard that does not follow its
+/// preferred leader.
+std::string find_misplaced_leader(machines& nodes);
+
+/// Unless `degraded` alone has an obstacle, namely `expected`, and leads no
+/// shard that another node could lead.
+std::string find_leadership_of(machines& nodes, machine& degraded,
+                               lead_obstacle expected);
+
 /// A row that differs between two replicas at the same log index.
 std::string find_unequal_row(machines& nodes);
 

@@ -99,7 +99,8 @@ storage::database& disk::open(std::size_t appliers,
   auto& rocks = const_cast<storage::rocks_handles&>(db.handles()).db;
   rocks = new slow_syncs{
     rocks, [this, wait] {
-      wait(loop_.random().between(sync_time_ / 4, sync_time_ + slowness));
+      wait(sync_delay
+           + loop_.random().between(sync_time_ / 4, sync_time_ + slowness));
     }};
   return db;
 }

@@ -25,6 +25,8 @@ public:
 
   /// While the disk is slow, an operation takes up to this much longer.
   micros slowness = 0;
+  /// Added to every sync.
+  micros sync_delay = 0;
 
 private:
   struct parts;

@@ -291,6 +291,38 @@ void fault_injector::reset_links(machine& target) {
   site_.links.reset_connections(target.number);
 }
 
+// -- lasting faults -----------------------------------------------------------
+
+action fault_injector::degrade(machine& target, lead_obstacle how) {
+  const bool is_disk = how == lead_obstacle::slow_disk;
+  const auto extra = (is_disk ? 700 : 600) * millisecond;
+  const auto outbound
+    = random_.one_of<micros>({0, extra / 2, extra / 2, extra});
+  const auto add = [=, this, &target](int sign) {
+    if (is_disk) {
+      target.drive.sync_delay += sign * extra;
+      return;
+    }
+    for (const auto& peer : nodes_) {
+      site_.links.between(target.number, peer.number).latency
+        += sign * outbound;
+      site_.links.between(peer.number, target.number).latency
+        += sign * (extra - outbound);
+    }
+  };
+  add(1);
+  std::vector affected{target.number};
+  for (const auto& peer : nodes_)
+    if (!is_disk && peer.number != target.number)
+      affected.push_back(peer.number);
+  const auto end = begin(is_disk ? fault_kind::slow_disk : fault_kind::delay,
+                         affected, std::string{"lasting "} + name_of(how));
+  return [=, this] {
+    add(-1);
+    loop_.after(extra, end);
+  };
+}
+
 // -- other users' traffic -----------------------------------------------------
 
 /// Spends the relays' delivery budgets, so that they queue the clients' events.

@@ -14,6 +14,10 @@ public:
   /// Injects faults, all of which end within about `duration`.
   void start(micros duration, std::function<void(const fault&)> on_fault);
 
+  /// Makes the network or the disk of `target` slow, until the returned action
+  /// is called.
+  [[nodiscard]] action degrade(machine& target, lead_obstacle how);
+
   [[nodiscard]] const std::vector<fault>& history() const { return history_; }
   [[nodiscard]] bool is_busy(shard_id shard) const;
 

@@ -156,7 +156,17 @@ network::network(event_loop& loop)
 
 micros network::draw_latency(std::size_t from, std::size_t to) {
   const auto longest = latency_ + between(from, to).delay;
-  return loop_.random().between(longest / 4, longest);
+  return between(from, to).latency
+         + loop_.random().between(longest / 4, longest);
+}
+
+void network::spread_out(std::size_t node_count) {
+  loop_.trace("the nodes are 30 to 80 ms apart");
+  latency_ = 200;
+  for (std::size_t a = 0; a < node_count; ++a)
+    for (std::size_t b = 0; b < a; ++b)
+      between(a, b).latency = between(b, a).latency
+        = loop_.random().between(15, 40) * millisecond;
 }
 
 void network::listen(std::size_t node, process& server, gate_actor gate) {

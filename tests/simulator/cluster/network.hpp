@@ -12,7 +12,8 @@ public:
   /// One direction between two machines. Faults may overlap, so they add up.
   struct route {
     int cuts = 0;
-    micros delay = 0;
+    micros delay = 0;   // the most; each message draws its own
+    micros latency = 0; // the same for every message
   };
 
   explicit network(event_loop& loop);
@@ -27,6 +28,8 @@ public:
   route& between(std::size_t from, std::size_t to) {
     return routes_[{from, to}];
   }
+  /// Places the nodes 30 to 80 ms of round trip apart.
+  void spread_out(std::size_t node_count);
   /// Closes the connections of `node`, and notifies its peers.
   void reset_connections(std::size_t node);
 

@@ -2486,6 +2486,17 @@ PushKey = TypedDict("PushKey", {
 })
 """The Web Push `applicationServerKey` (VAPID public key). It is the same on all nodes."""
 
+HealthCheck = TypedDict("HealthCheck", {
+    "name": str,
+    "severity": Literal["ok", "warning", "critical"],
+    "node": NotRequired[int],
+})
+"""A health check that fails.
+
+`severity`: `ok` for a check that only gives advice.
+`node`: The affected node, or the node that reports the problem. Absent if the check
+concerns the whole cluster."""
+
 Survives = TypedDict("Survives", {
     "nodes": int,
     "zones": NotRequired[int],
@@ -2517,6 +2528,8 @@ Node = TypedDict("Node", {
     "purging": int,
     "versions": NotRequired[Versions],
     "files_problem": NotRequired[str],
+    "round_trip_us": NotRequired[int],
+    "sync_us": NotRequired[int],
 })
 """The state of a node, as reported by the cluster controller.
 
@@ -2528,7 +2541,11 @@ applied, excluding the most recent entries.
 `purging`: The number of shards from which the node has yet to purge deleted data.
 `versions`: The cluster versions that the node supports. Absent while the node is
 down.
-`files_problem`: The file store error that the node reports."""
+`files_problem`: The file store error that the node reports.
+`round_trip_us`: The node's median round-trip time to the other nodes, in
+microseconds. Absent until it has been measured.
+`sync_us`: The median duration of the node's recent disk syncs, in microseconds.
+Absent until it has been measured."""
 
 Job = TypedDict("Job", {
     "shard": int,
@@ -2566,6 +2583,7 @@ are being migrated there.
 Cluster = TypedDict("Cluster", {
     "cluster": str,
     "health": Literal["ok", "warning", "critical"],
+    "checks": NotRequired[list[HealthCheck]],
     "detects_stalls": NotRequired[Literal[True]],
     "survives": Survives,
     "summary": str,
@@ -2583,8 +2601,9 @@ Cluster = TypedDict("Cluster", {
 })
 """The state of the cluster after the request.
 
-`health`: `critical` means that some users cannot send messages, or may be connected
-to a second cluster with the same name.
+`health`: The highest severity of the failing health checks. `critical` means that
+some users cannot chat, or that an outage or data loss is imminent.
+`checks`: The failing health checks, including those that only give advice.
 `detects_stalls`: Whether `health` accounts for stalled disks.
 `survives`: Fault tolerance: how many more nodes or zones can fail, in the worst
 case, while every shard keeps an up-to-date quorum.

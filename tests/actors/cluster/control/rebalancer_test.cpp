@@ -206,6 +206,28 @@ TEST_CASE_FIXTURE(
   CHECK(lines[0].text.find("slow_disk") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(rebalancer_node,
+                  "a slow network is an obstacle, which outlasts a slow disk") {
+  const auto set_round_trip = [this](std::int64_t us) {
+    services->status.link_latencies.set(
+      {{there, {us, 1000, true}}, {node_id{2}, {us, 1000, true}}});
+    advance(2 * limits::network_slow_time);
+  };
+  place({here, there});
+  set_round_trip(600'000);
+  REQUIRE_FALSE(given.empty());
+  CHECK(services->status.problems.get().size() == 1);
+  tell(rebalancer, node_fitness{here, lead_obstacle::slow_disk});
+  tell(rebalancer, node_fitness{here, lead_obstacle::none});
+  set_round_trip(1000);
+  CHECK(services->status.problems.get().empty());
+  std::vector<lead_obstacle> told;
+  for (const auto& fitness : theirs->all<node_fitness>())
+    told.push_back(fitness.obstacle);
+  using enum lead_obstacle;
+  CHECK(told == std::vector{slow_network, slow_disk, slow_network, none});
+}
+
 TEST_CASE_FIXTURE(
   rebalancer_node,
   "a node that should not lead gets no leadership until it may lead again") {

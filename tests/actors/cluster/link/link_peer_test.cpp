@@ -24,6 +24,38 @@ TEST_CASE_FIXTURE(rude_peer,
   CHECK(said->all<link_bye>().size() == 1);
 }
 
+TEST_CASE_FIXTURE(rude_peer,
+                  "a silent peer is suspected early only on a calm link") {
+  using namespace std::chrono_literals;
+  auto round_trip = 1ms;
+  SUBCASE("in one data centre") {}
+  SUBCASE("across a wide area") {
+    round_trip = 30ms;
+  }
+  for (auto time = 0ms; time < 2 * limits::link_calm_time;
+       time += limits::link_ping_interval) {
+    advance(limits::link_ping_interval);
+    const auto sent = said->all<link_ping>().back().timing.value().sent_us;
+    tell(near_end(), link_ping{1, 0, {{1, sent - in_us(round_trip), 5}}});
+    run();
+  }
+  const auto latency = a.services->status.link_latencies.get().at(node_id{1});
+  CHECK(latency.round_trip_us == in_us(round_trip));
+  CHECK(latency.peer_round_trip_us == 5);
+  advance(limits::link_silence - 1ms);
+  CHECK(a.got->all<peer_suspected>().empty());
+  advance(1ms);
+  CHECK(a.got->all<peer_suspected>().size()
+        == (round_trip == 1ms ? limits::raft_group_count : 0U));
+}
+
+TEST_CASE_FIXTURE(rude_peer, "heartbeats stay readable for release 1.1") {
+  a.services->settings.directory_version = version_1_2 - 1;
+  advance(limits::link_ping_interval);
+  REQUIRE_FALSE(said->all<link_ping>().empty());
+  CHECK_FALSE(said->all<link_ping>().back().timing);
+}
+
 TEST_CASE_FIXTURE(rude_peer, "a few acknowledgements cover many batches") {
   for (std::uint64_t seq = 1; seq <= 10; ++seq)
     tell(near_end(), link_batch{1, seq, mails(10)});

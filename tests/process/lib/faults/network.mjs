@@ -1,10 +1,15 @@
-// Creates network namespaces on one bridge. Tests can cut nodes off from each other, while clients
-// in this process still reach each node. Needs root privileges.
-import { spawnSync } from "node:child_process";
+// Creates network namespaces on one bridge. Tests can cut or delay the traffic between nodes, while
+// clients in this process still reach each node. Needs root privileges.
+import { spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { longMs, within } from "../wait.mjs";
 
 // An unused MAC address, so that packets sent to it are silently dropped.
 const nowhere = "02:00:00:00:00:01";
+
+const mac = (...bytes) => bytes.map(byte => byte.toString(16).padStart(2, "0")).join(":");
 
 function ip(...args) {
   const { status, stderr, error } = spawnSync("ip", args, { encoding: "utf8", timeout: 60000 });
@@ -16,6 +21,7 @@ export class Network {
   #net = `10.${randomInt(64, 256)}.${randomInt(256)}`;
   #cuts = new Set();
   #spaces = [];
+  #delayLine; // the process that runs delay_line.py
 
   /// Returns why this machine cannot create network namespaces; "" if it can.
   static problem() {
@@ -54,7 +60,7 @@ export class Network {
     ip("link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", space);
     ip("link", "set", port, "master", this.#name, "up");
     ip("-n", space, "addr", "add", `${this.host(i)}/24`, "dev", "eth0");
-    ip("-n", space, "link", "set", "eth0", "up");
+    ip("-n", space, "link", "set", "eth0", "address", mac(2, 0, 0, 0, 1, i + 1), "up");
     ip("-n", space, "link", "set", "lo", "up");
   }
 
@@ -80,23 +86,27 @@ export class Network {
   /// Drops everything that `from` sends to `to`, but not the opposite
   /// direction.
   cut(from, to) {
-    ip(
-      "-n",
-      this.#spaces[from],
-      "neigh",
-      "replace",
-      this.host(to),
-      "lladdr",
-      nowhere,
-      "dev",
-      "eth0",
-      "nud",
-      "permanent",
-    );
+    this.#divert(from, to, nowhere);
+  }
+
+  /// Delays everything that `from` sends to `to` by `ms`, but not the opposite direction.
+  async delay(from, to, ms) {
+    if (!this.#delayLine) {
+      ip("link", "set", this.#name, "promisc", "on");
+      const script = fileURLToPath(new URL("delay_line.py", import.meta.url));
+      this.#delayLine = spawn("python3", [script, this.#name], { stdio: ["pipe", "pipe", "inherit"] });
+      await within(longMs, "the delay line to start", once(this.#delayLine.stdout, "data"));
+    }
+    this.#divert(from, to, mac(2, 1, ms >> 8, ms & 255, 0, to + 1));
+  }
+
+  #divert(from, to, address) {
+    const entry = [this.host(to), "lladdr", address, "dev", "eth0", "nud", "permanent"];
+    ip("-n", this.#spaces[from], "neigh", "replace", ...entry);
     this.#cuts.add(`${from} ${to}`);
   }
 
-  /// Removes all partitions.
+  /// Removes all partitions and delays.
   heal() {
     for (const cut of this.#cuts) {
       const [from, to] = cut.split(" ").map(Number);
@@ -107,6 +117,7 @@ export class Network {
 
   /// Removes the namespaces and the bridge. All processes in the namespaces must have exited.
   remove() {
+    this.#delayLine?.kill();
     for (const space of this.#spaces) spawnSync("ip", ["netns", "del", space]);
     spawnSync("ip", ["link", "del", this.#name]);
   }

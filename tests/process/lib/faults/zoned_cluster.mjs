@@ -74,6 +74,19 @@ export class ZonedCluster extends Cluster {
     );
   }
 
+  /// Waits until `node` has transferred all its leaderships.
+  leadsNothing(node) {
+    let status;
+    return until(
+      () => `${name(node)} to lead nothing: ${JSON.stringify(status)}`,
+      async () => {
+        status = await this.status(this.others(node)[0]);
+        return status.nodes.some(one => one.node === node.number && one.leaders === 0);
+      },
+      { ms: moveMs, pause: 500 },
+    );
+  }
+
   inZone(zone) {
     return this.nodes.filter(node => node.zone === zone);
   }
@@ -192,6 +205,25 @@ export const networkFaults = {
     if (!isOneWay) cluster.cut(others, [node]);
     return [
       `${name(node)} is cut off from ${isAlone ? "all" : name(other)}${isOneWay ? ", one way" : ""}`,
+      () => cluster.network.heal(),
+    ];
+  },
+  async slowNetwork(cluster, random) {
+    const node = random.pick(cluster.nodes);
+    const [outboundMs, inboundMs] = random.pick([
+      [300, 300],
+      [600, 0],
+      [0, 600],
+    ]);
+    const at = cluster.nodes.indexOf(node);
+    for (const other of cluster.nodes.keys())
+      if (other !== at) {
+        await cluster.network.delay(at, other, outboundMs);
+        await cluster.network.delay(other, at, inboundMs);
+      }
+    await cluster.leadsNothing(node);
+    return [
+      `${name(node)} has a round trip of 600 ms, ${outboundMs} ms of it outbound, and leads nothing`,
       () => cluster.network.heal(),
     ];
   },

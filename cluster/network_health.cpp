@@ -1,0 +1,31 @@
+// Decides whether a node's network is healthy enough to lead shards.
+#include "cluster/network_health.hpp"
+
+#include "support/recent_samples.hpp"
+
+namespace caucus::cluster {
+
+void network_health::look(const link_latencies& links, mono_ms now) {
+  std::vector<std::int64_t> round_trips;
+  for (const auto& [peer, link] : links)
+    round_trips.push_back(link.round_trip_us);
+  round_trip_us_ = median_of(std::move(round_trips));
+
+  const auto margin
+    = in_us(is_slow() ? limits::network_well : limits::network_slow);
+  bool has_faster_peer = false;
+  bool has_unexplained_link = false;
+  for (const auto& [peer, link] : links) {
+    const auto excess = round_trip_us_ - link.peer_round_trip_us;
+    has_faster_peer |= link.peer_round_trip_us != 0 && excess >= margin;
+    const bool is_peer_slow = -excess >= in_us(limits::network_well);
+    has_unexplained_link
+      |= link.is_up && !is_peer_slow
+         && link.round_trip_us >= in_us(limits::network_slow);
+  }
+  // With a single link, the fault may be at either end.
+  slow_.observe(has_faster_peer && links.size() > 1, now);
+  slow_link_.observe(has_unexplained_link && !is_slow(), now);
+}
+
+} // namespace caucus::cluster
