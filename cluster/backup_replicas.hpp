@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/ids.hpp"
+#include "support/version_marks.hpp"
 
 #include <cstddef>
 #include <optional>
@@ -18,6 +19,10 @@ struct raft_group_copy {
   /// True if, when the snapshot was taken, the replica was the leader and had
   /// applied every acknowledged Raft log entry.
   bool leads = false;
+  bool is_damaged = false; // see node_status::has_damaged_data
+
+  static constexpr std::tuple added_fields{
+    added_field{&raft_group_copy::is_damaged, 5}};
 
   bool operator==(const raft_group_copy&) const = default;
 };
@@ -35,7 +40,8 @@ struct best_copy {
 
 /// Picks the snapshot with the highest applied index for each shard. Skips new
 /// replicas that have applied nothing yet. A replica's claim to be the leader
-/// is ignored if another replica has a newer term.
+/// is ignored if another replica has a newer term. A damaged replica is picked
+/// only if there is no other.
 [[nodiscard]] std::vector<best_copy>
 best_copies(const std::vector<std::vector<raft_group_copy>>& copies);
 

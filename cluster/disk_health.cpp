@@ -15,6 +15,7 @@ const char* name_of(lead_obstacle obstacle) noexcept {
     case lead_obstacle::low_disk: return "low_disk";
     case lead_obstacle::stopping: return "this node is shutting down";
     case lead_obstacle::slow_network: return "slow_network";
+    case lead_obstacle::damaged_data: return "damaged_data";
   }
   return "none";
 }

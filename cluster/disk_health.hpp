@@ -23,12 +23,14 @@ enum class lead_obstacle : std::uint8_t {
   low_disk = 2,  // less than --min-free is free on the disk
   stopping = 3,
   slow_network = 4, // see network_health.hpp
-  last = slow_network,
+  damaged_data = 5, // see node_status::has_damaged_data
+  last = damaged_data,
 };
 
 constexpr auto added_values(lead_obstacle) {
   return std::array{added_value{lead_obstacle::stopping, 3},
-                    added_value{lead_obstacle::slow_network, 5}};
+                    added_value{lead_obstacle::slow_network, 5},
+                    added_value{lead_obstacle::damaged_data, 5}};
 }
 
 /// Contains only the nodes that should not be Raft leaders.

@@ -2,14 +2,14 @@
 #include "cluster/newest_log.hpp"
 
 #include <algorithm>
-#include <utility>
+#include <tuple>
 
 namespace caucus::cluster {
 
 std::optional<std::size_t> find_newest_log(std::span<const log_tail> logs) {
   const auto committed = std::ranges::max_element(logs, {}, &log_tail::applied);
   std::optional<std::size_t> newest;
-  std::pair<log_term, log_index> newest_end;
+  std::tuple newest_end{log_term{}, log_index{}, true};
   for (std::size_t i = 0; i < logs.size(); ++i) {
     const auto last = logs[i].last_index();
     // Skip a Raft log that lacks an entry which some replica has applied.
@@ -18,7 +18,8 @@ std::optional<std::size_t> find_newest_log(std::span<const log_tail> logs) {
     if (last < committed->applied
         || logs[i].term_at(committed->applied) != committed->applied_term)
       continue;
-    if (const std::pair end{logs[i].term_at(last), last}; end > newest_end) {
+    if (const std::tuple end{logs[i].term_at(last), last, !logs[i].is_damaged};
+        end > newest_end) {
       newest = i;
       newest_end = end;
     }

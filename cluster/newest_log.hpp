@@ -19,6 +19,8 @@ struct log_tail {
   /// acknowledged, because a client can learn of a commit before a follower
   /// does.
   std::vector<log_term> unapplied{};
+  /// The database is known to be corrupt, or the replica to differ.
+  bool is_damaged = false;
 
   [[nodiscard]] log_index last_index() const {
     return log_index{applied.value() + unapplied.size()};
@@ -32,7 +34,8 @@ struct log_tail {
 
 /// Returns the position in `logs` of the log that would win an election (Raft,
 /// 5.4.1). Only logs that contain every entry applied by any replica qualify.
-/// Ties go to the first log. Returns nullopt if all logs are empty.
+/// Ties go to an undamaged replica, and then to the first log. Returns nullopt
+/// if all logs are empty.
 [[nodiscard]] std::optional<std::size_t>
 find_newest_log(std::span<const log_tail> logs);
 

@@ -79,11 +79,15 @@ private:
     auto& store = held->second.store;
     if (!store)
       store = std::make_unique<storage::frozen_store>(db_);
+    const bool is_damaged
+      = services_->status.has_damaged_data()
+        && (request.reader == services_->actors.node
+            || services_->settings.cluster_version() >= version_1_2);
     for (std::uint16_t i = 0; i < statuses.size(); ++i)
       if (const auto applied = store->applied(shard_id{i});
           applied != log_index{})
-        copy.groups.push_back(
-          {shard_id{i}, applied, statuses[i].term, statuses[i].serves});
+        copy.groups.push_back({shard_id{i}, applied, statuses[i].term,
+                               statuses[i].serves, is_damaged});
     hold_during_backup(request.reader, copy);
     copy.high_water_mark_ms = load_high_water_mark(db_.node()).value_or(0);
     co_return copy;

@@ -13,6 +13,7 @@
 #include "actors/runtime/mailbox.hpp"
 #include "model/limits.hpp"
 #include "storage/apply/access_rules.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "storage/search/node_index.hpp"
 
 #include <algorithm>
@@ -330,21 +331,26 @@ private:
   caf::result<R> in_turn(const Query& query, Read read) {
     auto to = self_->make_response_promise<R>();
     const auto asked = current_message(self_); // avoids copying the query
-    page job{[this, to, asked, read](errc why) mutable {
-               const auto& query = asked.template get_as<Query>(0);
-               if (why == errc::none && is_outdated(query))
-                 why = errc::unavailable;
-               if (why != errc::none)
-                 return to.deliver(caf::make_error(why));
-               auto found = read(*state_, query);
-               // Check for stale data again: the replica may have been removed
-               // mid-read. For history, which followers also serve,
-               // `read_local_history` checks this.
-               if (!std::is_same_v<Query, read_history> && is_outdated(query))
-                 return to.deliver(caf::make_error(errc::unavailable));
-               to.deliver(std::move(found));
-             },
-             query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
+    page job{
+      [this, to, asked, read](errc why) mutable {
+        const auto& query = asked.template get_as<Query>(0);
+        if (why == errc::none && is_outdated(query))
+          why = errc::unavailable;
+        if (why != errc::none)
+          return to.deliver(caf::make_error(why));
+        std::optional<decltype(read(*state_, query))> found;
+        if (!storage::try_reads([&] { found.emplace(read(*state_, query)); }))
+          return to.deliver(caf::make_error(
+            errc::unavailable,
+            std::string{"the server cannot read its database"}));
+        // Check for stale data again: the replica may have been removed
+        // mid-read. For history, which followers also serve,
+        // `read_local_history` checks this.
+        if (!std::is_same_v<Query, read_history> && is_outdated(query))
+          return to.deliver(caf::make_error(errc::unavailable));
+        to.deliver(std::move(*found));
+      },
+      query.by, mono_now(self_) + in_ms(limits::read_wait_max)};
     const bool was_idle = pages_.empty();
     if (const auto dropped = pages_.push(query.user, std::move(job)))
       dropped->finish(errc::overloaded);

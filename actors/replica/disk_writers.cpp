@@ -169,12 +169,15 @@ public:
     status.space_level.store(disk_health_.space_level(),
                              std::memory_order_relaxed);
     publish_syncs();
-    if (const auto now = disk_health_.obstacle();
-        now != std::exchange(told_, now)) {
+    auto now = disk_health_.obstacle();
+    if (now != std::exchange(logged_, now))
+      log(now);
+    // Only leaders send snapshots, so this also keeps damage from spreading.
+    if (now == lead_obstacle::none && status.has_damaged_data())
+      now = lead_obstacle::damaged_data;
+    if (now != std::exchange(told_, now))
       self->send(deps_.services->actors.rebalancer,
                  node_fitness{deps_.services->actors.node, now});
-      log(now);
-    }
   }
 
 private:
@@ -227,6 +230,7 @@ private:
   std::atomic<std::uint64_t> free_{unknown};
   std::mutex mutex_; // guards the members below
   cluster::disk_health disk_health_;
+  lead_obstacle logged_ = lead_obstacle::none;
   lead_obstacle told_ = lead_obstacle::none;
 };
 

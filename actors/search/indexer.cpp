@@ -4,6 +4,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "model/limits/search.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 
 namespace caucus {
 
@@ -27,9 +28,12 @@ private:
       index_->begin_round(rounds_++ % limits::index_deferred_rounds != 0);
       next_round_ = now + in_ms(limits::index_interval);
     }
+    bool has_worked = true;
+    // The corruption record has any error, and the shard's index is retried.
+    (void)storage::try_reads([&] { has_worked = index_->step(); });
     // The pause after a step lets a waiting search get the index's lock.
     const std::chrono::milliseconds pause{
-      index_->step() ? 1 : next_round_ - mono_now(self_)};
+      has_worked ? 1 : next_round_ - mono_now(self_)};
     self_->delayed_send(self_, pause, caf::tick_atom_v);
   }
 

@@ -49,6 +49,7 @@ struct actor_handles {
   maintenance_actor maintenance;
   purger_actor purger;
   purge_coordinator_actor purge_coordinator;
+  scrubber_actor scrubber;
   std::vector<reader_actor> readers;
   /// The disk reader for recovery and for work that no client waits for.
   reader_actor background_reader;

@@ -71,6 +71,7 @@ struct maintenance_counts {
   std::atomic<std::uint64_t> purges_pending{0}; // number of shards
   std::atomic<std::uint64_t> purges_done{0};
   std::atomic<std::uint64_t> purges_failed{0};
+  std::atomic<std::uint64_t> scrubs_done{0};
   std::atomic<std::uint64_t> files_collected{0};
   std::atomic<std::uint64_t> file_deletes_failed{0};
 };

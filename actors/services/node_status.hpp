@@ -134,6 +134,16 @@ struct node_status {
   /// slow disk. Updated by the rebalancer.
   synchronized<lead_obstacles> obstacles;
 
+  /// Whether this node's database is known to be corrupt, and whether one of
+  /// its replicas differs from the majority. Updated in scrubber.cpp.
+  std::atomic<bool> is_corrupt{false};
+  std::atomic<bool> is_outvoted{false};
+
+  /// If true, prefer another node as the source of any data.
+  [[nodiscard]] bool has_damaged_data() const noexcept {
+    return is_corrupt || is_outvoted;
+  }
+
   synchronized<backup_status> backups;
   /// By Raft group: the first log entry that backups still need, or 0. Updated
   /// in backup_source.cpp.

@@ -19,6 +19,7 @@
 #include "actors/maintenance/jobs/purge_coordinator.hpp"
 #include "actors/maintenance/jobs/purger.hpp"
 #include "actors/maintenance/maintenance.hpp"
+#include "actors/maintenance/scrub/scrubber.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/previews/previewer.hpp"
 #include "actors/reading/reader.hpp"
@@ -233,6 +234,7 @@ void node_core::send_first_ticks() {
   caf::anon_send(services_->actors.backup, caf::tick_atom_v);
   caf::anon_send(services_->actors.maintenance, caf::tick_atom_v);
   caf::anon_send(services_->actors.purger, caf::tick_atom_v);
+  caf::anon_send(services_->actors.scrubber, caf::tick_atom_v);
 }
 
 std::uint32_t node_core::random_seed() const {
@@ -387,6 +389,11 @@ void node_core::start_jobs() {
     = keep(spawn_purger(*system_, services_, &db_->purges(), index_.get()));
   services_->actors.purge_coordinator
     = keep(spawn_purge_coordinator(*system_, services_));
+  const auto uploads = outside_.has_data_directory
+                         ? options_.data / files::local_directory
+                         : std::filesystem::path{};
+  services_->actors.scrubber = keep(spawn_scrubber(
+    *system_, {services_, db_, index_.get(), uploads, outside_.random()}));
 }
 
 void node_core::start_relays() {

@@ -4169,6 +4169,33 @@ export interface SsoUnlinkFields {
   remove_password?: boolean;
 }
 
+/** Starts a scrub, which verifies the stored data of all nodes. */
+export interface ScrubStartFields {
+}
+
+/** The running or the last scrub of one node. */
+export interface NodeScrub {
+  node: number;
+  running: boolean;
+  /** An estimate of the progress. */
+  percent: number;
+  /** What is damaged, in English. */
+  damage: string[];
+  /** What could not be checked, and why, in English. */
+  unchecked: string[];
+}
+
+/** The progress and the findings of each node's scrub. */
+export interface Scrub {
+  nodes: NodeScrub[];
+  /** Shards whose replicas have not been found equal. */
+  unconfirmed: number[];
+}
+
+/** Returns the progress and the findings of each node's scrub. */
+export interface ScrubStatusFields {
+}
+
 /** The events that can appear in the event feed. */
 export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 

@@ -4084,6 +4084,94 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
+  /api/v1/admin/scrub:
+    post:
+      operationId: startScrub
+      tags:
+        - operators
+      summary: Starts a scrub, which verifies the stored data of all nodes.
+      description: Restarts any running scrub, and responds immediately.
+      security:
+        - operator: []
+      x-caucus:
+        name: scrub.start
+        sender: operators
+        effect: signals
+        price: request
+        audit: "yes"
+      parameters: []
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Scrub"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+    get:
+      operationId: scrubStatus
+      tags:
+        - operators
+      summary: Returns the progress and the findings of each node's scrub.
+      security:
+        - operator: []
+      x-caucus:
+        name: scrub.status
+        sender: operators
+        effect: reads
+        price: request
+        audit: "no"
+      parameters: []
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Scrub"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     session:
@@ -8757,6 +8845,37 @@ components:
         problem:
           type: string
           description: Why the purge failed on this node.
+    NodeScrub:
+      type: object
+      description: The running or the last scrub of one node.
+      required:
+        - node
+        - running
+        - percent
+        - damage
+        - unchecked
+      properties:
+        node:
+          type: integer
+          minimum: 0
+          format: int64
+        running:
+          type: boolean
+        percent:
+          type: integer
+          minimum: 0
+          description: An estimate of the progress.
+          format: int64
+        damage:
+          type: array
+          items:
+            type: string
+          description: What is damaged, in English.
+        unchecked:
+          type: array
+          items:
+            type: string
+          description: What could not be checked, and why, in English.
     NodeUrls:
       type: object
       description: The URLs of up to 4 nodes.
@@ -9738,6 +9857,24 @@ components:
           type: boolean
           default: false
           description: If true, revokes the previous signing keys immediately, which invalidates their tokens and closes the connections that use those tokens.
+    Scrub:
+      type: object
+      description: The progress and the findings of each node's scrub.
+      required:
+        - nodes
+        - unconfirmed
+      properties:
+        nodes:
+          type: array
+          items:
+            $ref: "#/components/schemas/NodeScrub"
+        unconfirmed:
+          type: array
+          items:
+            type: integer
+            minimum: 0
+            format: int64
+          description: Shards whose replicas have not been found equal.
     SearchText:
       type: string
       maxLength: 256

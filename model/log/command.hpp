@@ -887,6 +887,15 @@ struct start_purge {
   unix_ms now_ms = 0;
 };
 
+/// Changes no row. Makes every replica hash the shard's rows as of the end of
+/// this Raft log entry, for a scrub. The control group accepts it too.
+struct start_hash {
+  static constexpr unsigned wire_id = 230;
+  static constexpr version_number added_in = 5;
+
+  std::uint64_t id = 0; // random; 0 starts no hash
+};
+
 // -- control group commands ---------------------------------------------------
 // The control group is the Raft group for cluster metadata. It accepts only
 // these commands, and data shards reject them.
@@ -1018,7 +1027,7 @@ using commands_of_conversations
               delete_conversation, add_group_members, remove_group_members,
               mute_member, set_roles, update_conversation>;
 using commands_of_directory = type_list<set_profile, start_directory>;
-using commands_of_jobs = type_list<advance_job, start_purge>;
+using commands_of_jobs = type_list<advance_job, start_purge, start_hash>;
 using commands_of_messages
   = type_list<append_message, import_messages, advance_mark, edit_message,
               delete_message, react_message, pin_message, advance_mark_batch>;

@@ -32,14 +32,15 @@ struct full_disk_rules {
   // Allowed on a full disk: these commands only delete data or overwrite a
   // small database row.
   bool operator()(
-    const one_of<
-      delete_conversation, revoke_invite, settle_invite, hide_invite_code,
-      hide_hook_token, close_reports, delete_message, remove_group_members,
-      remove_contact, unregister_device, renew_device, end_token,
-      end_all_tokens, set_password, choose_status, set_last_seen, count_bytes,
-      finish_outbox, finish_push, note_notification, note_pushed,
-      finish_unpushed, trim_feed, stop_feed, grant_tokens, fence_key,
-      revoke_grants, advance_job, start_purge, expire_entries> auto&) const {
+    const one_of<delete_conversation, revoke_invite, settle_invite,
+                 hide_invite_code, hide_hook_token, close_reports,
+                 delete_message, remove_group_members, remove_contact,
+                 unregister_device, renew_device, end_token, end_all_tokens,
+                 set_password, choose_status, set_last_seen, count_bytes,
+                 finish_outbox, finish_push, note_notification, note_pushed,
+                 finish_unpushed, trim_feed, stop_feed, grant_tokens, fence_key,
+                 revoke_grants, advance_job, start_purge, start_hash,
+                 expire_entries> auto&) const {
     return true;
   }
 

@@ -37,6 +37,7 @@ STORED = [
     "webhook",
     "webhook_progress",
     "stored_settings",
+    "scrub_state",
     "cluster::bootstrap_vote",
     "cluster::disk_report",
     "storage::raft_table",

@@ -3,6 +3,7 @@
 #include "apps/caucusd/api/access_responses.hpp"
 #include "apps/caucusd/api/cluster_responses.hpp"
 #include "apps/caucusd/api/diagnosis_responses.hpp"
+#include "apps/caucusd/api/scrub_responses.hpp"
 #include "model/frames/frame.hpp"
 #include "net/http/operations/operation.hpp"
 #include "scripts/contract/json_schema.hpp"

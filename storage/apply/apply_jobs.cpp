@@ -127,6 +127,9 @@ struct job_commands : state_machine {
       start_job({.work = purge_job{}, .started_ms = command.now_ms});
     return {.fresh = is_needed, .content = purge_result{index_}};
   }
+
+  /// `state_writer` starts the hash, once the entry's rows are written.
+  apply_result on(const start_hash&) { return {}; }
 };
 
 } // namespace

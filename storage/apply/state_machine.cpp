@@ -22,7 +22,8 @@ apply_result state_machine::apply(const command& command, log_index index,
   return visit(
     [this]<class Command>(const Command& chosen) -> apply_result {
       if (is_alternative<Command,
-                         commands_of_control> != (shard_ == control_shard))
+                         commands_of_control> != (shard_ == control_shard)
+          && !std::is_same_v<Command, start_hash>)
         return {.error = errc::internal};
       // A command that grants access lists the API keys that authorised it.
       // Reject the command if one of them has been revoked.

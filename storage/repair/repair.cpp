@@ -6,6 +6,7 @@
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
 #include "storage/rocks/database.hpp"
+#include "storage/rocks/manifest_mark.hpp"
 #include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "storage/rocks/sync_mark.hpp"
@@ -210,7 +211,10 @@ private:
     const family_options families{family, family, family};
     const auto open
       = [&] { return open_rocks(options, copy_.string(), families, old_); };
-    const auto first_try = open();
+    const auto manifest = check_manifest_mark(from_);
+    const auto first_try
+      = manifest ? open()
+                 : rocksdb::Status::Corruption(manifest.error().message);
     if (first_try.ok())
       return first_try;
     // The MANIFEST, the CURRENT file or an SST file is missing or corrupt.
@@ -219,7 +223,7 @@ private:
     for (const auto& file : fs::directory_iterator{copy_})
       if (file.path().filename().string().starts_with("MANIFEST-"))
         newest = std::max(newest, file.path());
-    if (!newest.empty()) {
+    if (manifest && !newest.empty()) {
       std::ofstream{copy_ / "CURRENT"} << newest.filename().string() << '\n';
       if (auto status = open(); status.ok()) {
         report.recovered.push_back("the database's CURRENT file");

@@ -9,11 +9,13 @@
 #include "storage/rocks/directory_lock.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "storage/rocks/manifest_file.hpp"
+#include "storage/rocks/manifest_mark.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/sync_mark.hpp"
 #include "storage/rocks/wal_order.hpp"
+#include "support/codec.hpp"
 #include "support/metric.hpp"
 #include "support/text.hpp"
 
@@ -21,6 +23,7 @@
 #include <rocksdb/compaction_filter.h>
 #include <rocksdb/db.h>
 #include <rocksdb/env.h>
+#include <rocksdb/listener.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
@@ -63,8 +66,16 @@ struct wrong_version : rejection {
   explicit wrong_version(const std::string& why) : rejection{why} {}
 };
 
+struct damaged_directory : rejection {
+  explicit damaged_directory(const std::string& why)
+    : rejection{"is damaged: " + why + ". " + std::string{damage_advice}},
+      cause(why) {}
+
+  std::string cause;
+};
+
 [[noreturn]] void reject_damaged(const std::string& why) {
-  throw rejection{"is damaged: " + why + ". " + std::string{damage_advice}};
+  throw damaged_directory{why};
 }
 
 void lock_or_throw(directory_lock& lock, const std::filesystem::path& dir) {
@@ -184,6 +195,27 @@ void check_synced(const rocksdb::DBOptions& options,
                    + " changes that it had reported as synced");
 }
 
+/// Records the corruption that RocksDB's background threads find.
+class corruption_listener final : public rocksdb::EventListener {
+public:
+  explicit corruption_listener(corruption_record& record) : record_(record) {}
+
+  void OnBackgroundError(rocksdb::BackgroundErrorReason reason,
+                         rocksdb::Status* error) override {
+    if (!error->IsCorruption() && !error->IsPathNotFound())
+      return;
+    (void)record_.check(read_status_of(*error));
+    // A failed compaction changes nothing, and RocksDB retries it. If the error
+    // remained, all writes would fail, and the node would exit soon after each
+    // restart.
+    if (reason == rocksdb::BackgroundErrorReason::kCompaction)
+      *error = rocksdb::Status::OK();
+  }
+
+private:
+  corruption_record& record_;
+};
+
 void open_stores(const database_options& options, rocksdb::Env* env,
                  bool on_disk, const rocksdb::CompactionFilter* filter,
                  rocks_handles& handles) {
@@ -200,9 +232,18 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   how.max_manifest_file_size = manifest_bytes_max(*env, rocks_dir);
   if (options.read_only) // in read-only mode, RocksDB aborts on background work
     how.avoid_unnecessary_blocking_io = false;
-  if (on_disk)
+  if (on_disk) {
+    if (const auto status = check_manifest_mark(rocks_dir); !status)
+      reject_damaged(status.error().message);
     check_synced(how, families, rocks_dir);
+  }
+  const bool marks_manifest = on_disk && !options.read_only;
+  how.listeners = {std::make_shared<corruption_listener>(handles.corruption)};
+  if (marks_manifest)
+    how.listeners.push_back(make_manifest_marker());
   reject_if(open_rocks(how, rocks_dir, families, handles, options.read_only));
+  if (marks_manifest)
+    mark_manifest(*handles.db);
   handles.cached_rows.set_capacity(limits::row_cache_bytes / 100
                                    * options.cache_percent);
 }
@@ -241,8 +282,10 @@ public:
     if (status.IsNotFound())
       return std::nullopt;
     auto bytes = status.ok() ? decode_fact(value) : std::nullopt;
+    if (!status.ok())
+      fail_read(handles_, read_status_of(status).error());
     if (!bytes)
-      fatal("the node's metadata cannot be read");
+      fail_read(handles_, {"the node's metadata is damaged", true});
     return bytes;
   }
 
@@ -309,6 +352,12 @@ version_number load_cluster_version(node_store& facts) {
               : this_program().highest;
 }
 
+scrub_state load_scrub_state(node_store& facts) {
+  scrub_state state;
+  return from_bytes(facts.get(fact_scrub).value_or(""), state) ? state
+                                                               : scrub_state{};
+}
+
 expected<void> check_data_version(const std::filesystem::path& dir) {
   try {
     const auto rocks_dir = (dir / "db").string();
@@ -356,7 +405,13 @@ database::open(const database_options& options, rocksdb::Env* env) {
   try {
     auto opened
       = std::make_unique<parts>(options.cache_percent, options.appliers);
-    opened->open(options, env);
+    try {
+      opened->open(options, env);
+    } catch (const damaged_directory& why) {
+      (void)opened->handles.corruption.check(
+        unexpected{io_error{why.cause, true}});
+      throw;
+    }
     return std::unique_ptr<database>{new database{std::move(opened)}};
   } catch (const std::exception& e) { // std::filesystem throws too
     auto text = "data directory " + options.dir.string() + ": " + e.what();
@@ -380,6 +435,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
       throw rejection{compatible.error()};
     if (!options.read_only || directory_lock::was_taken(dir))
       lock_or_throw(lock, dir);
+    handles.corruption.open(dir / "db", !options.read_only);
   } else if (env == nullptr) {
     memory.reset(rocksdb::NewMemEnv(rocksdb::Env::Default()));
     env = memory.get();

@@ -1,6 +1,7 @@
 // The node's single RocksDB instance. This file includes no RocksDB header.
 #pragma once
 
+#include "model/cluster/scrub_state.hpp"
 #include "model/limits/memory.hpp"
 #include "model/time.hpp"
 #include "model/version.hpp"
@@ -72,6 +73,9 @@ public:
 /// that this binary supports if none is stored.
 [[nodiscard]] version_number load_cluster_version(node_store& facts);
 
+/// Returns an empty state if none is stored.
+[[nodiscard]] scrub_state load_scrub_state(node_store& facts);
+
 /// Fails if this binary cannot use the data directory or backup `dir`, with a
 /// phrase such as "was written by a newer Caucus ...". Succeeds if `dir` is new
 /// or too corrupt to check. Modifies no file and needs no lock.
@@ -105,7 +109,7 @@ public:
   std::string counters();
   /// Verifies the block checksums of all SST files.
   io_status verify_tables();
-  /// For the repair tool and for tests.
+  /// For the scrub, the repair tool and tests.
   [[nodiscard]] const rocks_handles& handles() const noexcept;
 
 private:

@@ -12,14 +12,15 @@ namespace caucus::storage {
 
 namespace {
 
-/// Returns an empty state if the iterator fails.
-shard_state seek_shard_state(rocksdb::Iterator& row, shard_id shard) {
+io_status seek_shard_state(database& db, rocksdb::Iterator& row, shard_id shard,
+                           shard_state& state) {
   const auto key = shard_state_key(shard);
-  shard_state state;
   row.Seek(key);
-  if (row.Valid() && row.key() == key)
-    decode_or_end(row.value().ToStringView(), state);
-  return state;
+  auto status = read_status_of(row.status());
+  if (row.Valid() && row.key() == key
+      && !decode(row.value().ToStringView(), state))
+    status = unexpected{io_error{"a database row is damaged", true}};
+  return db.handles().corruption.check(status);
 }
 
 } // namespace
@@ -33,14 +34,16 @@ frozen_store::frozen_store(database& db) : db_(db) {
 frozen_store::~frozen_store() = default;
 
 log_index frozen_store::applied(shard_id shard) const {
-  return seek_shard_state(*row_, shard).applied; // 0 after a read error
+  shard_state state;
+  return seek_shard_state(db_, *row_, shard, state) ? state.applied
+                                                    : log_index{};
 }
 
 io_status frozen_store::read(const frozen_query& query,
                              frozen_page& page) const {
-  const auto state = seek_shard_state(*row_, query.shard);
-  if (!row_->status().ok())
-    return status_of(row_->status());
+  shard_state state;
+  if (auto status = seek_shard_state(db_, *row_, query.shard, state); !status)
+    return status;
   page = {.state = state.as_snapshot()};
   if (query.log_from != log_index{}) // applied entries never change
     return db_.log().read(query.shard, query.log_from, state.applied,
@@ -63,7 +66,7 @@ io_status frozen_store::read(const frozen_query& query,
     writer.bytes(row_->value().ToStringView());
   }
   db_.handles().counts.add_read(rows, out.rows.size());
-  return status_of(row_->status());
+  return db_.handles().corruption.check(read_status_of(row_->status()));
 }
 
 } // namespace caucus::storage

@@ -21,11 +21,12 @@ namespace caucus::storage {
 
 namespace {
 
-io_status damaged(shard_id shard, std::string_view problem) {
-  return unexpected{io_error{"the Raft log of shard "
-                               + std::to_string(shard.value())
-                               + " is damaged: " + std::string{problem},
-                             true}};
+io_status damaged(const rocks_handles& handles, shard_id shard,
+                  std::string_view problem) {
+  return handles.corruption.check(
+    unexpected{io_error{"the Raft log of shard " + std::to_string(shard.value())
+                          + " is damaged: " + std::string{problem},
+                        true}});
 }
 
 /// Calls `visit(index, entry)` for the Raft log entries `from` to `to`, until
@@ -47,8 +48,9 @@ io_status visit_entries(const rocks_handles& handles, shard_id shard,
                    return !is_damaged && visit(index, entry);
                  },
                  {.fill_cache = fill_cache});
-  return is_damaged ? damaged(shard, "an entry does not match its checksum")
-                    : status;
+  return is_damaged
+           ? damaged(handles, shard, "an entry does not match its checksum")
+           : status;
 }
 
 void put_entry(rocksdb::WriteBatch& batch, rocksdb::ColumnFamilyHandle* raft,
@@ -187,7 +189,7 @@ io_status log_store::load(shard_id shard, shard_log& out) {
       out.payload_bytes += entry.payload.size();
       return !has_gap;
     });
-  return has_gap ? damaged(shard,
+  return has_gap ? damaged(handles_, shard,
                            "an entry is missing before "
                              + std::to_string(out.entries.back().index.value()))
                  : status;

@@ -5,6 +5,7 @@
 #include "model/limits/jobs.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "storage/rocks/manifest_file.hpp"
+#include "storage/rocks/manifest_mark.hpp"
 #include "storage/rocks/purge_pass.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
@@ -90,8 +91,10 @@ public:
           return status;
         break;
       case phase::await_deletion:
-        if (has_obsolete_files())
+        if (has_obsolete_files()) {
+          handles_.hashes.cancel_all(); // their iterators may hold the files
           break;
+        }
         out = progress::done;
         return write_marks();
     }
@@ -148,7 +151,10 @@ private:
     status = check_free_space(db_, db_.GetDBOptions().max_manifest_file_size);
     if (status)
       status = status_of(note_files("MANIFEST-"));
-    return status ? status_of(replace_manifest(db_)) : status;
+    if (status)
+      status = status_of(replace_manifest(db_));
+    mark_manifest(db_);
+    return status;
   }
 
   /// RocksDB deletes a file in the background, once no reader and no backup
@@ -280,7 +286,7 @@ io_status purge_store::begin(const std::vector<purge_task>& ready) {
 io_status purge_store::step(std::atomic<bool>& stop, progress& out) {
   if (stop)
     return unexpected{io_error{"this node is shutting down"}};
-  return run_->step(out);
+  return handles_.corruption.check(run_->step(out));
 }
 
 io_status purge_store::merge_stale_list(shard_id shard,

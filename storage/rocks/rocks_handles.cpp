@@ -15,8 +15,10 @@
 #include <rocksdb/table.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
+#include <cstring>
 
 namespace caucus::storage {
 
@@ -24,6 +26,8 @@ namespace {
 
 constexpr std::size_t mib = 1024 * 1024;
 constexpr double bloom_bits_per_key = 10; // 1 % false positives
+
+thread_local bool is_trying_reads = false; // see `try_reads`
 
 rocksdb::CompressionType fast_compression() {
   const auto known = rocksdb::GetSupportedCompressions();
@@ -194,6 +198,7 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
 void rocks_handles::close() {
   if (db == nullptr)
     return;
+  hashes.cancel_all(); // iterators must not outlive the database
   for (auto* family : {raft, data, node})
     if (family != nullptr)
       db->DestroyColumnFamilyHandle(family).PermitUncheckedError();
@@ -205,6 +210,34 @@ io_status status_of(const rocksdb::Status& status) {
   if (status.ok())
     return {};
   return unexpected{io_error{status.ToString(), status.IsCorruption()}};
+}
+
+io_status read_status_of(const rocksdb::Status& status) {
+  if (status.ok())
+    return {};
+  auto text = status.ToString();
+  const bool is_damaged = status.IsCorruption() || status.IsPathNotFound()
+                          || text.find(std::strerror(EIO)) != text.npos;
+  return unexpected{io_error{std::move(text), is_damaged}};
+}
+
+void fail_read(const rocks_handles& handles, const io_error& error) {
+  (void)handles.corruption.check(unexpected{error});
+  if (is_trying_reads)
+    throw io_error{error};
+  fatal("cannot read: " + error.message);
+}
+
+io_status try_reads(const std::function<void()>& reads) {
+  const bool was_trying = std::exchange(is_trying_reads, true);
+  io_status status;
+  try {
+    reads();
+  } catch (const io_error& error) {
+    status = unexpected{error};
+  }
+  is_trying_reads = was_trying;
+  return status;
 }
 
 void fatal(std::string_view problem) noexcept {
@@ -235,7 +268,8 @@ io_status read_value(const rocks_handles& handles,
     handles.cached_rows.store(key, *value, cached.version);
   if (!status.ok())
     value.reset();
-  return status.IsNotFound() ? io_status{} : status_of(status);
+  return status.IsNotFound() ? io_status{}
+                             : handles.corruption.check(read_status_of(status));
 }
 
 io_status visit_rows(const rocks_handles& handles,
@@ -259,7 +293,7 @@ io_status visit_rows(const rocks_handles& handles,
   }
   if (family == handles.data)
     handles.counts.add_read(std::max<std::size_t>(rows, 1), bytes);
-  return status_of(row->status());
+  return handles.corruption.check(read_status_of(row->status()));
 }
 
 namespace {
@@ -334,7 +368,7 @@ void scan_rows(const rocks_handles& handles, const std::string& begin,
                         : visit_rows(handles, handles.data, begin, end, visit,
                                      {.as_of = as_of});
   if (!status)
-    fatal("cannot read: " + status.error().message);
+    fail_read(handles, status.error());
 }
 
 shard_state read_shard_state(const rocks_handles& handles, shard_id shard,
@@ -343,8 +377,8 @@ shard_state read_shard_state(const rocks_handles& handles, shard_id shard,
   shard_state state;
   scan_rows(
     handles, key, key + '\0',
-    [&state](std::string_view, std::string_view value) {
-      decode_or_end(value, state);
+    [&](std::string_view, std::string_view value) {
+      decode_or_end(handles, value, state);
       return true;
     },
     as_of);

@@ -3,8 +3,10 @@
 #pragma once
 
 #include "storage/format/keys.hpp"
+#include "storage/rocks/corruption_record.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/row_cache.hpp"
+#include "storage/rocks/shard_hashes.hpp"
 
 #include <array>
 #include <atomic>
@@ -67,6 +69,9 @@ struct rocks_handles {
   mutable row_counts counts;
   /// Serves `read_value` and `scan_rows`. Writes through `db` invalidate it.
   mutable row_cache cached_rows;
+  /// The result of every read passes through `corruption.check`.
+  mutable corruption_record corruption;
+  mutable shard_hashes hashes;
 };
 
 /// Options of the column families `raft`, `data` and `node`.
@@ -92,10 +97,23 @@ rocksdb::Status open_rocks(const rocksdb::DBOptions& options,
 
 [[nodiscard]] io_status status_of(const rocksdb::Status& status);
 
+/// Like `status_of`, for a read. A missing file and an unreadable sector also
+/// count as corruption.
+[[nodiscard]] io_status read_status_of(const rocksdb::Status& status);
+
 /// Writes one line with advice for the operator to stderr, and aborts. Used by
 /// reads that cannot return an error. A corrupt row must not be treated as
 /// missing, or clients would silently get incomplete history.
 [[noreturn]] void fatal(std::string_view problem) noexcept;
+
+/// Records a failed read. Then unwinds to `try_reads` if this thread is in it,
+/// and otherwise calls `fatal`.
+[[noreturn]] void fail_read(const rocks_handles& handles,
+                            const io_error& error);
+
+/// Calls `reads`, in which a failed read ends the call instead of the process.
+/// `reads` must be exception safe.
+io_status try_reads(const std::function<void()>& reads);
 
 // -- rows of any column family ------------------------------------------------
 
@@ -111,7 +129,8 @@ io_status read_row(const rocks_handles& handles,
   std::optional<std::string> value;
   auto status = read_value(handles, family, key, value);
   if (value && !decode(*value, row.emplace()))
-    return unexpected{io_error{"a row is damaged", true}};
+    return handles.corruption.check(
+      unexpected{io_error{"a row is damaged", true}});
   return status;
 }
 
@@ -137,8 +156,16 @@ io_status visit_rows(const rocks_handles& handles,
                                  const std::string& end);
 
 // -- reading a shard's tables ------------------------------------------------
-// These functions abort the process if a row cannot be read.
+// These functions call `fail_read` if a row cannot be read.
 
+template <class Row>
+void decode_or_end(const rocks_handles& handles, std::string_view value,
+                   Row& row) {
+  if (!decode(value, row))
+    fail_read(handles, {"a database row is damaged", true});
+}
+
+/// For offline tools, which have no running node to mark as corrupt.
 template <class Row>
 void decode_or_end(std::string_view value, Row& row) {
   if (!decode(value, row))
@@ -150,11 +177,11 @@ std::optional<Row> find_row(const rocks_handles& handles,
                             const row_key<Row>& key) {
   std::optional<Row> row;
   if (const auto status = read_row(handles, handles.data, key, row); !status)
-    fatal("cannot read: " + status.error().message);
+    fail_read(handles, status.error());
   return row;
 }
 
-/// Like `visit_rows` on the `data` column family, but aborts on a read error.
+/// Like `visit_rows` on the `data` column family, but with `fail_read`.
 void scan_rows(const rocks_handles& handles, const std::string& begin,
                const std::string& end, const row_visitor& visit,
                const rocksdb::Snapshot* as_of = nullptr);
@@ -181,7 +208,7 @@ auto read_page(const rocks_handles& handles, const std::string& prefix,
     scan_rows(handles, begin, end_of(prefix),
               [&](std::string_view key, std::string_view value) {
                 Row row;
-                decode_or_end(value, row);
+                decode_or_end(handles, value, row);
                 if (auto item = take(std::string{rest_of(key, prefix)}, row))
                   items.push_back(std::move(*item));
                 return items.size() < limit;

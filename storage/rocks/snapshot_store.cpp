@@ -111,11 +111,13 @@ bool snapshot_store::read(shard_id shard, log_index index,
     out.last = tail;
     return true;
   };
-  if (const auto status
-      = visit_rows(handles_, handles_.data, begin, keys.end(), visit,
-                   {.as_of = from->as_of.snapshot(), .fill_cache = false});
-      !status)
-    fatal("cannot read: " + status.error().message);
+  // The corruption record has the error, and makes this node give up its
+  // leadership. The next leader then offers its own snapshot.
+  if (!visit_rows(handles_, handles_.data, begin, keys.end(), visit,
+                  {.as_of = from->as_of.snapshot(), .fill_cache = false})) {
+    out = {};
+    return false;
+  }
   if (out.complete)
     from->done = true;
   counts_.chunks_read.fetch_add(1, std::memory_order_relaxed);

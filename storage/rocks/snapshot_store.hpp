@@ -32,7 +32,7 @@ struct chunk_rows {
 };
 
 /// Thread safe, but only one thread may receive snapshots. On a disk error,
-/// reads abort the process and writes return an error.
+/// `offer` aborts the process and writes return an error.
 class snapshot_store {
 public:
   /// Both arguments must outlive this object. `table` is shared with the
@@ -56,7 +56,8 @@ public:
   [[nodiscard]] std::optional<log_index> held(shard_id shard);
 
   /// Reads about limits::snapshot_chunk_bytes of rows after the key `after`, or
-  /// from the start if it is empty. Returns false if the snapshot was released.
+  /// from the start if it is empty. Returns false if the snapshot was released
+  /// or cannot be read.
   bool read(shard_id shard, log_index index, std::string_view after,
             mono_ms now, chunk_rows& out);
 

@@ -68,7 +68,7 @@ void scan_numbered(const rocks_handles& handles, const std::string& begin,
       break;
   }
   if (!at->status().ok())
-    fatal("cannot read: " + at->status().ToString());
+    fail_read(handles, read_status_of(at->status()).error());
   handles.counts.add_read(rows, bytes);
 }
 
@@ -112,7 +112,7 @@ struct entry_scan {
                   keys.entry(table, conv, end), backwards,
                   [this](message_seq seq, std::string_view value) {
                     auto& row = found.emplace_back();
-                    decode_or_end(value, row);
+                    decode_or_end(handles, value, row);
                     row.seq = seq;
                     bytes += value.size();
                     if (row.is_open())
@@ -497,7 +497,7 @@ std::vector<feed_row> state_store::feed(shard_id shard, feed_position from,
       scan_rows(handles_, keys.feed(from), keys.end_of_table(data_table::feed),
                 [&](std::string_view key, std::string_view value) {
                   auto& row = rows.emplace_back();
-                  decode_or_end(value, row);
+                  decode_or_end(handles_, value, row);
                   row.position = last_number_of(key);
                   return rows.size() < limit;
                 });

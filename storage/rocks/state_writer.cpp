@@ -39,9 +39,11 @@ public:
         [this](const std::string& key, std::string& value) {
           const auto status = handles_.db->Get({}, handles_.data, key, &value);
           handles_.counts.add_read(1, value.size());
-          return status.ok()           ? row_found::yes
-                 : status.IsNotFound() ? row_found::no
-                                       : row_found::failed;
+          if (status.IsNotFound())
+            return row_found::no;
+          return handles_.corruption.check(read_status_of(status))
+                   ? row_found::yes
+                   : row_found::failed;
         },
         [this](const auto& begin, const auto& end, auto limit, auto& keys) {
           return visit_rows(handles_, handles_.data, begin, end,
@@ -64,21 +66,39 @@ public:
     for (std::size_t i = 0; i < requests.size() && status; ++i)
       status = apply_shard(requests[i], states, out[i]);
     if (status)
-      status = write(states);
+      status = commit(states);
     if (!status) {
       // The caches may contain rows that were never written to disk.
       view_.forget();
       out.clear();
-      return status;
     }
-    note_changes(states);
-    view_.done();
-    for (auto& [shard, state] : states)
-      table_.set(shard, std::move(state));
-    return {};
+    return handles_.corruption.check(std::move(status));
   }
 
 private:
+  /// Writes all changes so far, and makes them visible.
+  io_status commit(const std::map<shard_id, shard_state>& states) {
+    if (auto status = write(states); !status)
+      return status;
+    note_changes(states);
+    view_.done();
+    for (const auto& [shard, state] : states)
+      table_.set(shard, state);
+    return {};
+  }
+
+  /// Ends the write batch early, so that the hash covers no later entry.
+  io_status begin_hash(shard_id shard, std::uint64_t id,
+                       const std::map<shard_id, shard_state>& states) {
+    if (auto status = commit(states); !status)
+      return status;
+    const auto& state = states.at(shard);
+    const data_keys keys{shard, state.generation};
+    handles_.hashes.begin(handles_, shard, id, state.applied, keys.begin(),
+                          keys.end());
+    return {};
+  }
+
   io_status apply_shard(const apply_request& request,
                         std::map<shard_id, shard_state>& states,
                         std::vector<applied_entry>& out) {
@@ -95,14 +115,18 @@ private:
         continue;
       if (entry.index.value() != state.applied.value() + 1)
         return broken(request, entry.index, "earlier entries are missing");
+      std::uint64_t hash_id = 0;
       if (entry.kind == entry_kind::command) {
         const auto version = version_of_batch(*entry.payload);
         auto commands = decode_batch(*entry.payload);
         if (!commands)
           return unreadable(request, entry.index, version);
         done.results.reserve(commands->size());
-        for (const auto& one : *commands)
+        for (const auto& one : *commands) {
           done.results.push_back(machine.apply(one, entry.index, version));
+          if (const auto* hash = get_if<start_hash>(&one))
+            hash_id = hash->id;
+        }
         if (!view_.status())
           return broken(request, entry.index, view_.status().error());
       }
@@ -112,6 +136,9 @@ private:
         state.configuration = *entry.payload;
         state.configuration_index = entry.index;
       }
+      if (hash_id != 0)
+        if (auto status = begin_hash(shard, hash_id, states); !status)
+          return status;
     }
     table_.set_log_seconds(
       shard, view_.clock(shard, data_keys{shard, state.generation}).seconds);

@@ -2,6 +2,7 @@
 #include "storage/search/index_file.hpp"
 
 #include "model/limits/search.hpp"
+#include "storage/format/checksum.hpp"
 
 #include <algorithm>
 #include <tuple>
@@ -44,6 +45,15 @@ constexpr auto index_schema = R"(
 /// from the page size (https://sqlite.org/fileformat.html, "B-tree Pages").
 constexpr std::int64_t in_tree_bytes = (1024 - 12) * 32 / 255 - 23;
 constexpr std::size_t overflow_page_bytes = 1024 - 4;
+
+/// SQLite has no checksums, so a block's padding starts with one. In blocks
+/// that were written before release 1.2, the padding has only zeros.
+std::string make_block_padding(std::string_view block) {
+  std::string padding;
+  byte_writer{padding}.u32(storage::crc32c(block));
+  padding.resize(in_tree_bytes);
+  return padding;
+}
 
 constexpr auto to_sql(std::uint64_t number) {
   return static_cast<std::int64_t>(number);
@@ -160,19 +170,45 @@ lookup index_file::find(const conv_id& conv, seq_range seqs,
 
 segment_reader index_file::read(const segment_info& segment,
                                 std::size_t* bytes) {
-  const auto read_block
+  const auto read_numbered
     = [this, bytes, first = from_sql(segment.first_block)](std::size_t number) {
-        auto found = open().read_blobs("SELECT bytes FROM blocks WHERE id = ?",
-                                       {to_sql(first + number)});
-        if (found.empty()) {
-          fail("a row is missing from the search index");
-          return std::string{};
-        }
+        auto block = read_block(to_sql(first + number));
         if (bytes != nullptr)
-          *bytes += found[0].size();
-        return std::move(found[0]);
+          *bytes += block.size();
+        return block;
       };
-  return {segment.seqs.after, from_sql(segment.block_count), read_block};
+  return {segment.seqs.after, from_sql(segment.block_count), read_numbered};
+}
+
+std::string index_file::read_block(std::int64_t id) {
+  auto found
+    = open().read_blobs("SELECT padding, bytes FROM blocks WHERE id = ?", {id});
+  if (found.empty())
+    fail("a row is missing from the search index");
+  else if (found[0].find_first_not_of('\0') != std::string::npos
+           && found[0] != make_block_padding(found[1]))
+    fail("a block of the search index has a wrong checksum");
+  return status() ? std::move(found[1]) : std::string{};
+}
+
+void index_file::verify_tables() {
+  close(); // the page cache would hide damage
+  if (!exists())
+    fail("the search index file is missing");
+  for (const std::string table : {"conversations", "segments", "edits"})
+    if (open().read_blobs("PRAGMA integrity_check(" + table + ')', {})
+        != std::vector<std::string>{"ok"})
+      fail("the search index has failed SQLite's integrity check");
+}
+
+std::int64_t index_file::verify_blocks(std::int64_t first, std::size_t limit) {
+  const auto ids
+    = open().run("SELECT id FROM blocks WHERE id >= ? ORDER BY id LIMIT ?",
+                 {first, to_sql(limit)});
+  for (const auto id : ids)
+    (void)read_block(id);
+  return ids.size() == limit && ids.back() >= first && status() ? ids.back() + 1
+                                                                : 0;
 }
 
 sqlite_connection& index_file::transaction() {
@@ -204,8 +240,9 @@ segment_info index_file::add(const conv_id& conv, segment_info segment,
        std::move(content).encode(segment.seqs.after, 2 * overflow_page_bytes)) {
     const auto pages = (block.size() - 1) / overflow_page_bytes + 1;
     block.resize(pages * overflow_page_bytes);
-    db.run("INSERT INTO blocks VALUES (?, zeroblob(?), ?)",
-           {segment.first_block + segment.block_count++, in_tree_bytes, block});
+    db.run("INSERT INTO blocks VALUES (?, ?, ?)",
+           {segment.first_block + segment.block_count++,
+            make_block_padding(block), block});
   }
   db.run("INSERT INTO segments VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
          {conv.value(), to_sql(segment.seqs.after), to_sql(segment.seqs.last),

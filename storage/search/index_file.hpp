@@ -84,6 +84,13 @@ public:
 
   // -- the file ---------------------------------------------------------------
 
+  /// Reopens the file, and checks the structure of all tables but the large one
+  /// that holds the blocks. Damage sets `status`.
+  void verify_tables();
+  /// Checks up to `limit` blocks from the id `first` on. Returns the id from
+  /// which to continue, or 0 at the end. Damage sets `status`.
+  std::int64_t verify_blocks(std::int64_t first, std::size_t limit);
+
   /// Checkpoints and truncates SQLite's WAL. Until then, the words of deleted
   /// segments may remain on disk.
   void empty_log();
@@ -103,6 +110,8 @@ public:
 private:
   sqlite_connection& open();
   sqlite_connection& transaction();
+  /// Returns an empty string after a failure.
+  std::string read_block(std::int64_t id);
 
   std::filesystem::path path_;
   std::optional<sqlite_connection> db_;

@@ -1,8 +1,10 @@
 // Synchronises access to the search indexes, and rebuilds those that fail.
 #include "storage/search/node_index.hpp"
 
+#include "model/limits/scrub.hpp"
 #include "storage/search/shard_index.hpp"
 
+#include <exception>
 #include <thread>
 
 namespace caucus::search {
@@ -24,6 +26,8 @@ public:
       lock_(slot_.mutex) {}
 
   ~locked_slot() {
+    if (std::uncaught_exceptions() > 0) // see storage::try_reads
+      file().fail("the database cannot be read");
     if (const auto status = file().status(); !status) {
       discard();
       if (std::exchange(slot_.has_failed, true))
@@ -149,6 +153,18 @@ bool node_index::purge(shard_id shard, const std::atomic<bool>& stop) {
     return !file.exists();
   }
   return false;
+}
+
+bool node_index::verify(shard_id shard, std::int64_t& block) {
+  const locked_slot locked{*this, shard};
+  auto& file = locked.file();
+  const auto first = std::exchange(block, 0);
+  if (!file.exists())
+    return true;
+  if (first == 0)
+    file.verify_tables();
+  block = file.verify_blocks(first, limits::scrub_step_index_blocks);
+  return file.status().has_value();
 }
 
 std::size_t node_index::shards_behind() const {

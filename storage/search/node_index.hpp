@@ -73,6 +73,13 @@ public:
   /// failed.
   [[nodiscard]] bool purge(shard_id shard, const std::atomic<bool>& stop);
 
+  // -- called on the scrub thread ---------------------------------------------
+
+  /// Verifies a part of the shard's index. Start with a `block` of 0, and
+  /// repeat until it is 0 again. Returns false if the index was damaged. It is
+  /// then deleted, and rebuilt in the background.
+  [[nodiscard]] bool verify(shard_id shard, std::int64_t& block);
+
   // -- non-blocking, and callable from any thread -----------------------------
 
   /// Counts the shards whose index is not up to date.

@@ -67,11 +67,12 @@ sqlite_connection::read_blobs(const std::string& sql,
                               std::initializer_list<argument> arguments) {
   auto* statement = bind(sql, arguments);
   std::vector<std::string> blobs;
-  while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW) {
-    const auto* bytes
-      = static_cast<const char*>(sqlite3_column_blob(statement, 0));
-    blobs.emplace_back(bytes, bytes + sqlite3_column_bytes(statement, 0));
-  }
+  while (statement != nullptr && sqlite3_step(statement) == SQLITE_ROW)
+    for (int i = 0; i < sqlite3_column_count(statement); ++i) {
+      const auto* bytes
+        = static_cast<const char*>(sqlite3_column_blob(statement, i));
+      blobs.emplace_back(bytes, bytes + sqlite3_column_bytes(statement, i));
+    }
   if (!check(sqlite3_reset(statement)))
     blobs.clear();
   return blobs;

@@ -37,7 +37,7 @@ public:
   std::vector<std::int64_t> run(const std::string& sql,
                                 std::initializer_list<argument> arguments = {});
 
-  /// Like `run`, for a query with a single column of blobs.
+  /// Like `run`, for a query whose columns are blobs.
   std::vector<std::string>
   read_blobs(const std::string& sql, std::initializer_list<argument> arguments);
 

@@ -54,6 +54,16 @@ TEST_CASE("a leader of an older term does not count as the leader") {
   CHECK(best_copies({{of(0, 9, 3, true)}, {of(0, 6, 4, true)}})[0].current);
 }
 
+TEST_CASE("a damaged replica is read only if there is no other") {
+  auto damaged = of(0, 9, 3, true);
+  damaged.is_damaged = true;
+  CHECK(best_copies({{damaged}, {of(0, 0)}})[0].from == 0);
+  CHECK(best_copies({{damaged}, {of(0, 9, 3)}})[0].current);
+  const auto best = best_copies({{damaged}, {of(0, 8, 3)}})[0];
+  CHECK(best.from == 1);
+  CHECK_FALSE(best.current);
+}
+
 TEST_CASE("unknown groups are ignored") {
   const auto best
     = best_copies({{of(limits::raft_group_count, 9), of(9999, 9), of(63, 1)}});

@@ -35,6 +35,13 @@ TEST_CASE("the newest term wins, then the longest log, then the first") {
   CHECK(choose({make_log({1, 1}, 1), make_log({1, 1}, 2)}) == 0);
 }
 
+TEST_CASE("a damaged replica wins only if its log is newer") {
+  auto damaged = make_log({1, 1}, 2);
+  damaged.is_damaged = true;
+  CHECK(choose({damaged, make_log({1, 1}, 1)}) == 1);
+  CHECK(choose({damaged, make_log({1}, 1)}) == 0);
+}
+
 TEST_CASE("a log that lacks an applied entry never wins") {
   CHECK(choose({make_log({1, 3, 3}, 1), make_log({1, 2}, 2)}) == 1);
   CHECK(choose({make_log({1, 3}, 1), make_log({1, 2, 2}, 3)}) == 1);

@@ -143,6 +143,7 @@ std::vector<command> one_of_each() {
   };
   for (auto& one : commands_about_users(ann, bob, conv))
     all.push_back(std::move(one));
+  all.push_back(start_hash{7});
   return all;
 }
 
@@ -178,8 +179,10 @@ TEST_CASE("the encoding of a command never changes") {
                             12});
   // The hash pins the encoding, so it also changes if a struct's fields are
   // reordered. After appending a field, update the hash.
-  CHECK(stable_hash(batch_of(one_of_each(), version_1_1))
-        == 0x57511622c8415ef7);
+  auto released = one_of_each();
+  CHECK(encode_command(released.back()) == "\xe6\x01\x01\x07"); // added in 1.2
+  released.pop_back();
+  CHECK(stable_hash(batch_of(released, version_1_1)) == 0x57511622c8415ef7);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

@@ -54,6 +54,8 @@ public:
     run_phase("draining", [this] { return find_unfinished_work(nodes_); });
     if (const auto found = find_unequal_row(nodes_); !found.empty())
       fail("replicas differ: " + found);
+    if (const auto found = find_scrub_alarm(nodes_); !found.empty())
+      fail("a scrub has raised a false alarm: " + found);
     std::printf(summary_format, node_count(), clients_->acknowledged_writes(),
                 faults().size(), static_cast<std::size_t>(now() / second));
   }

@@ -345,7 +345,7 @@ private:
       return;
     services_->actors.links.each(
       [this, &fitness](node_id, const link_actor& link) {
-        self_->send(link, fitness);
+        send_fitness(link, fitness.obstacle);
       });
     if (!may_lead(services_->actors.node))
       for (const auto& work : groups_)
@@ -366,7 +366,15 @@ private:
     const auto link = services_->actors.links.find(change.peer);
     if (const auto i = unfit_.find(services_->actors.node);
         link && i != unfit_.end())
-      self_->send(link, node_fitness{i->first, i->second});
+      send_fitness(link, i->second);
+  }
+
+  void send_fitness(const link_actor& link, lead_obstacle obstacle) {
+    // Release 1.1 does not know this value, and would return the leaderships.
+    if (obstacle == lead_obstacle::damaged_data
+        && services_->settings.cluster_version() < version_1_2)
+      obstacle = lead_obstacle::slow_disk;
+    self_->send(link, node_fitness{services_->actors.node, obstacle});
   }
 
   [[nodiscard]] bool may_lead(node_id node) const {

@@ -76,6 +76,9 @@ link_target to_actor_of_node(const actor_registry& actors,
       return pusher(shard_of(as<read_recipients>(message).conv));
     case caf::type_id_v<count_expired>:
     case caf::type_id_v<read_jobs>: return to(actors.maintenance);
+    case caf::type_id_v<scrub_call>:
+    case caf::type_id_v<advance_hash>:
+    case caf::type_id_v<replica_compared>: return to(actors.scrubber);
     case caf::type_id_v<fan_out>:
     case caf::type_id_v<revoke_connections>:
     case caf::type_id_v<resync_clients>: return {nullptr, true};

@@ -5,6 +5,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "model/limits/jobs.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "storage/search/node_index.hpp"
 
 namespace caucus {
@@ -50,13 +51,20 @@ private:
       // Erase deleted text from the search index before the database, because
       // the database's last step marks the whole purge as done.
       for (const auto& task : ready_)
-        if (index_ != nullptr
-            && !index_->purge(task.shard, services_->status.stopping))
+        if (index_ != nullptr && !purge_index(task.shard))
           return fail("cannot delete a search index file");
       is_running_ = true;
       self_->send(services_->actors.maintenance, purge_problem{});
     }
     return tasks.empty() ? limits::job_poll : limits::purge_poll;
+  }
+
+  bool purge_index(shard_id shard) {
+    bool is_purged = false;
+    // A failed read discards the index, so the next attempt succeeds.
+    (void)storage::try_reads(
+      [&] { is_purged = index_->purge(shard, services_->status.stopping); });
+    return is_purged;
   }
 
   /// Checks one shard's list of stale rows per minute, round-robin. A failed

@@ -7,6 +7,7 @@
 #include "actors/messages/disk_messages.hpp"
 #include "actors/messages/push_messages.hpp"
 #include "actors/messages/retention_messages.hpp"
+#include "actors/messages/scrub_messages.hpp"
 #include "model/files/upload_part.hpp"
 #include "model/integrations/webhook.hpp"
 
@@ -56,6 +57,10 @@ using link_actor = caf::typed_actor<
   caf::result<offer_results>(offer_pushes),
   // Forwarded to the actor that runs background jobs on the peer node.
   caf::result<expired_count>(count_expired), caf::result<node_jobs>(read_jobs),
+  // Forwarded to the peer node's scrubber.
+  caf::result<scrub_report>(scrub_call),
+  caf::result<storage::shard_hash>(advance_hash),
+  caf::result<void>(replica_compared),
   // Forwarded to the peer node's relay actors, which pass them to clients.
   caf::result<void>(fan_out), caf::result<void>(resync_clients),
   caf::result<void>(revoke_connections),

@@ -3,6 +3,7 @@
 
 #include "actors/messages/cluster_messages.hpp"
 #include "actors/messages/retention_messages.hpp"
+#include "actors/messages/scrub_messages.hpp"
 
 #include <caf/all.hpp>
 
@@ -48,6 +49,18 @@ using purge_coordinator_actor = caf::typed_actor<
   caf::result<purge_report>(purge_now),
   // INTERNAL: a timer that fires every limits::purge_poll while an operator
   // waits for a purge to finish.
+  caf::result<void>(caf::tick_atom)>;
+
+/// SCRUBBER: one per node. Verifies the node's data at rest, and compares its
+/// replicas with those on other nodes.
+using scrubber_actor = caf::typed_actor<
+  // Returns the progress of the scrub, without waiting for its end.
+  caf::result<scrub_report>(scrub_call),
+  // Hashes more rows. Fails with errc::internal if they cannot be read.
+  caf::result<storage::shard_hash>(advance_hash),
+  // Raises or ends the shard's alarm. Responds once that is on disk.
+  caf::result<void>(replica_compared),
+  // INTERNAL: a timer that fires every limits::scrub_poll.
   caf::result<void>(caf::tick_atom)>;
 
 } // namespace caucus

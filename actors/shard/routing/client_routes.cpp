@@ -88,7 +88,8 @@ std::optional<task<frame::reply>> try_local_read(caf::scheduled_actor* self,
   if (!history_query_of(call))
     return std::nullopt;
   const auto* page = get_if<frame::msg_history>(&call.op);
-  if (page == nullptr || !page->linearizable)
+  if ((page == nullptr || !page->linearizable)
+      && !services.status.has_damaged_data())
     if (const auto life = services.status.reads.admit(shard_of(call.conv)))
       return read_local_history(self, &services, call, *life);
   ++services.metrics.histories.passed;

@@ -9,6 +9,7 @@
 #include "apps/caucus/admin/recover.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/admin/responses.hpp"
+#include "apps/caucus/admin/scrub.hpp"
 #include "apps/caucus/admin/settings.hpp"
 #include "apps/caucus/admin/sso.hpp"
 #include "apps/caucus/admin/verify.hpp"
@@ -963,6 +964,9 @@ runner add_admin(CLI::App& app) {
   add_recover(admin, into);
   add_query(admin, into, "purge", purge,
             "Purge deleted text from the disks of all nodes now");
+  add_query(admin, into, "scrub", run_scrub,
+            "Verify the stored data of all nodes now, and compare the "
+            "replicas. Exit codes: 0 intact, 1 damaged, 3 not all checked");
   add_webhooks(admin, into);
   add_verb(admin, into, "secret", print_cluster_secret,
            "Generate a cluster secret or a backup encryption key");

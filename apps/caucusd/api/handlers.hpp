@@ -7,6 +7,7 @@
 #include "apps/caucusd/api/cluster_responses.hpp"
 #include "apps/caucusd/api/diagnosis_responses.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
+#include "apps/caucusd/api/scrub_responses.hpp"
 #include "net/http/operations/operation.hpp"
 
 namespace caucus::http_ops {
@@ -46,6 +47,10 @@ struct api_context {
 // Handlers that return a task run in their own actor. The others run on the I/O
 // thread, so they respond even if the actors are stuck. They must be cheap and
 // must not use actor handles.
+
+// Defined in scrub_handlers.cpp.
+task<cluster_scrub> serve(const api_context&, const scrub_start&);
+task<cluster_scrub> serve(const api_context&, const scrub_status&);
 
 // Defined in account_handlers.cpp.
 entry_points serve(const api_context&, const registration_info&);

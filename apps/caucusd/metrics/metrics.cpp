@@ -280,6 +280,8 @@ void append_job_metrics(std::string& out, const maintenance_counts& counts) {
       counts.purges_done},
      {"caucus_purge_failures_total",
       "Failed purges of deleted data on this node.", counts.purges_failed},
+     {"caucus_scrubs_total", "Completed scrubs of this node's data.",
+      counts.scrubs_done},
      {"caucus_files_collected_total",
       "Deleted or expired files that this node removed from the file store.",
       counts.files_collected},

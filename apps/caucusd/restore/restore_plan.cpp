@@ -71,11 +71,15 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
   if (is_survivor)
     source.disks = load_disk_report(db->node());
   const storage::offline_store store{*db};
+  const bool is_corrupt = !db->handles().corruption.cause().empty();
+  const auto outvoted = storage::load_scrub_state(db->node()).outvoted;
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
     const shard_id shard{i};
     shard_log log;
     stop_on_error(db->log().load(shard, log), where + shard_label(i));
     source.replicas.push_back(summarize_replica(log, store.state_of(shard)));
+    source.replicas.back().log.is_damaged
+      = is_corrupt || std::ranges::count(outvoted, shard) > 0;
     if (const auto clock = store.find(store.keys(shard).log_clock()))
       source.newest_message_ms
         = std::max(source.newest_message_ms, clock->wall_ms);

@@ -241,6 +241,31 @@ struct purge {
   }
 };
 
+struct scrub_start {
+  static constexpr declaration declared{"scrub.start", access::operators,
+                                        effect::signals, rate_class::request,
+                                        logged::yes};
+  using response = struct cluster_scrub;
+
+  void describe(auto& d) {
+    d.about("Starts a scrub, which verifies the stored data of all nodes.",
+            "Restarts any running scrub, and responds immediately.");
+    d.route("POST", "/api/v1/admin/scrub", "startScrub");
+  }
+};
+
+struct scrub_status {
+  static constexpr declaration declared{"scrub.status", access::operators,
+                                        effect::reads, rate_class::request,
+                                        logged::no};
+  using response = struct cluster_scrub;
+
+  void describe(auto& d) {
+    d.about("Returns the progress and the findings of each node's scrub.");
+    d.route("GET", "/api/v1/admin/scrub", "scrubStatus");
+  }
+};
+
 struct erasure_list {
   user_id after;
 

@@ -23,7 +23,8 @@ using operation = large_variant<type_list<
   token_key_rotate, reset_create, webhook_list, webhook_put, webhook_remove,
   webhook_rotate, webhook_retire, webhook_rewind, two_factor_info,
   two_factor_start, two_factor_enable, two_factor_disable, two_factor_renew,
-  two_factor_list, two_factor_remove, sso_link, sso_unlink>>;
+  two_factor_list, two_factor_remove, sso_link, sso_unlink, scrub_start,
+  scrub_status>>;
 
 struct call {
   operation op;

@@ -54,6 +54,17 @@ TEST_CASE_FIXTURE(
   CHECK(services->status.space_level == disk_space_level::enough);
 }
 
+TEST_CASE_FIXTURE(guarded_disk, "a node with damaged data is unfit to lead") {
+  for (const bool is_corrupt : {true, false}) {
+    services->status.is_corrupt = is_corrupt;
+    advance(limits::disk_look_interval);
+  }
+  const auto told = rebalancer->all<node_fitness>();
+  REQUIRE(told.size() == 2);
+  CHECK(told[0].obstacle == lead_obstacle::damaged_data);
+  CHECK(told[1].obstacle == lead_obstacle::none);
+}
+
 TEST_CASE_FIXTURE(guarded_disk, "all actors see the free space, and the "
                                 "rebalancer is notified once per change") {
   *free = 900;

@@ -6,6 +6,7 @@
 // - Readers of streamed messages verify each chunk.
 // - Other clients upload, search and delete. At the end, every acknowledged file is read back.
 // - `status` and `upgrade check` are accurate throughout: see health_checks.mjs.
+// - A scrub runs during each fault, and never raises an alarm.
 // - At the end, all messages are read again, and every shard has a replica in each zone.
 //
 // Usage: CAUCUSD=PATH node soak.mjs MINUTES [SEED]
@@ -13,6 +14,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
+import { scrub } from "../lib/damage.mjs";
 import { HealthChecks } from "../lib/faults/health_checks.mjs";
 import { Network } from "../lib/faults/network.mjs";
 import { ZonedCluster, machineFaults, networkFaults, zones } from "../lib/faults/zoned_cluster.mjs";
@@ -110,6 +112,12 @@ async function checkCopies(markers) {
   }
 }
 
+/// No injected fault damages data, so every alarm is a false one.
+function checkScrubs() {
+  const alarm = /.*msg=(database_corrupt|replica_differs|replicas_disagree|upload_damaged|index_failed).*/;
+  for (const node of cluster.nodes) assert.equal(alarm.exec(node.said)?.[0], undefined);
+}
+
 async function round() {
   const traffic = await Traffic.begin(cluster, { pause: writerPauseMs });
   try {
@@ -120,6 +128,8 @@ async function round() {
       devices.start();
       await rest(calmMs);
       await visitors.check();
+      const [scrubber] = cluster.alive;
+      assert.equal((await call(scrubber, adminToken(scrubber), "POST", "admin/scrub")).status, 200);
       const from = performance.now();
       const [what, heal] = await fault(cluster, random, health);
       say(what);
@@ -135,6 +145,7 @@ async function round() {
       await visitors.check();
       await devices.check();
       health.check();
+      checkScrubs();
     }
     say(await traffic.end(cluster));
     await noteFinished(traffic.accounts[0].user, traffic.convs);
@@ -178,6 +189,8 @@ try {
     assert.equal(await hashHistory(user, conv), hash, `${conv} has changed since its round`);
   await cluster.whole();
   await checkCopies(markers);
+  const scrubbed = await scrub(cluster.nodes[0]);
+  assert.equal(scrubbed.code, 0, scrubbed.text);
   // No injected fault restores an older disk state, so no node may have been isolated as rolled back.
   for (const node of cluster.nodes) assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);
   say(`each of ${markers.length} shards has three replicas in three zones`);

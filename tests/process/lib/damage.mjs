@@ -1,7 +1,21 @@
 // Damages files as a failing disk or a careless operator would.
 import assert from "node:assert/strict";
-import { closeSync, openSync, readSync, readdirSync, rmSync, statSync, truncateSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  openSync,
+  readFileSync,
+  readSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
 import { join } from "node:path";
+import { adminAt } from "./caucus.mjs";
+import { shardOf } from "./shards.mjs";
+import { until } from "./wait.mjs";
 
 function listFiles(directory) {
   return readdirSync(directory, { withFileTypes: true }).flatMap(entry =>
@@ -33,4 +47,74 @@ export function damageRandomFile(directory, random) {
   else if (kind === "truncate") truncateSync(file, offset);
   else rmSync(file);
   return { file, kind, text: `${kind} ${file} (${size} bytes)${kind === "delete" ? "" : ` at byte ${offset}`}` };
+}
+
+/// Flips a bit of `text` in the SST file that holds the node's tables. `text` must be incompressible.
+/// Flipping it again with the returned function undoes the damage.
+export function flipStoredText(node, text) {
+  // Only the tables have a Bloom filter. The Raft log has a second copy of the text.
+  const [file] = listFiles(join(node.data, "db")).filter(name => {
+    const bytes = name.endsWith(".sst") && readFileSync(name);
+    return bytes && bytes.includes(text) && bytes.includes("BloomFilter");
+  });
+  assert(file, `no SST file has ${text}`);
+  const offset = readFileSync(file).indexOf(text);
+  flipBit(file, offset);
+  return () => flipBit(file, offset);
+}
+
+function bigEndian(number, size) {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64BE(BigInt(number));
+  return bytes.subarray(8 - size);
+}
+
+function maskedCrc32c(bytes) {
+  let crc = ~0;
+  for (const byte of bytes) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; ++bit) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f63b78 : 0);
+  }
+  return (((~crc >>> 15) | (~crc << 17)) + 0xa282ead8) >>> 0;
+}
+
+/// Deletes a message's row from a stopped node, like RocksDB's `ldb delete`, by adding a write-ahead log
+/// file. See docs/reference/storage_format.md for the key.
+export function deleteMessageRow(node, conv, seq) {
+  const [deletion, dataFamily, messageTable, fullRecord] = [4, 2, 4, 1];
+  const generations = [1, 2, 3, 4]; // each snapshot that the replica has installed adds one
+  const head = Buffer.alloc(12);
+  head.writeBigUInt64LE(1n << 32n); // a sequence number above all others
+  head.writeUInt32LE(generations.length, 8);
+  const deletions = generations.flatMap(generation => {
+    const table = [bigEndian(shardOf(conv), 2), bigEndian(generation, 4), Buffer.of(messageTable)];
+    const key = Buffer.concat([...table, Buffer.from(`${conv}\0`), bigEndian(seq, 8)]);
+    return [Buffer.of(deletion, dataFamily, key.length), key];
+  });
+  const record = Buffer.concat([Buffer.alloc(6), Buffer.of(fullRecord), head, ...deletions]);
+  record.writeUInt32LE(maskedCrc32c(record.subarray(6)));
+  record.writeUInt16LE(record.length - 7, 4);
+  writeFileSync(join(node.data, "db", "099999.log"), record, { flag: "wx" });
+}
+
+/// Follows the advice for a damaged node of a cluster: starts it again with an empty data directory.
+/// Returns the new node once it has all its replicas.
+export async function replaceNode(cluster, node) {
+  if (node.alive) await node.kill();
+  cluster.forget(node);
+  const fresh = await cluster.launch();
+  await fresh.ready();
+  await cluster.operate(node.number, "remove");
+  await cluster.settled();
+  return fresh;
+}
+
+/// Runs `caucus admin scrub` until it has checked everything or has found damage. On a busy machine, a
+/// replica can be too slow for a comparison.
+export function scrub(node) {
+  let last;
+  return until(
+    () => `a complete scrub: ${last.text}`,
+    async () => (last = await adminAt(node, "scrub")).code !== 3 && last,
+  );
 }

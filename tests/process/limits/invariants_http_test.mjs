@@ -99,6 +99,8 @@ const cases = {
     "upgrade.finish": {},
     "setting.list": {},
     purge: {},
+    "scrub.start": {},
+    "scrub.status": {},
     "erasure.list": {},
     "push.list": {},
     "key.list": {},

@@ -108,6 +108,10 @@ std::string find_unfinished_work(machines& nodes) {
     for (const auto* actor : {"connection", "presence"})
       if (node.running().count_actors(actor) > 0)
         return fmt::format("n{} still has a {} actor", node.number, actor);
+  for (auto& node : nodes)
+    if (storage::load_scrub_state(node.db().node()).pass.phase
+        != scrub_phase::idle)
+      return fmt::format("n{} is still scrubbing", node.number);
   const auto map = nodes.front().services().settings.map.get();
   if (!map || map->placement.size() != limits::raft_group_count)
     return "some shards have no placement";
@@ -147,6 +151,19 @@ std::string find_leadership_of(machines& nodes, machine& degraded,
   if (const auto led = actors.leaders.led_by(actors.node).size();
       led > 0 && nodes.size() > 1)
     return fmt::format("n{} leads {} shards", degraded.number, led);
+  return {};
+}
+
+std::string find_scrub_alarm(machines& nodes) {
+  for (auto& node : nodes) {
+    const auto state = storage::load_scrub_state(node.db().node());
+    if (node.db().handles().corruption.errors() > 0)
+      return fmt::format("n{} has found corruption", node.number);
+    if (!state.pass.damage.empty())
+      return fmt::format("n{}: {}", node.number, state.pass.damage.front());
+    if (!state.outvoted.empty() || !state.disputed.empty())
+      return fmt::format("a replica of n{} differs", node.number);
+  }
   return {};
 }
 

@@ -22,4 +22,7 @@ std::string find_leadership_of(machines& nodes, machine& degraded,
 /// A row that differs between two replicas at the same log index.
 std::string find_unequal_row(machines& nodes);
 
+/// An alarm or a finding of a scrub. The simulated disks damage nothing.
+std::string find_scrub_alarm(machines& nodes);
+
 } // namespace caucus::simulator

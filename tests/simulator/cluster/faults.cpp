@@ -65,6 +65,12 @@ void fault_injector::start(micros duration,
       node.http({"POST", "/api/v1/admin/purge", node.admin_token()},
                 [](const http_response&) {});
     });
+  // Neither is a scrub, but no fault may make it raise an alarm.
+  for (auto count = random_.one_of({0, 1, 3}); count > 0; --count)
+    loop_.after(random_.between(0, duration), [&node = random_.pick(nodes_)] {
+      node.http({"POST", "/api/v1/admin/scrub", node.admin_token()},
+                [](const http_response&) {});
+    });
 }
 
 // -- when and where -----------------------------------------------------------

@@ -50,8 +50,9 @@ TEST_CASE("a command is either for the control group or for the shards") {
       const auto here = test::machine_fixture{shard}.run(command);
       const auto control = test::machine_fixture{control_shard}.run(command);
       // Either the shard or the control group handles the command, never both.
-      CHECK((here.error == errc::internal)
-            != (control.error == errc::internal));
+      // Only `start_hash` is for all Raft groups.
+      CHECK((here.error != errc::internal) + (control.error != errc::internal)
+            == (holds_alternative<start_hash>(command) ? 2 : 1));
     };
     (try_one(Commands{}), ...);
   };

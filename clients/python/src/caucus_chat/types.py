@@ -3102,3 +3102,24 @@ SsoLinkChange = TypedDict("SsoLinkChange", {
 
 `changed`: False if the account was already in the requested state.
 `disabled`: The account that lost the identity, and is now disabled."""
+
+NodeScrub = TypedDict("NodeScrub", {
+    "node": int,
+    "running": bool,
+    "percent": int,
+    "damage": list[str],
+    "unchecked": list[str],
+})
+"""The running or the last scrub of one node.
+
+`percent`: An estimate of the progress.
+`damage`: What is damaged, in English.
+`unchecked`: What could not be checked, and why, in English."""
+
+Scrub = TypedDict("Scrub", {
+    "nodes": list[NodeScrub],
+    "unconfirmed": list[int],
+})
+"""The progress and the findings of each node's scrub.
+
+`unconfirmed`: Shards whose replicas have not been found equal."""

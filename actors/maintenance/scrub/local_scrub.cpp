@@ -1,0 +1,140 @@
+// Walks over the database's files, and then over each shard.
+#include "actors/maintenance/scrub/local_scrub.hpp"
+
+#include "model/limits/scrub.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "storage/search/node_index.hpp"
+
+namespace caucus {
+
+local_scrub::local_scrub(scrub_targets targets, scrub_pass& pass)
+  : targets_(std::move(targets)), pass_(pass) {
+  if (pass_.phase == scrub_phase::files)
+    files_ = storage::list_table_files(targets_.db->handles(), pass_.position);
+  file_count_ = files_.size();
+}
+
+std::size_t local_scrub::step() {
+  if (pass_.phase == scrub_phase::files)
+    return verify_next_file();
+  switch (part_) {
+    case part::log: return verify_rows(storage::shard_part::log, part::tables);
+    case part::tables:
+      return verify_rows(storage::shard_part::tables, part::uploads);
+    case part::uploads:
+      if (!upload_)
+        find_next_upload();
+      return upload_ ? verify_upload() : 0;
+    case part::index: break;
+  }
+  return verify_index();
+}
+
+std::uint32_t local_scrub::percent() const {
+  const auto share = pass_.phase == scrub_phase::files
+                       ? 100 * (file_count_ - files_.size()) / (file_count_ + 1)
+                       : 100 * pass_.position / limits::raft_group_count;
+  const auto phases_done = static_cast<std::uint64_t>(pass_.phase) - 1;
+  return static_cast<std::uint32_t>((100 * phases_done + share) / 3);
+}
+
+std::size_t local_scrub::verify_next_file() {
+  const auto& handles = targets_.db->handles();
+  if (files_.empty()) {
+    note(storage::verify_manifest(handles));
+    pass_.phase = scrub_phase::shards;
+    pass_.position = 0;
+    return 0;
+  }
+  const auto file = files_.back();
+  files_.pop_back();
+  note(storage::verify_table_file(handles, file));
+  pass_.position = file.number;
+  return file.size;
+}
+
+std::size_t local_scrub::verify_rows(storage::shard_part which, part then) {
+  note(storage::verify_rows(targets_.db->handles(), shard(), which, key_));
+  if (!key_.empty())
+    return limits::scrub_step_bytes;
+  part_ = then;
+  return 0;
+}
+
+void local_scrub::find_next_upload() {
+  bool has_more = false;
+  if (targets_.uploads)
+    (void)storage::try_reads([&] { // the corruption record has any error
+      const auto ids = targets_.db->state().positions(
+        shard(), {storage::data_table::file}, key_, 1);
+      if (ids.empty())
+        return;
+      has_more = true;
+      key_ = ids.front();
+      if (const auto row = find_stored(file_id{key_}))
+        upload_ = {row->id, object_name(row->id, row->sha256)};
+    });
+  if (!has_more) {
+    key_.clear();
+    part_ = part::index;
+  }
+}
+
+std::size_t local_scrub::verify_upload() {
+  const auto piece = targets_.uploads->read(upload_->name, upload_->offset,
+                                            limits::scrub_step_bytes);
+  upload_->hasher.add(piece.bytes);
+  upload_->offset += piece.bytes.size();
+  if (piece.bytes.size() == limits::scrub_step_bytes)
+    return piece.bytes.size();
+  const auto done = *std::exchange(upload_, std::nullopt);
+  const bool is_elsewhere
+    = piece.code == files::outcome::missing && !targets_.has_all_uploads();
+  // Check the row again, because the file may have been deleted meanwhile.
+  if (is_elsewhere || (piece.ok() && done.name.starts_with(done.hasher.hex()))
+      || !find_stored(done.id))
+    return piece.bytes.size();
+  // A resumed scrub verifies a shard again.
+  if (auto& names = pass_.damaged_uploads;
+      names.size() < limits::scrub_named_uploads_max
+      && std::ranges::count(names, done.name) == 0)
+    names.push_back(done.name);
+  return piece.bytes.size();
+}
+
+std::size_t local_scrub::verify_index() {
+  if (targets_.index != nullptr && shard() != control_shard
+      && !targets_.index->verify(shard(), index_block_))
+    pass_.damage.push_back("the search index of shard "
+                           + std::to_string(pass_.position)
+                           + " was damaged, and is being rebuilt");
+  if (index_block_ != 0)
+    return limits::scrub_step_bytes;
+  part_ = part::log;
+  if (++pass_.position == limits::raft_group_count) {
+    pass_.phase = scrub_phase::replicas;
+    pass_.position = 0;
+  }
+  return 0;
+}
+
+/// Returns the file's row if its content must be in the file store.
+std::optional<file_row> local_scrub::find_stored(const file_id& id) const {
+  std::optional<file_row> row;
+  (void)storage::try_reads([&] { row = targets_.db->state().file(id); });
+  if (row && (row->state == file_state::begun || row->is_released()))
+    row.reset();
+  return row;
+}
+
+void local_scrub::note(const storage::io_status& status) {
+  if (!status && !status.error().damaged && pass_.unchecked.empty())
+    pass_.unchecked.push_back("the database: " + status.error().message);
+}
+
+shard_id local_scrub::shard() const {
+  return shard_id{static_cast<std::uint16_t>(pass_.position)};
+}
+
+} // namespace caucus

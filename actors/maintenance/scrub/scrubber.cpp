@@ -1,0 +1,316 @@
+// Schedules and throttles the scrub, and keeps its alarms.
+#include "actors/maintenance/scrub/scrubber.hpp"
+
+#include "actors/maintenance/scrub/comparison.hpp"
+#include "actors/maintenance/scrub/local_scrub.hpp"
+#include "actors/messages/type_ids.hpp"
+#include "actors/runtime/blocking.hpp"
+#include "actors/services/requests.hpp"
+#include "cluster/health/checks.hpp"
+#include "model/limits/jobs.hpp"
+#include "storage/rocks/database.hpp"
+#include "storage/rocks/rocks_handles.hpp"
+#include "support/codec.hpp"
+
+#include <random>
+
+namespace caucus {
+
+namespace {
+
+template <class Item>
+std::string join_findings(const std::vector<Item>& items) {
+  std::string text;
+  for (const auto& item : items) {
+    text += text.empty() ? "" : ", ";
+    if constexpr (std::is_same_v<Item, std::string>)
+      text += item;
+    else
+      text += std::to_string(item.value());
+  }
+  return text;
+}
+
+/// Raises the health check `check`, or ends it if `value` is empty.
+void publish_alarm(node_services& services, cluster::check_ref check,
+                   const char* placeholder, const std::string& value) {
+  const std::string subject{check->name};
+  if (value.empty()) {
+    services.status.problems.clear(subject);
+    return;
+  }
+  const auto problem = make_problem(check, {{placeholder, value}});
+  if (services.status.problems.set(subject, problem))
+    services.events.add(log_level::error, subject, {},
+                        problem.text + "; see `caucus admin status`");
+}
+
+void publish_alarms(node_services& services, const scrub_state& state) {
+  services.status.is_outvoted = !state.outvoted.empty();
+  publish_alarm(services, "replica_differs", "shards",
+                join_findings(state.outvoted));
+  publish_alarm(services, "replicas_disagree", "shards",
+                join_findings(state.disputed));
+  publish_alarm(services, "upload_damaged", "files",
+                join_findings(state.damaged_uploads));
+}
+
+class scrubber_state : public actor_scoped {
+public:
+  static inline const char* name = "scrubber";
+
+  scrubber_state(scrubber_actor::pointer self, scrubber_deps deps,
+                 scrub_state state)
+    : self_(self), deps_(std::move(deps)), state_(std::move(state)),
+      random_(deps_.seed) {}
+
+  scrubber_actor::behavior_type make_behavior() {
+    return {[this](const scrub_call& call) {
+              if (call.starts)
+                start(true);
+              return make_report();
+            },
+            [this](const advance_hash& request) { return hash(request); },
+            [this](const replica_compared& result) { keep_verdict(result); },
+            [this](caf::tick_atom) { tick(); }};
+  }
+
+private:
+  // -- scheduling -------------------------------------------------------------
+
+  void tick() {
+    handles_.hashes.cancel_idle();
+    forget_dropped_replicas();
+    if (state_.finished_ms == 0) {
+      state_.finished_ms = services_.now();
+      save(false);
+    }
+    // A clock that was far ahead must not postpone all scrubs.
+    const bool is_due = std::abs(services_.now() - state_.finished_ms)
+                        >= in_ms(limits::scrub_interval);
+    const bool is_waiting = !local_ && (is_due || is_running());
+    const bool is_ready = services_.status.has_caught_up;
+    if (is_waiting && is_ready && is_running())
+      run().detach();
+    else if (is_waiting && is_ready)
+      start(false);
+    self_->delayed_send(self_,
+                        is_waiting && !is_ready
+                          ? caf::timespan{limits::job_poll}
+                          : caf::timespan{limits::scrub_poll},
+                        caf::tick_atom_v);
+  }
+
+  [[nodiscard]] bool is_running() const {
+    return pass_.phase != scrub_phase::idle;
+  }
+
+  void start(bool is_manual) {
+    pass_ = {.phase = scrub_phase::files, .is_manual = is_manual};
+    errors_at_start_ = handles_.corruption.errors();
+    save(true);
+    run().detach();
+  }
+
+  /// Ends early if `start` is called again.
+  task<> run() {
+    const auto own_run = ++runs_;
+    local_.emplace(make_targets(), pass_);
+    for (std::size_t bytes = 0; is_running();) {
+      AWAIT(delay(self_, pause_after(bytes)));
+      if (own_run != runs_)
+        co_return;
+      const auto position = pass_.position;
+      bytes = 0;
+      if (pass_.phase != scrub_phase::replicas)
+        bytes = local_->step();
+      else if (position == limits::raft_group_count)
+        finish();
+      else
+        AWAIT(compare_next_shard());
+      if (pass_.position != position)
+        save(false);
+    }
+  }
+
+  [[nodiscard]] std::chrono::milliseconds pause_after(std::size_t bytes) const {
+    const auto rate = pass_.is_manual ? limits::manual_scrub_bytes_per_second
+                                      : limits::scrub_bytes_per_second;
+    return std::chrono::milliseconds{1 + 1000 * bytes / rate};
+  }
+
+  [[nodiscard]] scrub_targets make_targets() const {
+    scrub_targets targets{deps_.db, deps_.index};
+    if (!deps_.uploads.empty())
+      targets.uploads = files::open_directory(deps_.uploads);
+    targets.has_all_uploads = [this] {
+      const auto map = services_.settings.map.get();
+      return map && map->files.size() == 1 && map->files[0].is_local()
+             && map->files[0].node == services_.actors.node;
+    };
+    return targets;
+  }
+
+  void finish() {
+    // A scrub that was resumed cannot know what was found before the restart.
+    if (errors_at_start_ && pass_.unchecked.empty())
+      handles_.corruption.clear(*errors_at_start_);
+    state_.damaged_uploads = pass_.damaged_uploads;
+    state_.finished_ms = services_.now();
+    pass_.phase = scrub_phase::idle;
+    local_.reset();
+    save(true);
+    ++services_.metrics.maintenance.scrubs_done;
+    const auto report = make_report();
+    const bool is_clean = report.damage.empty() && report.unchecked.empty();
+    services_.events.add(is_clean ? log_level::info : log_level::warning,
+                         "scrubbed", {},
+                         is_clean ? "no damage was found"
+                                  : "damaged: [" + join_findings(report.damage)
+                                      + "]; not checked: ["
+                                      + join_findings(report.unchecked) + ']');
+  }
+
+  // -- comparing replicas -----------------------------------------------------
+
+  /// The first node in a shard's placement is responsible for the comparison.
+  task<> compare_next_shard() {
+    const auto own_run = runs_;
+    const shard_id shard{static_cast<std::uint16_t>(pass_.position)};
+    const auto placed = find_placement(shard);
+    const bool is_ours = placed.nodes.front() == services_.actors.node;
+    caf::expected<std::vector<node_id>> suspects{std::vector<node_id>{}};
+    for (int attempt = 0; is_ours && placed.nodes.size() > 1
+                          && attempt < limits::scrub_attempts_max;
+         ++attempt) {
+      const comparison_job job{placed, random_() | 1,
+                               pause_after(limits::scrub_step_bytes)};
+      suspects = AWAIT_RESULT(compare_replicas(self_, deps_.services, job));
+      if (own_run != runs_)
+        co_return;
+      if (suspects || to_errc(suspects.error()) != errc::conflict)
+        break;
+      AWAIT(delay(self_, limits::job_poll));
+    }
+    if (own_run != runs_)
+      co_return;
+    if (is_ours)
+      note_comparison(shard, suspects);
+    ++pass_.position;
+  }
+
+  /// A single node has no placement just after its first start.
+  [[nodiscard]] placement_row find_placement(shard_id shard) const {
+    if (const auto map = services_.settings.map.get())
+      for (const auto& placed : map->placement)
+        if (placed.shard == shard && !placed.nodes.empty())
+          return placed;
+    return {shard, {services_.actors.node}};
+  }
+
+  void note_comparison(shard_id shard,
+                       const caf::expected<std::vector<node_id>>& suspects) {
+    if (suspects && suspects->empty()) {
+      pass_.equal_shards.push_back(shard);
+    } else if (suspects) {
+      pass_.damage.push_back("shard " + std::to_string(shard.value())
+                             + " differs on node " + join_findings(*suspects));
+    } else if (const auto text = "the comparison of replicas: "
+                                 + describe_scrub_error(suspects.error());
+               std::ranges::count(pass_.unchecked, text) == 0) {
+      pass_.unchecked.push_back(text);
+    }
+  }
+
+  caf::result<storage::shard_hash> hash(const advance_hash& request) {
+    storage::shard_hash found;
+    if (!handles_.hashes.advance(handles_, request.shard, request.id, found))
+      return error_with(errc::internal, "it cannot read its database");
+    return found;
+  }
+
+  void keep_verdict(const replica_compared& result) {
+    using verdict = cluster::replica_verdict;
+    const auto erased = std::erase(state_.outvoted, result.shard)
+                        + std::erase(state_.disputed, result.shard);
+    if (result.verdict != verdict::agrees
+        && result.shard.value() < limits::raft_group_count) {
+      auto& shards = result.verdict == verdict::outvoted ? state_.outvoted
+                                                         : state_.disputed;
+      shards.insert(std::ranges::lower_bound(shards, result.shard),
+                    result.shard);
+    } else if (erased == 0) {
+      return;
+    }
+    save(true);
+  }
+
+  void forget_dropped_replicas() {
+    const auto is_dropped = [this](shard_id shard) {
+      return deps_.db->state().applied(shard) == log_index{};
+    };
+    if (std::erase_if(state_.outvoted, is_dropped)
+          + std::erase_if(state_.disputed, is_dropped)
+        > 0)
+      save(true);
+  }
+
+  // -- results ----------------------------------------------------------------
+
+  [[nodiscard]] scrub_report make_report() const {
+    scrub_report report{is_running(), is_running() ? 0U : 100U,
+                        pass_.equal_shards, pass_.damage, pass_.unchecked};
+    if (local_)
+      report.percent = local_->percent();
+    if (const auto cause = handles_.corruption.cause(); !cause.empty())
+      report.damage.push_back("the database is corrupt: " + cause);
+    for (const auto& object : pass_.damaged_uploads)
+      report.damage.push_back("the upload " + object
+                              + " is missing or damaged");
+    return report;
+  }
+
+  /// A failed write is reported by the next write to the Raft log. On a full
+  /// disk, it would terminate the node.
+  void save(bool is_synced) {
+    publish_alarms(services_, state_);
+    if (services_.status.space_level == disk_space_level::exhausted)
+      return;
+    auto& facts = deps_.db->node();
+    const auto bytes = to_bytes(state_);
+    (void)(is_synced ? facts.put(fact_scrub, bytes)
+                     : facts.put_unsynced(fact_scrub, bytes));
+  }
+
+  scrubber_actor::pointer self_;
+  scrubber_deps deps_;
+  node_services& services_ = *deps_.services;
+  const storage::rocks_handles& handles_ = deps_.db->handles();
+  scrub_state state_;
+  scrub_pass& pass_ = state_.pass;
+  std::optional<local_scrub> local_; // set while `run` is in progress
+  std::uint64_t runs_ = 0;
+  std::optional<std::uint64_t> errors_at_start_;
+  std::mt19937_64 random_;
+};
+
+} // namespace
+
+scrubber_actor spawn_scrubber(caf::actor_system& system, scrubber_deps deps) {
+  const auto& handles = deps.db->handles();
+  handles.hashes.enable();
+  // The database outlives the services.
+  handles.corruption.listen(
+    [weak = std::weak_ptr{deps.services}](const std::string& cause) {
+      if (const auto services = weak.lock()) {
+        services->status.is_corrupt = !cause.empty();
+        publish_alarm(*services, "database_corrupt", "cause", cause);
+      }
+    });
+  auto state = storage::load_scrub_state(deps.db->node());
+  publish_alarms(*deps.services, state);
+  return spawn_blocking<scrubber_actor::stateful_impl<scrubber_state>>(
+    system, std::move(deps), std::move(state));
+}
+
+} // namespace caucus
