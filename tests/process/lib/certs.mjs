@@ -5,12 +5,14 @@ import { join } from "node:path";
 import { tempDir } from "./node.mjs";
 
 /// Makes NAME.pem and NAME.key in `dir`, for NAME and 127.0.0.1. First makes
-/// the CA ca.pem, if there is none.
-export function issueCertificate(dir, name, days = 365) {
+/// the CA ca.pem, if there is none. `wrap` is a command prefix for openssl.
+export function issueCertificate(dir, name, days = 365, wrap = []) {
   const make = (file, ...args) =>
     execFileSync(
-      "openssl",
+      "env",
       [
+        ...wrap,
+        "openssl",
         "req",
         "-x509",
         "-noenc",

@@ -88,12 +88,17 @@ class Prometheus {
 
 describe("the alert rules", () => {
   it("have a test and a paragraph each", () => {
-    const names = rules.map(({ alert }) => alert);
+    const names = [...new Set(rules.map(({ alert }) => alert))];
     const find = (path, pattern) => [...new Set([...read(path).matchAll(pattern)].map(([, name]) => name))];
     assert.deepEqual(find("deploy/prometheus/caucus_alerts_test.yml", /alertname="(\w+)"/g), names);
     assert.deepEqual(find("docs/guides/monitor.md", /^### (\w+)\n\n[^#]/gm), names);
-    for (const { alert, annotations } of rules)
-      assert.equal(annotations.runbook, `docs/guides/monitor.md#${alert.toLowerCase()}`);
+    for (const { alert, expr, annotations } of rules)
+      assert.equal(
+        annotations.runbook,
+        expr.includes("caucus_health_check")
+          ? "docs/reference/health_checks.md#{{ $labels.check }}"
+          : `docs/guides/monitor.md#${alert.toLowerCase()}`,
+      );
   });
 
   it("pass their tests", () => {
@@ -152,7 +157,8 @@ describe("a monitored cluster", () => {
       .flatMap(panel => [panel, ...(panel.panels ?? [])])
       .flatMap(panel => panel.targets ?? []);
     assert(targets.length > 20);
-    for (const { expr } of targets) await prometheus.assertData(expand(expr));
+    // The table of failing checks is empty for a healthy cluster.
+    for (const { expr } of targets) await prometheus.assertData(expand(expr).replace(/ == 1$/, ""));
     for (const { query } of dashboard.templating.list.filter(({ type }) => type === "query")) {
       const [, series, label] = /^label_values\((.*), (\w+)\)$/.exec(expand(query));
       assert.notDeepEqual(await prometheus.get(`label/${label}/values`, { "match[]": series }), []);
@@ -164,7 +170,7 @@ describe("a monitored cluster", () => {
   it("has data for every condition of every alert", async () => {
     for (const { expr } of rules) {
       await prometheus.values(expr);
-      for (const condition of expr.replace(/^absent/, "").split(/\sor\s/))
+      for (const condition of expr.replace(/^absent/, "").split(/\s(?:or|unless)\s/))
         await prometheus.assertData(condition.replace(/\s([<>]=?|[=!]=)\s/g, " $1 bool "));
     }
   });
@@ -196,12 +202,12 @@ describe("a monitored cluster", () => {
       });
     const alertAt = (name, node) => prometheus.assertData(`ALERTS{alertname="${name}", instance="${addressOf(node)}"}`);
     await prometheus.assertData(
-      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing|Expiring|Failing|Unfinished)"})',
+      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing)"})',
     );
     await nodesUp(3);
     await Promise.all([first.kill(), second.kill()]);
     await alertAt("CaucusNodeDown", first);
-    await alertAt("CaucusStatusCritical", last);
+    await prometheus.assertData('ALERTS{alertname="CaucusStatusCritical", check="no_quorum"}');
     await nodesUp(1);
   });
 });

@@ -1,0 +1,185 @@
+// Compares `caucus admin status` with what an independent client experiences, under each fault: if the client cannot
+// do something for a minute, or its sends take seconds, the status is not OK. The faults run side by side, because
+// most of the time is spent waiting. health_checks.mjs does the same for the faults of a cluster.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { rmSync, statfsSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, it } from "node:test";
+import { addKey, backEnd } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Node, password, tempDir } from "../lib/node.mjs";
+import { upload } from "../lib/uploads.mjs";
+import { rest, until, within } from "../lib/wait.mjs";
+import { WebhookReceiver } from "../lib/webhook.mjs";
+
+const boundMs = 60000;
+/// The time that it may take to ask for the status, on a busy machine.
+const marginMs = 15000;
+const pauseMs = 2000;
+const conv = "a:general";
+
+/// Repeats what users do, and records since when each activity has been failing.
+class Oracle {
+  failingSince = new Map();
+  #isOver = false;
+  #loops;
+
+  constructor(node, account, client) {
+    const send = async () => {
+      const began = Date.now();
+      await client.ask("msg.send", { conv, cid: randomUUID(), body: { text: "needle" } });
+      assert(Date.now() - began < 2000, "the send took seconds");
+    };
+    const activities = {
+      connect: async () => (await Client.open(node, account)).close(),
+      login: async () => assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 200),
+      send,
+      read: () => client.ask("msg.history", { conv, limit: 1 }),
+      search: async () => assert(!(await client.ask("msg.search", { conv, text: "needle" })).incomplete),
+      upload: () => upload(node, account.token, "bytes", { conv }, { retryDelays: [] }),
+    };
+    this.#loops = Object.entries(activities).map(([name, activity]) => this.#repeat(name, activity));
+  }
+
+  async #repeat(name, activity) {
+    for (; !this.#isOver; await rest(pauseMs)) {
+      const began = Date.now();
+      await within(15000, name, activity()).then(
+        () => this.failingSince.delete(name),
+        () => this.failingSince.set(name, this.failingSince.get(name) ?? began),
+      );
+    }
+  }
+
+  async end() {
+    this.#isOver = true;
+    await Promise.all(this.#loops);
+  }
+}
+
+async function statusOf(node) {
+  const { code, text } = await adminAt(node, "status", "--json");
+  const { checks = [] } = JSON.parse(text.split("\n")[0]);
+  return { code, text, names: checks.map(({ name }) => name) };
+}
+
+/// Starts a node with a group, and passes { node, disks, account, client, shop } to `use`.
+async function withNode(options, use) {
+  const disks = new SlowDisks();
+  const node = await Node.start({ ...options, wrap: disks.wrap("disk") });
+  try {
+    const [account] = await node.accounts("ann", "bob");
+    const shop = backEnd(node, await addKey(node, "shop"));
+    await shop("PUT", `conversations/${conv}`, { title: "General", members: ["ann"] });
+    await use({ node, disks, account, shop, client: await Client.open(node, account) });
+  } finally {
+    disks.remove();
+    await node.remove();
+  }
+}
+
+/// Puts a file where the node expects a directory, which no check looks for. Returns the repair.
+function blockDirectory(path) {
+  rmSync(path, { recursive: true, force: true, maxRetries: 10 });
+  writeFileSync(path, "");
+  return () => rmSync(path);
+}
+
+/// Adds a moderation webhook to the group. Returns the repair.
+async function moderate({ node, shop }, decide) {
+  const receiver = await WebhookReceiver.start();
+  receiver.decide = decide;
+  const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url, "--check", "--timeout-ms", "5000");
+  [receiver.secret] = /whsec_\S+/.exec(text);
+  await shop("PUT", `conversations/${conv}`, { check: "rules" });
+  return () => receiver.stop();
+}
+
+/// Returns the options that set --min-free to this share of the free disk space.
+const minFreeShare = share => {
+  const { bavail, bsize } = statfsSync(tmpdir());
+  return { args: ["--min-free", `${Math.floor(share * bavail * bsize)}`] };
+};
+
+/// `breaks` is the activity that must fail, and `check` the health check that must then report it. `options` returns the
+/// node's options. `inject` may return
+/// a function that cleans up. With `heals`, the status must then return to OK.
+const faults = {
+  "a frozen disk": { breaks: "send", check: "writes_stalled", inject: ({ disks }) => disks.freeze("disk") },
+  "syncs of 2 s": { breaks: "send", check: "slow_sends", inject: ({ disks }) => disks.slow("disk", 2000) },
+  "a nearly full disk": { breaks: "upload", check: "disk_nearly_full", options: () => minFreeShare(0.7) },
+  "a broken directory for uploads": {
+    breaks: "upload",
+    check: "requests_failing",
+    heals: true,
+    inject: ({ node }) => blockDirectory(join(node.data, "uploads")),
+  },
+  "a broken directory for the search index": {
+    breaks: "search",
+    check: "searches_incomplete",
+    options: () => {
+      const data = tempDir();
+      blockDirectory(join(data, "search"));
+      return { data };
+    },
+  },
+  "a slow moderation webhook": {
+    breaks: "send",
+    check: "slow_sends",
+    inject: parts => moderate(parts, () => rest(2500).then(() => ({ action: "allow" }))),
+  },
+  "a failing moderation webhook": {
+    breaks: "send",
+    check: "moderation_blocks_messages",
+    inject: parts => moderate(parts, () => 500),
+  },
+};
+
+describe("the status of a node", { concurrency: true }, () => {
+  for (const [name, { breaks, check, options, inject, heals }] of Object.entries(faults))
+    it(`is not OK while a client suffers from ${name}`, () =>
+      withNode(options?.(), async parts => {
+        const { node, account, client } = parts;
+        const repair = await inject?.(parts);
+        const oracle = new Oracle(node, account, client);
+        try {
+          await until(`${breaks} to fail`, () => oracle.failingSince.has(breaks));
+          let status;
+          await until(
+            () => `${check} in ${status?.text}`,
+            async () => (status = await statusOf(node)).names.includes(check),
+            { ms: oracle.failingSince.get(breaks) + boundMs + marginMs - Date.now(), pause: pauseMs },
+          );
+          assert.notEqual(status.code, 0);
+          assert.equal((await fetch(`${node.http}/healthz`)).status, 200);
+          if (check !== "writes_stalled") assert.equal((await fetch(`${node.http}/readyz`)).status, 200);
+        } finally {
+          parts.disks.remove();
+          await repair?.();
+          await oracle.end();
+        }
+        if (heals) await until("OK", async () => (await statusOf(node)).code === 0, { pause: pauseMs });
+      }));
+
+  it("stays OK while a client makes mistakes", () =>
+    withNode({}, async ({ node, account, client }) => {
+      const mistakes = [
+        () => node.post("/api/v1/login", { user: "ann", password: "wrong" }),
+        () => node.post("/api/v1/login", "{"),
+        () => assert.rejects(Client.open(node, { user: "ann", token: "wrong" })),
+        () => client.rejection("msg.send", { conv: "a:missing", cid: randomUUID(), body: {} }),
+        () => client.rejection("msg.history", { conv: "a:missing" }),
+        () => client.rejection("msg.search", { conv: "a:missing", text: "needle" }),
+        () => assert.rejects(upload(node, account.token, "bytes", { conv: "a:missing" }, { retryDelays: [] })),
+        () => fetch(`${node.http}/api/v1/files/missing`).then(reply => reply.arrayBuffer()),
+      ];
+      for (const end = Date.now() + 45000; Date.now() < end; await rest(pauseMs))
+        await Promise.all(mistakes.map(mistake => mistake()));
+      // A busy machine may have a slow disk for a moment, but a symptom lasts for longer.
+      await until("OK", async () => (await statusOf(node)).code === 0, { ms: marginMs });
+    }));
+});

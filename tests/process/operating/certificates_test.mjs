@@ -1,0 +1,86 @@
+// Certificates that expire, and their renewal without a restart.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { after, describe, it } from "node:test";
+import { call } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { issueCertificate, makeCerts } from "../lib/certs.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
+import { freePort, run, tempDir } from "../lib/node.mjs";
+import { makeCertificate, TlsNode } from "../lib/tls.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { until } from "../lib/wait.mjs";
+
+const dayMs = 86400000;
+const clocks = new WrongClocks();
+
+describe("a certificate", { concurrency: true }, () => {
+  after(() => clocks.remove());
+
+  it("for HTTPS causes a warning, then a critical status, until its file is renewed", async t => {
+    const dir = tempDir();
+    const { args, ca } = makeCertificate(dir, "chat");
+    const node = await TlsNode.start({ args, ca, data: join(dir, "data"), port: await freePort() });
+    t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true, force: true })));
+    const reissue = daysAgo => issueCertificate(dir, "chat", 90, clocks.wrap("openssl", -daysAgo * dayMs));
+    const checkConfig = () => run(["--check-config", "--data", node.data, ...args]);
+    const reports = (code, pattern) => {
+      let status;
+      return until(
+        () => `${pattern} in ${status?.text}`,
+        async () => (status = await adminAt(node, "status")).code === code && pattern.test(status.text),
+        { pause: 500 },
+      );
+    };
+
+    reissue(80);
+    await reports(1, /a certificate in \S+chat.pem expires on \d{4}-/);
+    assert.match((await checkConfig()).stdout, /Warning: a certificate in \S+ expires on/);
+
+    reissue(91);
+    await reports(2, /the HTTPS certificate in \S+chat.pem expired on .*to do: renew/s);
+    await assert.rejects(node.handshake(), /expired/);
+    const rejected = await checkConfig();
+    assert.equal(rejected.code, 2);
+    assert.match(rejected.stderr, /expired on/);
+
+    reissue(0);
+    await reports(0, /^OK/);
+    assert.equal((await node.handshake()).name, "chat");
+  });
+
+  it("between nodes forbids a stop once it has expired, until its file is renewed", async t => {
+    const { dir, args } = makeCerts();
+    issueCertificate(dir, "node", 1);
+    const cluster = new Cluster();
+    t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true, force: true })));
+    for (let i = 0; i < 3; ++i) await cluster.launch({ begins: i === 0, args, wrap: clocks.wrap("nodes") });
+    await cluster.ready();
+    await cluster.settled();
+    const [first, , last] = cluster.nodes;
+    const stopCheck = (what, isWanted) => {
+      let body;
+      return until(
+        () => `${what}: ${JSON.stringify(body)}`,
+        async () => {
+          ({ body } = await call(first, adminToken(first, 3 * 86400), "GET", "admin/upgrade/check"));
+          return body.obstacles && isWanted(body);
+        },
+        { pause: 500 },
+      );
+    };
+
+    clocks.set("nodes", dayMs + 60000);
+    const isExpired = text => /^node \d: a certificate in \S+node.pem expired on/.test(text);
+    await stopCheck("three expired certificates", body => body.obstacles.filter(isExpired).length === 3);
+
+    issueCertificate(dir, "node");
+    await stopCheck("a safe stop", body => body.may_stop);
+    // The restarted node would reject its peers' old certificates.
+    await last.stop();
+    await last.up();
+    await stopCheck("the restarted node", body => body.may_stop);
+  });
+});
