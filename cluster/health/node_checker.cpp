@@ -2,22 +2,13 @@
 #include "cluster/health/node_checker.hpp"
 
 #include "model/limits/health.hpp"
+#include "support/utc_time.hpp"
 
-#include <ctime>
 #include <utility>
 
 namespace caucus::cluster {
 
 namespace {
-
-std::string utc_text(unix_ms time) {
-  const std::time_t seconds = time / 1000;
-  std::tm parts{};
-  char text[32]{};
-  std::strftime(text, sizeof text, "%Y-%m-%d %H:%M UTC",
-                ::gmtime_r(&seconds, &parts));
-  return text;
-}
 
 /// Whether a user cannot chat at all without this request.
 bool is_essential(std::string_view request) {
@@ -37,7 +28,8 @@ bool is_backup_overdue(const node_measurements& measured, unix_ms now) {
 std::optional<node_problem>
 check_certificate(const loaded_certificate& certificate, unix_ms now) {
   const auto& [file, is_for_clients, not_before, not_after] = certificate;
-  const check_values values{{"file", file}, {"date", utc_text(not_after)}};
+  const check_values values{
+    {"file", file}, {"date", format_utc(not_after, "%Y-%m-%d %H:%M UTC")}};
   if (now > not_after)
     return is_for_clients ? make_problem("client_certificate_expired", values)
                           : make_problem("cluster_certificate_expired", values);

@@ -11,7 +11,6 @@
 #include "support/text.hpp"
 
 #include <algorithm>
-#include <ctime>
 #include <iomanip>
 #include <sstream>
 #include <tuple>
@@ -100,15 +99,6 @@ std::string prefix_of(std::uint64_t number) {
 std::string cluster_text(cluster_id cluster) {
   std::ostringstream out;
   out << std::hex << cluster.value();
-  return out.str();
-}
-
-std::string format_utc(unix_ms time, const char* format) {
-  const std::time_t seconds = time / 1000;
-  std::tm fields{};
-  ::gmtime_r(&seconds, &fields);
-  std::ostringstream out;
-  out << std::put_time(&fields, format);
   return out.str();
 }
 

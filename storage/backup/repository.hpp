@@ -40,8 +40,6 @@ inline constexpr const char* claim_path = "claim";
 [[nodiscard]] std::string prefix_of(std::uint64_t number);
 /// Formats a cluster id in hex, as `caucus admin status` shows it.
 [[nodiscard]] std::string cluster_text(cluster_id cluster);
-/// Formats a time in UTC, with a `std::put_time` format.
-[[nodiscard]] std::string format_utc(unix_ms time, const char* format);
 /// Names the message or avatar that uses `file`, for the operator.
 [[nodiscard]] std::string describe_use(const file_row& file);
 

@@ -9,6 +9,7 @@
 #include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
 #include "support/text.hpp"
+#include "support/utc_time.hpp"
 
 #include <algorithm>
 #include <filesystem>

@@ -14,6 +14,7 @@
 #include "support/codec.hpp"
 #include "support/memory_guard.hpp"
 #include "support/text.hpp"
+#include "support/utc_time.hpp"
 
 #include <algorithm>
 #include <map>
