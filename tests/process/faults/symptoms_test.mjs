@@ -92,12 +92,19 @@ function blockDirectory(path) {
 /// Adds a moderation webhook to the group. Returns the repair.
 async function moderate({ node, shop }, decide) {
   const receiver = await WebhookReceiver.start();
-  receiver.decide = decide;
-  const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url, "--check", "--timeout-ms", "5000");
-  [receiver.secret] = /whsec_\S+/.exec(text);
-  await shop("PUT", `conversations/${conv}`, { check: "rules" });
+  try {
+    receiver.decide = decide;
+    const { text } = await adminAt(node, "webhook", "add", "rules", receiver.url, "--check", "--timeout-ms", "5000");
+    [receiver.secret] = /whsec_\S+/.exec(text) ?? assert.fail(text);
+    await shop("PUT", `conversations/${conv}`, { check: "rules" });
+  } catch (error) {
+    await receiver.stop();
+    throw error;
+  }
   return () => receiver.stop();
 }
+
+const privateWebhooks = () => ({ args: ["--webhook-private"] });
 
 /// Returns the options that set --min-free to this share of the free disk space.
 const minFreeShare = share => {
@@ -130,11 +137,13 @@ const faults = {
   "a slow moderation webhook": {
     breaks: "send",
     check: "slow_sends",
+    options: privateWebhooks,
     inject: parts => moderate(parts, () => rest(2500).then(() => ({ action: "allow" }))),
   },
   "a failing moderation webhook": {
     breaks: "send",
     check: "moderation_blocks_messages",
+    options: privateWebhooks,
     inject: parts => moderate(parts, () => 500),
   },
 };
@@ -173,7 +182,7 @@ describe("the status of a node", { concurrency: true }, () => {
         () => assert.rejects(Client.open(node, { user: "ann", token: "wrong" })),
         () => client.rejection("msg.send", { conv: "a:missing", cid: randomUUID(), body: {} }),
         () => client.rejection("msg.history", { conv: "a:missing" }),
-        () => client.rejection("msg.search", { conv: "a:missing", text: "needle" }),
+        () => client.ask("msg.search", { conv: "a:missing", text: "needle" }),
         () => assert.rejects(upload(node, account.token, "bytes", { conv: "a:missing" }, { retryDelays: [] })),
         () => fetch(`${node.http}/api/v1/files/missing`).then(reply => reply.arrayBuffer()),
       ];

@@ -13,6 +13,7 @@
 #include "support/memory_guard.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
+#include "support/utc_time.hpp"
 
 #include <doctest/doctest.h>
 
