@@ -81,7 +81,7 @@ async function checkRestored(data, { newest = lastBackup, losses = [], intactBel
   try {
     const token = await makeKey(node, "reader");
     const reader = await Client.open(node, { user: "reader", token });
-    await parallel(convs, 8, async conv => {
+    await parallel(convs, 2, async conv => {
       const { messages } = await reader
         .ask("msg.history", { conv })
         .catch(error => (error.code === "conv_not_found" ? { messages: [] } : Promise.reject(error)));
@@ -138,17 +138,18 @@ async function runRound(damage) {
   return losses;
 }
 
-/// Returns the paths of a shard's objects that backup `number` has uploaded.
-const objectsOf = (cluster, shard, number) =>
-  readdirSync(join(cluster, `shard-${shard}`))
+/// Returns the paths of the objects in `directory` that backup `number` has uploaded.
+const objectsOf = (cluster, directory, number) =>
+  readdirSync(join(cluster, directory))
     .filter(name => Number.parseInt(name, 10) === number)
-    .map(name => join(cluster, `shard-${shard}`, name));
+    .map(name => join(cluster, directory, name));
 
 test("a truncated log segment loses only its own and later changes", async () => {
   const losses = await runRound(cluster => {
-    // A short text is not compressed.
-    const hasText = file => readFileSync(file).includes("text 2");
-    const segment = convs.flatMap(conv => objectsOf(cluster, shardOf(conv), 2)).find(hasText);
+    // A shard without uploads gets a segment and an index. The manifest has the hash of the index.
+    const objects = convs.map(conv => objectsOf(cluster, `shard-${shardOf(conv)}`, 2)).find(all => all.length === 2);
+    const manifest = readFileSync(objectsOf(cluster, "backups", 2)[0]);
+    const segment = objects.find(file => !manifest.includes(file.slice(-64), "hex"));
     truncateSync(segment, 40);
     return segment;
   });

@@ -30,7 +30,10 @@ async function withDamage(file, bytes, run) {
   const kept = join(place, basename(file));
   renameSync(file, kept);
   if (bytes) writeFileSync(file, bytes);
-  return run().finally(() => renameSync(kept, file));
+  return run().finally(() => {
+    rmSync(file, { force: true });
+    renameSync(kept, file);
+  });
 }
 
 let album;
