@@ -170,7 +170,9 @@ test("random damage is harmless or reported", async () => {
   console.log(`seed ${random.seed}`);
   for (let round = 1; round <= Number(process.env.CAUCUS_TEST_ROUNDS ?? 2); ++round) {
     const losses = await runRound(cluster => {
-      const { file, text } = damageRandomFile(cluster, random);
+      // The few files outside the shards would otherwise hardly ever be chosen.
+      const directory = random.chance(0.25) ? random.pick(["backups", "erasures", `shard-${controlGroup}`]) : "";
+      const { file, text } = damageRandomFile(join(cluster, directory), random);
       console.log(`round ${round}: ${text}`);
       return file;
     });

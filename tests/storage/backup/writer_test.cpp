@@ -480,7 +480,9 @@ TEST_CASE_FIXTURE(rig,
           == 1);
     back_up();
     CHECK(restores_same_rows());
-    CHECK(back_up() < 3000);
+    const auto replaced = newest_index().rows;
+    back_up();
+    CHECK(newest_index().rows == replaced);
     CHECK(target.list_damage().empty());
   }
 }
