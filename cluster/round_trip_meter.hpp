@@ -46,10 +46,15 @@ public:
     if (is_late(std::exchange(received_at_, now), now))
       calm_since_.reset();
     unechoed_us_ = ping.sent_us;
-    if (ping.echo_us == 0 || is_congested || is_overloaded(now))
+    if (ping.echo_us == 0 || is_congested || is_overloaded(now)) {
+      ++skipped_;
       return;
+    }
+    skipped_ = 0;
     const auto sample = std::max<mono_us>(now - ping.echo_us, 1);
-    samples_.add(sample);
+    if (samples_.size() == limits::link_round_trip_samples)
+      samples_.erase(samples_.begin());
+    samples_.push_back(sample);
     if (sample >= in_us(limits::link_calm_round_trip))
       calm_since_.reset();
     else if (!calm_since_)
@@ -57,7 +62,13 @@ public:
   }
 
   /// The median of the recent samples, in microseconds. 0 before the first.
-  [[nodiscard]] std::int64_t round_trip_us() const { return samples_.median(); }
+  /// While sampling is suspended, it is their minimum: the last few may have
+  /// been taken after an overload began, but before it was noticed.
+  [[nodiscard]] std::int64_t round_trip_us() const {
+    return skipped_ >= limits::link_pings_missed && !samples_.empty()
+             ? std::ranges::min(samples_)
+             : median_of(samples_);
+  }
 
   /// Whether the link has been so fast and regular that a short silence means
   /// a hung peer. Never true on a wide-area link or an overloaded machine.
@@ -82,7 +93,8 @@ private:
   mono_us received_at_ = 0;
   mono_us unechoed_us_ = 0; // on the peer's clock
   std::optional<mono_us> calm_since_;
-  recent_samples<limits::link_round_trip_samples> samples_;
+  std::vector<std::int64_t> samples_; // oldest first
+  std::uint64_t skipped_ = 0;         // heartbeats since the last sample
 };
 
 } // namespace caucus::cluster

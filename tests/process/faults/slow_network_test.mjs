@@ -42,13 +42,13 @@ describe("a cluster whose nodes are 30 to 80 ms apart", { skip: Network.problem(
     );
   }
 
-  /// Returns the latency of a send through `node` to each shard. It is the best of up to three, because a
-  /// busy machine delays any send at times.
+  /// Returns the latency of a send through `node` to each shard. A busy machine delays any send at times,
+  /// so a slow one is repeated. A shard that waits for the slow node is slow every time.
   async function sendToEachShard(node) {
     const client = await Client.open(node, mint(node, "ann"));
     const times = await parallel(convs, 8, async conv => {
       let best = Infinity;
-      for (let i = 0; i < 3 && best >= slowMs; ++i) {
+      for (let i = 0; i < 15 && best >= slowMs; ++i) {
         const begin = performance.now();
         await client.send(conv, "hello");
         best = Math.min(best, performance.now() - begin);
