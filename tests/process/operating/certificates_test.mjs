@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
 import { call } from "../lib/back_end.mjs";
-import { adminAt } from "../lib/caucus.mjs";
+import { caucus } from "../lib/caucus.mjs";
 import { issueCertificate, makeCerts } from "../lib/certs.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
@@ -30,7 +30,7 @@ describe("a certificate", { concurrency: true }, () => {
       let status;
       return until(
         () => `${pattern} in ${status?.text}`,
-        async () => (status = await adminAt(node, "status")).code === code && pattern.test(status.text),
+        async () => (status = await caucus("admin", "status", "--data", node.data)).code === code && pattern.test(status.text),
         { pause: 500 },
       );
     };
