@@ -47,6 +47,12 @@ caf::expected<frame::reply> respond_to_history(storage::state_store& store,
   return frame::with_units(std::move(page), reader.work().units());
 }
 
+/// Not `unavailable`, which the router would retry until its deadline.
+caf::error make_unreadable_error() {
+  return caf::make_error(errc::internal,
+                         std::string{"the server cannot read its database"});
+}
+
 caf::error no_room_for(const user_id& user, const user_id& adder) {
   return caf::make_error(
     errc::too_large, user == adder
@@ -318,7 +324,9 @@ private:
   /// Checks for staleness after reading, because the replica and its rows may
   /// be removed during the read.
   caf::result<conv_snapshot> read_snapshot(const read_conversation& query) {
-    auto found = load_conversation(*state_, query);
+    conv_snapshot found;
+    if (!storage::try_reads([&] { found = load_conversation(*state_, query); }))
+      return make_unreadable_error();
     if (floor_->lacks(shard_of(query.conv)))
       return caf::make_error(errc::unavailable);
     return found;
@@ -340,9 +348,7 @@ private:
           return to.deliver(caf::make_error(why));
         std::optional<decltype(read(*state_, query))> found;
         if (!storage::try_reads([&] { found.emplace(read(*state_, query)); }))
-          return to.deliver(caf::make_error(
-            errc::unavailable,
-            std::string{"the server cannot read its database"}));
+          return to.deliver(make_unreadable_error());
         // Check for stale data again: the replica may have been removed
         // mid-read. For history, which followers also serve,
         // `read_local_history` checks this.

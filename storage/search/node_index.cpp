@@ -161,8 +161,11 @@ bool node_index::verify(shard_id shard, std::int64_t& block) {
   const auto first = std::exchange(block, 0);
   if (!file.exists())
     return true;
-  if (first == 0)
+  if (first == 0) {
     file.verify_tables();
+    // On reopening, SQLite silently drops the damaged end of its WAL.
+    locked->index.plan_rescan();
+  }
   block = file.verify_blocks(first, limits::scrub_step_index_blocks);
   return file.status().has_value();
 }

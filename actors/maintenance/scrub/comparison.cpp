@@ -54,15 +54,19 @@ task<std::vector<node_id>> compare_replicas(caf::scheduled_actor* self,
     if (!services->actors.reaches(node))
       co_return blame_node(node, "no response");
   const auto proposal = make_proposal(job.placed.shard, start_hash{job.id});
-  AWAIT(require_applied(ask(self, services->actors.router, proposal,
-                            limits::scrub_response_timeout)));
+  // Replicas ignore the second entry. It tells the followers that the first is
+  // committed, which they would otherwise learn only from the next heartbeat.
+  for (int entry = 0; entry < 2; ++entry) {
+    AWAIT(require_applied(ask(self, services->actors.router, proposal,
+                              limits::scrub_response_timeout)));
+  }
   std::vector<task<storage::shard_hash>> requests;
   for (const auto node : nodes)
     requests.push_back(fetch_hash(self, services, job, node));
   const auto hashes = AWAIT(when_all(std::move(requests)));
   std::vector<std::uint64_t> values;
   for (const auto& hash : hashes) {
-    // A retry can commit the command twice, and a replica can miss the first.
+    // A replica that installs a snapshot can miss the first entry.
     if (hash.index != hashes.front().index)
       co_return error_with(errc::conflict, "a replica is catching up");
     if (hash.encoding != hashes.front().encoding)

@@ -1,7 +1,7 @@
 // Damage at rest is found, remembered and contained.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdtempSync, readFileSync, readdirSync } from "node:fs";
+import { mkdtempSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
@@ -14,12 +14,15 @@ import { shardOf } from "../lib/shards.mjs";
 import { upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
+const word = "donaudampfschifffahrt";
+const indexed = word.slice(6); // the index omits a prefix that a word shares with the previous one
+
 /// Fills a conversation with enough text for several blocks of an SST file.
 async function fill(node) {
   const [ann] = await node.accounts("ann");
   const client = await Client.open(node, ann);
   const { conv } = await client.ask("conv.create", { kind: "group", title: "t", members: [] });
-  const texts = Array.from({ length: 30 }, () => `zebra ${randomBytes(750).toString("base64")}`);
+  const texts = Array.from({ length: 30 }, () => `${word} ${randomBytes(750).toString("base64")}`);
   for (const text of texts) await client.send(conv, text);
   client.terminate();
   return { ann, conv, texts, oldText: texts[12].slice(100, 108) };
@@ -28,7 +31,7 @@ async function fill(node) {
 async function readTexts(node, { ann, conv }) {
   const client = await Client.open(node, ann);
   try {
-    return (await readAll(client, conv)).inOrder().map(message => message.body.text);
+    return (await readAll(client, conv)).inOrder().flatMap(message => message.body?.text ?? []);
   } finally {
     client.terminate();
   }
@@ -60,7 +63,7 @@ test("a single node survives damage, and remembers it until a clean scrub", asyn
   await upload(node, chat.ann.token, "a file", { conv: chat.conv });
   const search = async () => {
     const client = await Client.open(node, chat.ann);
-    const found = await client.ask("msg.search", { text: "zebra", limit: 50 });
+    const found = await client.ask("msg.search", { text: word, limit: 50 });
     client.terminate();
     return !found.incomplete && found.messages.length === chat.texts.length;
   };
@@ -70,8 +73,16 @@ test("a single node survives damage, and remembers it until a clean scrub", asyn
 
   await t.test("the search index is rebuilt", async () => {
     const index = join(node.data, "search", `${shardOf(chat.conv)}.sqlite`);
-    const file = [`${index}-wal`, index].find(name => existsSync(name) && readFileSync(name).includes("zebra"));
-    flipBit(file, readFileSync(file).lastIndexOf("zebra"));
+    const damage = file => flipBit(file, readFileSync(file).lastIndexOf(indexed));
+    // SQLite hides damage to its write-ahead log by dropping transactions.
+    damage(`${index}-wal`);
+    await scrub(node);
+    await until("a complete search index", search);
+    const client = await Client.open(node, chat.ann);
+    await client.ask("msg.delete", { conv: chat.conv, seq: (await client.send(chat.conv, "x")).seq });
+    client.terminate();
+    assert.equal((await adminAt(node, "purge")).code, 0); // empties that log
+    damage(index);
     await scrubEnds(node, 1, new RegExp(`search index of shard ${shardOf(chat.conv)} was damaged`));
     await until("a complete search index", search);
   });
@@ -79,9 +90,10 @@ test("a single node survives damage, and remembers it until a clean scrub", asyn
   const object = readdirSync(join(node.data, "files")).find(name => /^[0-9a-f]{64}-/.test(name));
   flipBit(join(node.data, "files", object), 0);
   await scrubEnds(node, 1, new RegExp(object));
-  await restart(node);
+  await node.kill(); // a running node may have the block in its cache
   const undo = flipStoredText(node, chat.oldText);
-  await assert.rejects(readTexts(node, chat), /unavailable/);
+  await node.up();
+  await assert.rejects(readTexts(node, chat), /internal/);
   for (const restarts of [true, false]) {
     const { text } = await statusSays(node, /corrupt/);
     assert.match(text, /CRITICAL/i);
@@ -127,9 +139,11 @@ test("a damaged replica is named, and is not copied", async t => {
   const fresh = await replaceNode(cluster, a);
 
   await restart(b);
-  await cluster.settled();
+  await b.kill(); // a running node may have the block in its cache
   flipStoredText(b, chat.oldText);
-  // A backup prefers the local replica if it is up to date.
+  await b.up();
+  await cluster.settled();
+  // A backup prefers the local replica if it is up to date. The search indexer may be faster.
   await until("a backup to read the damaged block", async () => {
     await adminAt(b, "backup", "--dir", mkdtempSync(join(b.data, "backup-")));
     return b.said.includes("msg=database_corrupt");

@@ -200,7 +200,7 @@ TEST_CASE("a hash covers the rows up to its log entry, and no later ones") {
   std::vector<std::vector<applied_entry>> out;
   CHECK(batched.read_hash(7).progress == hash_progress::waiting);
   REQUIRE(batched.db->writer().apply({&request, 1}, out));
-  stepwise.apply(make_message(41));
+  test::applier{*stepwise.db}(shard, {advance_job{}, make_message(41)});
   CHECK(batched.read_hash(7).index == log_index{index + 1});
   CHECK(batched.read_hash(7).value == stepwise.hash_now());
   CHECK(batched.read_hash(7).value != batched.hash_now());
