@@ -164,6 +164,16 @@ private:
     return bytes;
   }
 
+  /// No `heads` event can replace a presence, profile or block event, because
+  /// those belong to no conversation.
+  [[nodiscard]] static bool may_drop(const fan_out& event) {
+    const auto& frame = event.content.outgoing;
+    const bool is_about_user = frame.kind == net::traffic::ephemeral
+                               && frame.conv.value().empty()
+                               && !event.is_typing;
+    return !event.leaves && !event.joins && !is_about_user;
+  }
+
   void carry_post(const caf::message& message) {
     if (!connection_)
       return;
@@ -174,13 +184,13 @@ private:
           || message.match_elements<link_forward>())
         return;
       if (message.match_elements<fan_out>()
-          && !message.get_as<fan_out>(0).leaves
-          && !message.get_as<fan_out>(0).joins) {
+          && may_drop(message.get_as<fan_out>(0))) {
         must_resync_ |= !heads_.dropped(message.get_as<fan_out>(0));
         return;
       }
-      // All other messages bypass flow control: connection, leadership and
-      // group membership changes must not be lost while the link is up.
+      // All other messages bypass flow control: connection, leadership,
+      // presence and group membership changes must not be lost while the link
+      // is up.
     }
     if (const auto bytes = add_item(link_item_kind::post, 0, message);
         bytes != 0)

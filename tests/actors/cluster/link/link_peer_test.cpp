@@ -191,7 +191,7 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(rude_peer,
-                  "leaving a group is reported even without credit") {
+                  "leaving a group and presence are reported without credit") {
   const raft_mail mail{
     shard_id{1}, {}, {}, std::string(limits::link_batch_bytes_max, 'x')};
   for (std::size_t n = 0; n < 40; ++n)
@@ -202,7 +202,13 @@ TEST_CASE_FIXTURE(rude_peer,
   broadcast.content.outgoing
     = {std::make_shared<const std::string>("bye"), net::traffic::message,
        conv_id{"g:1"}, message_seq{4}};
-  broadcast.leaves = true;
+  SUBCASE("leaving a group") {
+    broadcast.leaves = true;
+  }
+  SUBCASE("presence") {
+    broadcast.content.outgoing.kind = net::traffic::ephemeral;
+    broadcast.content.outgoing.conv = {};
+  }
   tell(to_b(), broadcast);
   run();
   tell(near_end(), link_ack{1, said->all<link_batch>().size()});
@@ -212,7 +218,7 @@ TEST_CASE_FIXTURE(rude_peer,
   link_item item;
   REQUIRE(items.next(item));
   REQUIRE(item.message.match_elements<fan_out>());
-  CHECK(item.message.get_as<fan_out>(0).leaves);
+  CHECK(item.message.get_as<fan_out>(0).leaves == broadcast.leaves);
   CHECK(*item.message.get_as<fan_out>(0).content.outgoing.frame == "bye");
 }
 
