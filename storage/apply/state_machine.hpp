@@ -231,8 +231,12 @@ protected:
     apply_result result = change();
     const auto* written = result.as<entry_result>();
     const auto seq = written != nullptr ? written->entry.seq : message_seq{};
+    // An edit's timestamp is raised above that of the previous edit.
+    const auto ts = written != nullptr && version_ >= version_1_2
+                      ? written->entry.ts
+                      : command.ts;
     if (result.error == errc::none)
-      view_.put(key, dedupe_row{seq, command.id, hash, now, command.ts});
+      view_.put(key, dedupe_row{seq, command.id, hash, now, ts});
     return result;
   }
 

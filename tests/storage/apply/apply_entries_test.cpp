@@ -228,6 +228,14 @@ TEST_CASE_FIXTURE(talk, "a reaction does not mark earlier messages as read") {
   CHECK(member(ann).read_ordinal == 0);
 }
 
+TEST_CASE_FIXTURE(talk, "a retry of an edit returns the edit's raised time") {
+  REQUIRE(edit(bob, "{\"a\":2}").fresh); // in the same millisecond
+  const edit_message change{group, bob, first, "{\"a\":3}", next(), "e1"};
+  const auto done = test::position_in(run(change));
+  REQUIRE(done.ts != change.ts);
+  CHECK(test::position_in(run(change)).ts == done.ts);
+}
+
 TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   const auto edit_as = [this](const char* cid, const char* body) {
     return run(edit_message{group, bob, first, body, next(), cid});
