@@ -16,6 +16,8 @@ namespace caucus::simulator {
 namespace {
 
 constexpr micros phase_time_max = 300 * second;
+/// With the wait for convergence, this outlasts the model's `recovery_time`.
+constexpr micros idle_time = 4 * second;
 
 class simulation final : public world {
 public:
@@ -45,8 +47,9 @@ public:
       degrade_one_node(duration);
     else
       loop_.run_for(duration);
-    run_phase("healing", [this] { return find_ongoing_fault(); });
-    clients_->stop();
+    heal_and_converge();
+    run_single_faults();
+    clients_->probe();
     run_phase("convergence", [this] { return clients_->find_unconverged(); });
     clients_->finish();
     run_phase("readiness", [this] { return find_unready(); });
@@ -127,6 +130,25 @@ private:
     return std::ranges::count(faults(), fault::ongoing, &fault::end) > allowed
              ? "a fault continues"
              : "";
+  }
+
+  void heal_and_converge() {
+    run_phase("healing", [this] { return find_ongoing_fault(); });
+    clients_->stop();
+    run_phase("convergence", [this] { return clients_->find_unconverged(); });
+  }
+
+  /// Among many faults, one makes clients resync and so repairs what another
+  /// has lost. Here, each fault must be repaired on its own.
+  void run_single_faults() {
+    for (std::size_t round = 0; round < (node_count() > 1 ? 7 : 2); ++round) {
+      loop_.run_for(idle_time);
+      loop_.trace("PHASE single fault");
+      faults_.inject_single(round);
+      clients_->race_with_fault();
+      loop_.run_for(second);
+      heal_and_converge();
+    }
   }
 
   std::string find_unready() {

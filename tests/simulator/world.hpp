@@ -169,6 +169,11 @@ public:
   /// Polled four times a second after `stop`. Names what has not converged, or
   /// returns an empty string. The run fails if that takes five minutes.
   virtual std::string find_unconverged() = 0;
+  /// A single fault has just begun in an idle cluster. Sends commands for up to
+  /// a second. `stop` and `find_unconverged` follow again.
+  virtual void race_with_fault() = 0;
+  /// Runs commands without faults. `find_unconverged` follows a last time.
+  virtual void probe() = 0;
   /// Closes all connections, so that the cluster becomes idle.
   virtual void finish() = 0;
 

@@ -114,6 +114,8 @@ void leave_and_rejoin(turn& t) {
   if (has_fixed_members(t))
     return;
   t.run_in_conv({});
+  if (t.random.percent(40))
+    return;
   t.all.cluster.after(t.random.one_of({0, 20, 1500}) * millisecond,
                       [t]() mutable {
                         t.op = "conv.join";

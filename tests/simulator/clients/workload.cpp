@@ -1,14 +1,13 @@
 // Draws a seed's mix of commands, runs it, and has the model check the result.
 //
-// The run must converge twice. The first time, nothing is written after the
-// faults, because a new event would reveal a lost one and hide the bug. Then
+// The run must converge whenever faults have ended. Nothing is written then,
+// because a new event would reveal a lost one and hide the bug. At the end,
 // commands run again, which finds lost subscriptions and stuck actors.
 #include "tests/simulator/clients/audit.hpp"
 #include "tests/simulator/clients/commands.hpp"
 
 #include <algorithm>
 #include <optional>
-#include <utility>
 
 namespace caucus::simulator {
 
@@ -70,6 +69,28 @@ public:
     return waiting_for_;
   }
 
+  void race_with_fault() override {
+    retired_.clear();
+    for (int i = 0; i < 5; ++i)
+      repeat_one_command(choose_conversation());
+    if (random_.percent(70))
+      change_statuses();
+    const auto reconnect_percent = random_.one_of({0, 20, 50});
+    for (auto& one : all_.devices)
+      if (random_.percent(reconnect_percent))
+        reconnect_soon(one);
+  }
+
+  void probe() override {
+    has_probed_ = true;
+    waiting_for_ = "commands run again";
+    next_audit_ = deadline_ = never;
+    retired_.clear();
+    is_generating_ = true;
+    generate();
+    world_.after(fault_free_time, [this] { end_probe(); });
+  }
+
   void finish() override { all_.finish(); }
 
   http_response serve(const outbound_request& request) override {
@@ -93,15 +114,19 @@ private:
     return {all_, random_, self, other, conv, large_body_percent_};
   }
 
-  /// Runs actions in clusters on one conversation, so that they race.
-  void generate() {
-    if (!is_generating_)
-      return;
+  std::string choose_conversation() {
     std::vector<std::string> convs;
     for (const auto& [conv, plan] : all_.record.conversations)
       if (!retired_.contains(conv))
         convs.insert(convs.end(), conv.starts_with("a:") ? 4 : 1, conv);
-    last_conv_ = random_.pick(convs);
+    return random_.pick(convs);
+  }
+
+  /// Runs actions in clusters on one conversation, so that they race.
+  void generate() {
+    if (!is_generating_)
+      return;
+    last_conv_ = choose_conversation();
     const auto count = random_.one_of({1, 1, 2, 5});
     for (int i = 0; i < count; ++i)
       world_.after(random_.between(0, 5 * millisecond),
@@ -124,6 +149,46 @@ private:
       });
   }
 
+  /// In a mix, the repair of one kind of command hides the loss of another.
+  void repeat_one_command(const std::string& conv) {
+    std::vector<device*> members;
+    for (auto& one : all_.devices)
+      if (one.conversations.contains(conv))
+        members.push_back(&one);
+    if (members.empty())
+      return;
+    if (random_.percent(50))
+      members = {random_.pick(members)};
+    // A send, or else any command in proportion to its weight.
+    const auto* row = &modelled_commands.front();
+    if (random_.percent(50))
+      do
+        row = &random_.pick(modelled_commands);
+      while (!random_.percent(row->weight));
+    const auto duration = random_.one_of({200, 400, 800}) * millisecond;
+    for (int i = 0; i < 16; ++i)
+      world_.after(random_.between(0, duration),
+                   [this, row, conv, self = random_.pick(members)] {
+                     auto now = make_turn(*self, conv);
+                     now.op = random_.pick(row->commands);
+                     if (self->is_ready())
+                       row->generate(now);
+                   });
+    // These reads must not go back in time, and they repair no cache.
+    for (auto left = random_.one_of({0, 16}); left > 0; --left)
+      world_.after(random_.between(0, duration),
+                   [conv, self = random_.pick(members)] {
+                     self->call("msg.history", {{"conv", conv}, {"limit", 1}});
+                   });
+  }
+
+  void reconnect_soon(device& one) {
+    world_.after(random_.between(0, 300 * millisecond), [&one] {
+      one.go_offline();
+      one.go_online();
+    });
+  }
+
   void change_statuses() {
     const auto spread = random_.one_of({5, 50, 200}) * millisecond;
     for (auto& one : all_.devices)
@@ -144,11 +209,7 @@ private:
     if (is_last || random_.percent(20))
       change_statuses();
     if (random_.percent(is_last ? 70 : 20))
-      world_.after(random_.between(0, 300 * millisecond),
-                   [&one = random_.pick(all_.devices)] {
-                     one.go_offline();
-                     one.go_online();
-                   });
+      reconnect_soon(random_.pick(all_.devices));
     // An event that this fault loses must often be its conversation's last.
     if (last_conv_ != all_.lobby && random_.percent(50)
         && retired_.size() < all_.record.conversations.size() / 2)
@@ -205,17 +266,6 @@ private:
       world_.fail("no convergence: " + waiting_for_);
     world_.trace(waiting_for_.empty() ? "converged"
                                       : "waiting: " + waiting_for_);
-    if (waiting_for_.empty() && !std::exchange(has_probed_, true))
-      probe();
-  }
-
-  void probe() {
-    waiting_for_ = "commands run again";
-    next_audit_ = deadline_ = never;
-    retired_.clear();
-    is_generating_ = true;
-    generate();
-    world_.after(fault_free_time, [this] { end_probe(); });
   }
 
   void end_probe() {

@@ -73,6 +73,48 @@ void fault_injector::start(micros duration,
     });
 }
 
+/// Prefers faults that cause no `resync`, which would repair every client.
+void fault_injector::inject_single(std::size_t round) {
+  end_ = loop_.now() + second;
+  for (auto& node : nodes_)
+    node.running().on_message = nullptr;
+  if (random_.percent(70))
+    starve_actors(second);
+  using self = fault_injector;
+  std::vector kinds{random_.pick(mix_), &self::flood_relays};
+  if (nodes_.size() > 1)
+    kinds = {&self::move_behind_slow_link, &self::flood_link, &self::delay,
+             &self::move_behind_slow_link, random_.pick(mix_)};
+  const auto kind = kinds[round % kinds.size()];
+  const auto leader
+    = nodes_[0].services().actors.leaders.server(random_.pick(busy_));
+  (this->*kind)(leader ? nodes_[leader->value()] : choose_target());
+}
+
+/// Stretches races between the actors of one node from microseconds to many
+/// round trips.
+void fault_injector::starve_actors(micros duration) {
+  const auto longest = random_.one_of({30, 100, 200}) * millisecond;
+  const auto percent = random_.one_of<std::size_t>({20, 50});
+  for (auto& node : nodes_) {
+    auto& running = node.running();
+    std::string names;
+    for (const auto* name :
+         {"applier", "broker", "conversation", "link", "outbox_worker",
+          "presence", "pusher", "reader", "replica", "router", "shard"})
+      if (random_.percent(percent)) {
+        running.starved[name] = longest;
+        names += std::string{" "} + name;
+      }
+    if (names.empty())
+      continue;
+    loop_.after(duration, [&running] { running.starved.clear(); });
+    heal_after(duration + longest, begin(fault_kind::delay, {node.number},
+                                         "up to " + format_ms(longest)
+                                           + " without CPU for" + names));
+  }
+}
+
 // -- when and where -----------------------------------------------------------
 
 void fault_injector::plan_next() {
@@ -351,30 +393,45 @@ void fault_injector::flood_link(machine& target) {
   change_routes(fault_kind::flood, {{peer, target.number}},
                 {.delay = 300 * millisecond});
   const node_id id{static_cast<std::uint16_t>(peer)};
-  const auto event = make_foreign_event(limits::link_batch_bytes_max);
-  if (const auto link = target.services().actors.links.find(id))
-    for (std::size_t sent = 0; sent <= limits::link_credit_bytes;
-         sent += limits::link_batch_bytes_max)
-      caf::anon_send(link, event);
+  const auto fill = [id, &links = target.services().actors.links,
+                     event = make_foreign_event(limits::link_batch_bytes_max)] {
+    if (const auto link = links.find(id))
+      for (std::size_t sent = 0; sent <= limits::link_credit_bytes;
+           sent += limits::link_batch_bytes_max)
+        caf::anon_send(link, event);
+  };
+  // Each acknowledgement returns some credit.
+  for (micros time = 0; time < 400 * millisecond; time += 50 * millisecond)
+    target.running().after(time, fill);
 }
 
 // -- moving shards ------------------------------------------------------------
 
 void fault_injector::move_leaders(machine& target) {
+  transfer_leaders(target, choose_peer(target));
+}
+
+/// Moves each leadership to a voter other than node `avoided`, if there is one.
+void fault_injector::transfer_leaders(machine& target, std::size_t avoided) {
   heal_after(in_ms(limits::leadership_transfer_timeout) * millisecond,
              begin(fault_kind::move, {target.number}, "leadership transfers"));
   const auto& actors = target.services().actors;
   target.running().system().spawn(
-    [this, &actors](caf::event_based_actor* self) {
+    [this, &actors, avoided](caf::event_based_actor* self) {
       for (const auto& led : actors.leaders.led_by(actors.node)) {
         const auto replica = actors.replicas[led.shard.value()];
         ask(self, replica, read_status{led.shard})
-          .then([this, replica](const caf::expected<replica_status>& status) {
-            if (!status || status->members.empty())
+          .then([=, this](const caf::expected<replica_status>& status) {
+            if (!status)
               return;
-            if (const auto to = random_.pick(status->members);
-                to.voter && to.id != status->self)
-              caf::anon_send(replica, transfer_leader{status->shard, to.id});
+            auto others = status->members;
+            std::erase_if(others, [&](const auto& one) {
+              return !one.voter || one.id == status->self
+                     || node_of(one.id).value() == avoided;
+            });
+            if (!others.empty())
+              caf::anon_send(replica, transfer_leader{status->shard,
+                                                      random_.pick(others).id});
           });
       }
     });
@@ -382,11 +439,12 @@ void fault_injector::move_leaders(machine& target) {
 
 /// Lets a new leader's messages overtake those of its predecessor.
 void fault_injector::move_behind_slow_link(machine& target) {
-  change_routes(fault_kind::delay, {{target.number, choose_peer(target)}},
+  const auto peer = choose_peer(target);
+  change_routes(fault_kind::delay, {{target.number, peer}},
                 {.delay = random_.one_of({200, 600}) * millisecond});
-  loop_.after(random_.between(0, 150 * millisecond), [this, &target] {
+  loop_.after(random_.between(0, 150 * millisecond), [this, &target, peer] {
     if (!target.running().is_dead)
-      move_leaders(target);
+      transfer_leaders(target, peer);
   });
 }
 

@@ -13,6 +13,8 @@ public:
 
   /// Injects faults, all of which end within about `duration`.
   void start(micros duration, std::function<void(const fault&)> on_fault);
+  /// Injects one short fault, often while some actors are starved of CPU time.
+  void inject_single(std::size_t round);
 
   /// Makes the network or the disk of `target` slow, until the returned action
   /// is called.
@@ -39,6 +41,8 @@ private:
     micros duration, action end, action heal = [] {});
   void change_routes(fault_kind kind, const directions& routes,
                      network::route change);
+  void transfer_leaders(machine& target, std::size_t avoided);
+  void starve_actors(micros duration);
   void undrain(const std::string& path, const action& end);
   web_socket* choose_socket(machine& target);
 

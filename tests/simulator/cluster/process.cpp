@@ -45,8 +45,11 @@ public:
   void enqueue(caf::resumable* job) override {
     // A link wakes late, so that its batches have several messages.
     const bool is_link = actor_of(job)->name() == std::string_view{"link"};
-    owner_.schedule(job, owner_.draw_wake_time()
-                           + (is_link ? owner_.wake_time_ : 0));
+    auto delay = owner_.draw_wake_time() + (is_link ? owner_.wake_time_ : 0);
+    if (const auto found = owner_.starved.find(actor_of(job)->name());
+        found != owner_.starved.end())
+      delay += owner_.loop_.random().between(0, found->second);
+    owner_.schedule(job, delay);
   }
 
   time_point now() const noexcept override {

@@ -32,6 +32,8 @@ public:
 
   /// Called with an actor's name before it handles a message. May be null.
   std::function<void(std::string_view)> on_message;
+  /// The longest extra time that actors wait for a CPU, by their name.
+  std::map<std::string_view, micros> starved;
 
 private:
   class scheduler;

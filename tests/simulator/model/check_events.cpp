@@ -73,6 +73,16 @@ void check_audience(const model& facts, const connection& link,
             " is connected, saw one for ", link, " at ", at_time{event.queued});
 }
 
+/// Whether the server could write to the connection from `entry` until `due`.
+bool is_listening(const model& facts, const connection& link,
+                  const log_entry& entry, micros due) {
+  const auto alive = link.closed == never  ? facts.now
+                     : link.events.empty() ? 0
+                                           : link.events.back().queued;
+  return entry.earliest >= link.ready && due <= alive
+         && find_origin(facts, due) >= entry.latest;
+}
+
 /// A connected member receives every entry, or a hint to sync: at once, or else
 /// when the cluster has recovered.
 void check_delivery(const model& facts, const connection& link,
@@ -91,20 +101,49 @@ void check_delivery(const model& facts, const connection& link,
             ", saw ", body, " at ", at_time{queued});
     received.insert(body["seq"].number());
   }
-  const auto alive = link.closed == never  ? facts.now
-                     : link.events.empty() ? 0
-                                           : link.events.back().queued;
   const auto& member = facts.get("member", link.login->user, log.conv);
   for (seq_number seq = 1; seq <= log.head(); ++seq) {
     const auto& entry = log.at(seq);
     const auto due = facts.find_deadline(entry.latest);
-    if (received.contains(seq) || entry.earliest < link.ready || due > alive
-        || find_origin(facts, due) < entry.latest
+    if (received.contains(seq) || !is_listening(facts, link, entry, due)
         || !member.must_be("yes", facts.known_everywhere(entry.earliest), due))
       continue;
     require(*hints.lower_bound(entry.earliest) <= due, "lost event: expected ",
             link, " to receive ", entry.stored, " by ", at_time{due},
             ", saw neither it nor `heads`");
+  }
+}
+
+/// A connected user who joins or leaves a group receives `conv.added` or
+/// `conv.removed`, or a hint to sync, unless the change is undone first.
+void check_list_events(const model& facts, const connection& link,
+                       const conversation_log& log) {
+  const auto periods = log.members.find(link.login->user);
+  if (periods == log.members.end() || log.plan.may_be_large)
+    return; // a join of a large group has no entry
+  std::vector<seq_number> changes;
+  for (const auto& period : periods->second)
+    for (const auto seq : {period.first, period.last})
+      if (log.has(seq))
+        changes.push_back(seq);
+  for (std::size_t i = 0; i < changes.size(); ++i) {
+    const auto& entry = log.at(changes[i]);
+    const auto due = facts.find_deadline(entry.latest + propagation_time);
+    if (!is_listening(facts, link, entry, due)
+        || (i + 1 < changes.size() && log.at(changes[i + 1]).earliest <= due))
+      continue;
+    const auto* expected = type_of(entry.stored) == "conv.member_added"
+                             ? "conv.added"
+                             : "conv.removed";
+    const auto tells = [&](const received_event& event) {
+      const auto& type = type_of(event.body);
+      return event.queued >= entry.earliest && event.queued <= due
+             && (is_among(type, "heads resync")
+                 || (type == expected && event.body["conv"] == log.conv));
+    };
+    require(std::ranges::any_of(link.events, tells), "lost event: expected ",
+            link, " to receive ", expected, " for ", entry.stored, " by ",
+            at_time{due}, ", saw neither it nor `heads`");
   }
 }
 
@@ -115,8 +154,10 @@ void check_events(const model& facts) {
     for (const auto& event : link.events)
       if (!event.body["id"])
         check_audience(facts, link, event);
-    for (const auto& [conv, log] : facts.logs)
+    for (const auto& [conv, log] : facts.logs) {
       check_delivery(facts, link, log);
+      check_list_events(facts, link, log);
+    }
   }
 }
 
