@@ -246,9 +246,9 @@ private:
     }
   }
 
-  /// Called when a shard has a new leader. Pending client commands fail
-  /// immediately with errc::timeout, so that they are retried. Raft proposals
-  /// keep waiting, because not all of them are idempotent.
+  /// Called when a shard has a new leader. Pending sends and reads fail
+  /// immediately with errc::timeout, so that they are retried. Other requests
+  /// keep waiting, because a late copy could undo a newer change.
   void on_shard_moved(shard_id shard) {
     const auto waiting = requests_.take_if(
       [shard](const requester& one) { return one.shard == shard; });

@@ -45,6 +45,18 @@ const T& as(const caf::message& message) {
   return message.get_as<T>(0);
 }
 
+/// Whether a copy of the command does no harm if it runs after newer commands.
+/// That happens if the former leader regains the shard before it has read the
+/// copy. Sends have an idempotency key, appends an offset, and receipts only
+/// advance.
+bool may_run_late(const frame::op& op) {
+  const auto& declared = frame::declaration_of(op);
+  return declared.does == effect::reads
+         || declared.overlap == overlaps::with_sends
+         || declared.overlap == overlaps::with_appends
+         || declared.overlap == overlaps::with_later_commands;
+}
+
 /// Dispatches messages that are addressed to neither a shard nor a replica.
 link_target to_actor_of_node(const actor_registry& actors,
                              const caf::message& message) {
@@ -150,12 +162,14 @@ link_target target_of(const actor_registry& actors,
 }
 
 std::optional<shard_id> shard_of_command(const caf::message& message) {
-  if (message.match_elements<conv_call>())
-    return shard_of(message.get_as<conv_call>(0).conv);
-  if (message.match_elements<user_call>())
-    return shard_of(message.get_as<user_call>(0).user);
+  if (message.match_elements<conv_call>()
+      && may_run_late(as<conv_call>(message).op))
+    return shard_of(as<conv_call>(message).conv);
+  if (message.match_elements<user_call>()
+      && may_run_late(as<user_call>(message).op))
+    return shard_of(as<user_call>(message).user);
   if (message.match_elements<block_changed>())
-    return shard_of(message.get_as<block_changed>(0).conv);
+    return shard_of(as<block_changed>(message).conv);
   return std::nullopt;
 }
 

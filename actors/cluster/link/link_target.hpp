@@ -19,7 +19,8 @@ struct link_target {
 [[nodiscard]] link_target target_of(const actor_registry& actors,
                                     const caf::message& message);
 
-/// If `message` is a client command, returns the shard that it is for.
+/// If `message` is a client command that may be retried at a new leader before
+/// the former leader has responded, returns the shard that it is for.
 [[nodiscard]] std::optional<shard_id>
 shard_of_command(const caf::message& message);
 

@@ -154,20 +154,25 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(two_nodes,
-                  "commands for a moved shard time out while the peer hangs") {
+                  "sends for a moved shard time out while the peer hangs") {
   connect();
   const auto moved = request_from(to_b(), call("g:1"));
   const auto other = request_from(to_b(), call("g:2"));
   const auto shard = shard_of(conv_id{"g:1"});
   REQUIRE(shard != shard_of(conv_id{"g:2"}));
   const auto proposal = request_from(to_b(), propose{shard, {}});
+  // If this were retried now, its first copy could later undo a rejoin.
+  auto leave = call("g:1");
+  leave.op = frame::conv_leave{leave.conv};
+  const auto change = request_from(to_b(), leave);
   run();
-  REQUIRE(b.got->all<conv_call>().size() == 2); // both calls stay unanswered
+  REQUIRE(b.got->all<conv_call>().size() == 3); // all calls stay unanswered
   tell(caf::actor_cast<link_core_actor>(to_b()), shard_moved{shard});
   run();
   CHECK(*moved == errc::timeout);
   CHECK_FALSE(*other);
   CHECK_FALSE(*proposal);
+  CHECK_FALSE(*change);
   CHECK(to_b());
 }
 
