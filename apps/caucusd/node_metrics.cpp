@@ -121,6 +121,7 @@ cluster::node_measurements node::measure_health() const {
   measured.errors["connect"] = {counts.accepted, counts.rejected};
   measured.connections = counts.open;
   measured.connections_max = options_.sizes.files.connections;
+  measured.last_backup_ms = started_ms_; // counts until the first backup
   measured.backup_interval = options_.backup.rules.interval;
   for (const auto& [label, certificate] : loaded_certificates())
     measured.certificates.push_back(certificate);

@@ -143,11 +143,21 @@ private:
     });
   }
 
-  /// Returns whether all replicas of some Raft group are damaged.
+  /// Returns whether all replicas of some Raft group are in corrupt databases.
+  /// A replica that differs does not count: the majority is intact.
   bool check_intact_replicas() {
-    return add_groups("no_intact_replica", [](const auto& group) {
+    std::set<node_id> corrupt;
+    for (const auto& node : facts_.nodes)
+      if (std::ranges::count(
+            node.problems, check_ref { "database_corrupt" } -> name,
+            &node_problem::check)
+          > 0)
+        corrupt.insert(node.node);
+    return add_groups("no_intact_replica", [&corrupt](const auto& group) {
       return !group.voters.empty()
-             && std::ranges::all_of(group.voters, &voter_condition::is_damaged);
+             && std::ranges::all_of(group.voters, [&](const auto& voter) {
+                  return corrupt.contains(voter.node);
+                });
     });
   }
 

@@ -2,7 +2,7 @@
 # critical: users may be unable to chat. warning: act within a working day.
 
 groups:
-  # The nodes judge their own health. These rules pass on what `caucus admin status` says.
+  # The nodes evaluate the health checks. These rules report those that fail.
   - name: caucus-health-checks
     rules:
       - alert: CaucusStatusCritical

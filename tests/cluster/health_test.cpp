@@ -202,6 +202,14 @@ TEST_CASE_FIXTURE(trio, "the advice never discards the last copy of a shard") {
         == phrases{std::string{find_check("no_intact_replica").advice}});
 }
 
+TEST_CASE_FIXTURE(trio,
+                  "nodes that each differ in another shard have lost no data") {
+  for (auto& node : nodes)
+    node.problems = {make_problem(
+      "replica_differs", {{"shards", std::to_string(node.node.value())}})};
+  CHECK(evaluate().level == health_level::warning);
+}
+
 TEST_CASE_FIXTURE(trio, "each check in the table has its declared effects") {
   std::set<std::string_view> names;
   for (const auto& check : check_table::rows) {

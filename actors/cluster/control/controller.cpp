@@ -251,6 +251,7 @@ private:
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
           mine.notices = deps_.services->status.notices();
+          // Release 1.1 lacks these fields. No round trip is measured yet.
           if (deps_.services->settings.cluster_version() < version_1_2) {
             mine.notices->sync_us = 0;
             for (auto& problem : mine.notices->problems)

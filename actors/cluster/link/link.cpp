@@ -137,7 +137,8 @@ private:
   errc carry_request(const open_request& request, const caf::message& message) {
     if (!connection_ || requests_.full() || !connection_->has_credit())
       return errc::unavailable;
-    const auto number = requests_.add({request, shard_of_command(message)});
+    const auto number
+      = requests_.add({request, find_early_retry_shard(message)});
     const auto bytes = add_item(link_item_kind::request, number, message);
     if (bytes == 0) {
       (void)requests_.take(number);

@@ -161,7 +161,7 @@ link_target target_of(const actor_registry& actors,
   }
 }
 
-std::optional<shard_id> shard_of_command(const caf::message& message) {
+std::optional<shard_id> find_early_retry_shard(const caf::message& message) {
   if (message.match_elements<conv_call>()
       && may_run_late(as<conv_call>(message).op))
     return shard_of(as<conv_call>(message).conv);

@@ -22,6 +22,6 @@ struct link_target {
 /// If `message` is a client command that may be retried at a new leader before
 /// the former leader has responded, returns the shard that it is for.
 [[nodiscard]] std::optional<shard_id>
-shard_of_command(const caf::message& message);
+find_early_retry_shard(const caf::message& message);
 
 } // namespace caucus

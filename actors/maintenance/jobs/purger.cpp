@@ -52,7 +52,7 @@ private:
       // the database's last step marks the whole purge as done.
       for (const auto& task : ready_)
         if (index_ != nullptr && !purge_index(task.shard))
-          return fail("cannot delete a search index file");
+          return fail("cannot purge the search index");
       is_running_ = true;
       self_->send(services_->actors.maintenance, purge_problem{});
     }

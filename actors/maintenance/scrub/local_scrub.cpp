@@ -6,6 +6,9 @@
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/search/node_index.hpp"
 
+#include <cerrno>
+#include <cstring>
+
 namespace caucus {
 
 local_scrub::local_scrub(scrub_targets targets, scrub_pass& pass)
@@ -95,6 +98,13 @@ std::size_t local_scrub::verify_upload() {
   if (is_elsewhere || (piece.ok() && done.name.starts_with(done.hasher.hex()))
       || !find_stored(done.id))
     return piece.bytes.size();
+  // An error such as a lack of file descriptors says nothing about the file.
+  if (piece.code == files::outcome::failed
+      && piece.problem.find(std::strerror(EIO)) == std::string::npos) {
+    if (pass_.unchecked.empty())
+      pass_.unchecked.push_back("an upload: " + piece.problem);
+    return 0;
+  }
   // A resumed scrub verifies a shard again.
   if (auto& names = pass_.damaged_uploads;
       names.size() < limits::scrub_named_uploads_max

@@ -71,7 +71,8 @@ void print_scrub(const nlohmann::json& scrub, int code) {
       std::cout << label << "not checked: " << text.get<std::string>() << '\n';
   }
   if (code == scrub_found_damage)
-    std::cout << "DAMAGED: `caucus admin status` shows what to do\n";
+    std::cout << "DAMAGED: `caucus admin status` shows what to do. A search "
+                 "index is rebuilt automatically\n";
   else if (code == scrub_is_incomplete)
     std::cout << "INCOMPLETE: no damage was found, but not everything was "
                  "checked. Shards not compared: "

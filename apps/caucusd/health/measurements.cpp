@@ -62,8 +62,10 @@ cluster::node_measurements add_measurements(cluster::node_measurements measured,
   measured.has_broken_invariant = count_broken_invariants() > 0;
   measured.webhooks_caught_up_ms = services.metrics.webhooks.caught_up_ms;
   if (const auto backups = status.backups.get();
-      backups.is_on
-      && services.actors.leaders.server(control_shard) == services.actors.node)
+      !backups.is_on
+      || services.actors.leaders.server(control_shard) != services.actors.node)
+    measured.last_backup_ms.reset();
+  else if (backups.last_ms != 0)
     measured.last_backup_ms = backups.last_ms;
   return measured;
 }

@@ -29,17 +29,21 @@ class Oracle {
   #loops;
 
   constructor(node, account, client) {
+    const ask = async (op, fields) => {
+      if (client.closed) client = await Client.open(node, account);
+      return client.ask(op, fields);
+    };
     const send = async () => {
       const began = Date.now();
-      await client.ask("msg.send", { conv, cid: randomUUID(), body: { text: "needle" } });
+      await ask("msg.send", { conv, cid: randomUUID(), body: { text: "needle" } });
       assert(Date.now() - began < 2000, "the send took seconds");
     };
     const activities = {
       connect: async () => (await Client.open(node, account)).close(),
       login: async () => assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 200),
       send,
-      read: () => client.ask("msg.history", { conv, limit: 1 }),
-      search: async () => assert(!(await client.ask("msg.search", { conv, text: "needle" })).incomplete),
+      read: () => ask("msg.history", { conv, limit: 1 }),
+      search: async () => assert(!(await ask("msg.search", { conv, text: "needle" })).incomplete),
       upload: () => upload(node, account.token, "bytes", { conv }, { retryDelays: [] }),
     };
     this.#loops = Object.entries(activities).map(([name, activity]) => this.#repeat(name, activity));
@@ -119,6 +123,15 @@ const faults = {
   "a frozen disk": { breaks: "send", check: "writes_stalled", inject: ({ disks }) => disks.freeze("disk") },
   "syncs of 2 s": { breaks: "send", check: "slow_sends", inject: ({ disks }) => disks.slow("disk", 2000) },
   "a nearly full disk": { breaks: "upload", check: "disk_nearly_full", options: () => minFreeShare(0.7) },
+  "a full disk": {
+    breaks: "send",
+    check: "shards_out_of_space",
+    inject: async ({ node }) => {
+      await node.stop();
+      Object.assign(node, minFreeShare(2));
+      await node.up();
+    },
+  },
   "a broken directory for uploads": {
     breaks: "upload",
     check: "requests_failing",

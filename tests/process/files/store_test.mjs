@@ -20,6 +20,8 @@ test("files stay readable while one node grows into a cluster, and after a resto
   await cluster.ready();
   await cluster.balanced();
   for (const node of cluster.nodes) await album.untilOff(node, /--files/);
+  const checks = async () => (await cluster.status()).checks.map(({ name }) => name);
+  assert((await checks()).includes("files_not_shared"));
   await album.send(second, { body: { text: "messages go on" } });
   await album.check(first);
 
@@ -27,6 +29,7 @@ test("files stay readable while one node grows into a cluster, and after a resto
   assert.match(rejected.text, /belongs to another cluster/);
   assert.match(await succeeds(adminAt(second, "files", "move", cluster.filesDir)), /files are in/);
   await album.add(second);
+  assert(!(await checks()).includes("files_not_shared"));
   for (const node of cluster.nodes) await album.check(node);
   assert.deepEqual(objectsIn(join(first.data, "files")), []);
   assert.equal(objectsIn(cluster.filesDir).length, 2);

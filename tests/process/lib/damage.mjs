@@ -14,6 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { adminAt } from "./caucus.mjs";
+import { moveMs } from "./cluster.mjs";
 import { shardOf } from "./shards.mjs";
 import { until } from "./wait.mjs";
 
@@ -98,15 +99,21 @@ export function deleteMessageRow(node, conv, seq) {
 }
 
 /// Follows the advice for a damaged node of a cluster: starts it again with an empty data directory.
-/// Returns the new node once it has all its replicas.
+/// Returns it once it has all its replicas, under a new node id.
 export async function replaceNode(cluster, node) {
   if (node.alive) await node.kill();
-  cluster.forget(node);
-  const fresh = await cluster.launch();
-  await fresh.ready();
-  await cluster.operate(node.number, "remove");
+  const replaced = node.number;
+  rmSync(node.data, { recursive: true });
+  // Only the tests' first node has this option, with which it would not wait for its peers.
+  node.args = node.args.filter(arg => arg !== "--bootstrap-expect=1");
+  await node.up();
+  await until(
+    "the old node id to leave the cluster",
+    async () => !(await cluster.status()).nodes.some(one => one.node === replaced),
+    { ms: moveMs, pause: 200 },
+  );
   await cluster.settled();
-  return fresh;
+  return node;
 }
 
 /// Runs `caucus admin scrub` until it has checked everything or has found damage. On a busy machine, a
