@@ -6,9 +6,9 @@
 #include <openssl/err.h>
 #include <openssl/pem.h>
 
-#include <algorithm>
 #include <ctime>
 #include <memory>
+#include <optional>
 
 namespace caucus::auth {
 
@@ -23,10 +23,10 @@ std::optional<unix_ms> unix_time_of(const ASN1_TIME* time) {
 
 } // namespace
 
-std::optional<certificate_validity> find_earliest_expiry(std::string_view pem) {
+std::vector<certificate_validity> read_validities(std::string_view pem) {
   const std::unique_ptr<BIO, freed_by<&BIO_free>> in{
     BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
-  std::optional<certificate_validity> earliest;
+  std::vector<certificate_validity> found;
   while (in) {
     const std::unique_ptr<X509, freed_by<&X509_free>> cert{
       PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)};
@@ -34,11 +34,11 @@ std::optional<certificate_validity> find_earliest_expiry(std::string_view pem) {
       break;
     const auto begin = unix_time_of(X509_get0_notBefore(cert.get()));
     const auto end = unix_time_of(X509_get0_notAfter(cert.get()));
-    if (begin && end && (!earliest || *end < earliest->not_after_ms))
-      earliest = {*begin, *end};
+    if (begin && end)
+      found.push_back({*begin, *end});
   }
   ERR_clear_error(); // OpenSSL reports the end of the input as an error
-  return earliest;
+  return found;
 }
 
 } // namespace caucus::auth

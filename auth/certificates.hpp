@@ -3,8 +3,8 @@
 
 #include "model/time.hpp"
 
-#include <optional>
 #include <string_view>
+#include <vector>
 
 namespace caucus::auth {
 
@@ -13,9 +13,8 @@ struct certificate_validity {
   unix_ms not_after_ms = 0;
 };
 
-/// Returns the validity of the certificate in `pem` that expires first. `pem`
-/// may be a chain. Empty if it contains no readable certificate.
-[[nodiscard]] std::optional<certificate_validity>
-find_earliest_expiry(std::string_view pem);
+/// Returns the validity of each readable certificate in `pem`, in file order.
+[[nodiscard]] std::vector<certificate_validity>
+read_validities(std::string_view pem);
 
 } // namespace caucus::auth

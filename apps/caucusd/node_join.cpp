@@ -280,16 +280,20 @@ void log_reload(const char* part, const expected<void>& reloaded) {
 } // namespace
 
 bool node::reload_certificates(bool always) {
-  const auto reload_one
-    = [always](const char* part, certificate_watch& watch, const auto& load) {
-        if (!watch.read() && !always)
-          return false;
-        const auto reloaded = load();
-        if (reloaded)
-          watch.mark_loaded();
-        log_reload(part, reloaded);
-        return true;
-      };
+  const auto reload_one = [always](const char* part, certificate_watch& watch,
+                                   const auto& load) {
+    if (!watch.read() && !always)
+      return false;
+    if (!always && watch.is_premature(now_ms())) { // keep the one that works
+      watch.read_again();
+      return false;
+    }
+    const auto reloaded = load();
+    if (reloaded)
+      watch.mark_loaded();
+    log_reload(part, reloaded);
+    return true;
+  };
   const bool for_clients
     = options_.access.tls()
       && reload_one("certificate", client_certificate_,

@@ -64,11 +64,12 @@ void append_certificate_metrics(std::string& out,
                                 const certificate_watch::certificates& loaded) {
   std::vector<metric> numbers;
   for (const auto& [label, certificate] : loaded)
-    numbers.push_back({"caucus_certificate_expiry_timestamp_seconds",
-                       "Expiry time of a loaded certificate, in Unix time.",
-                       static_cast<std::uint64_t>(
-                         std::max<unix_ms>(certificate.not_after_ms, 0) / 1000),
-                       fmt::format("{{certificate=\"{}\"}}", label)});
+    numbers.push_back(
+      {"caucus_certificate_expiry_timestamp_seconds",
+       "Expiry time of a loaded certificate, in Unix time.",
+       static_cast<std::uint64_t>(
+         std::max<unix_ms>(certificate.earliest_expiry_ms, 0) / 1000),
+       fmt::format("{{certificate=\"{}\"}}", label)});
   append_numbers(out, numbers);
 }
 
@@ -124,7 +125,7 @@ cluster::node_measurements node::measure_health() const {
   measured.last_backup_ms = started_ms_; // counts until the first backup
   measured.backup_interval = options_.backup.rules.interval;
   for (const auto& [label, certificate] : loaded_certificates())
-    measured.certificates.push_back(certificate);
+    measured.certificates.push_back(certificate.main);
   return measured;
 }
 

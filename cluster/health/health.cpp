@@ -143,8 +143,9 @@ private:
     });
   }
 
-  /// Returns whether all replicas of some Raft group are in corrupt databases.
-  /// A replica that differs does not count: the majority is intact.
+  /// Returns whether all running replicas of some Raft group are in corrupt
+  /// databases. A node that is down may be corrupt too. A replica that differs
+  /// does not count, because the majority is intact.
   bool check_intact_replicas() {
     std::set<node_id> corrupt;
     for (const auto& node : facts_.nodes)
@@ -154,10 +155,14 @@ private:
           > 0)
         corrupt.insert(node.node);
     return add_groups("no_intact_replica", [&corrupt](const auto& group) {
-      return !group.voters.empty()
-             && std::ranges::all_of(group.voters, [&](const auto& voter) {
-                  return corrupt.contains(voter.node);
-                });
+      const auto damaged
+        = std::ranges::count_if(group.voters, [&](const auto& voter) {
+            return voter.state != voter_state::down
+                   && corrupt.contains(voter.node);
+          });
+      return damaged > 0
+             && damaged + group.count(voter_state::down)
+                  == std::ssize(group.voters);
     });
   }
 

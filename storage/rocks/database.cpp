@@ -14,6 +14,7 @@
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/sync_mark.hpp"
+#include "storage/rocks/verification.hpp"
 #include "storage/rocks/wal_order.hpp"
 #include "support/codec.hpp"
 #include "support/metric.hpp"
@@ -443,8 +444,10 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   }
   ordered = with_wal_order(env);
   open_stores(options, ordered.get(), on_disk, filter.get(), handles);
-  if (on_disk && !options.read_only)
+  if (on_disk && !options.read_only) {
     mark.open(dir / "db");
+    lift_write_stalls(handles);
+  }
   check_schema(handles);
   auto status = table.load(handles);
   if (status)

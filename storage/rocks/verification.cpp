@@ -78,6 +78,21 @@ io_status verify_manifest(const rocks_handles& handles) {
   return handles.corruption.check(status);
 }
 
+void lift_write_stalls(const rocks_handles& handles) {
+  if (handles.corruption.cause().empty())
+    return;
+  constexpr int never = 1 << 30;
+  const auto files = std::to_string(never);
+  for (auto* family : {handles.raft, handles.data, handles.node})
+    if (handles.db->GetOptions(family).level0_stop_writes_trigger != never)
+      handles.db
+        ->SetOptions(family, {{"level0_slowdown_writes_trigger", files},
+                              {"level0_stop_writes_trigger", files},
+                              {"soft_pending_compaction_bytes_limit", "0"},
+                              {"hard_pending_compaction_bytes_limit", "0"}})
+        .PermitUncheckedError(); // the next call tries again
+}
+
 io_status verify_rows(const rocks_handles& handles, shard_id shard,
                       shard_part part, std::string& next) {
   const bool is_log = part == shard_part::log;

@@ -31,6 +31,11 @@ io_status verify_table_file(const rocks_handles& handles,
 /// Verifies CURRENT and the MANIFEST, which RocksDB reads only at startup.
 io_status verify_manifest(const rocks_handles& handles);
 
+/// Once the database is known to be corrupt, lets writes continue however many
+/// files await compaction. A compaction that fails on a damaged block would
+/// otherwise stall all writes, purges and the shutdown. Lasts until a restart.
+void lift_write_stalls(const rocks_handles& handles);
+
 enum class shard_part : std::uint8_t { log, tables };
 
 /// Verifies the checksums of about limits::scrub_step_bytes of rows from the

@@ -210,6 +210,15 @@ TEST_CASE_FIXTURE(trio,
   CHECK(evaluate().level == health_level::warning);
 }
 
+TEST_CASE_FIXTURE(trio,
+                  "stopping one of three corrupt nodes improves nothing") {
+  set_state(0, voter_state::down);
+  nodes[1].problems = {make_problem("database_corrupt", {{"cause", "7.sst"}})};
+  CHECK(evaluate().level == health_level::warning);
+  nodes[2].problems = nodes[1].problems;
+  CHECK(evaluate().level == health_level::critical);
+}
+
 TEST_CASE_FIXTURE(trio, "each check in the table has its declared effects") {
   std::set<std::string_view> names;
   for (const auto& check : check_table::rows) {

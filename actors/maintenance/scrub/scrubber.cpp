@@ -18,6 +18,8 @@ namespace caucus {
 
 namespace {
 
+constexpr const char* comparison_label = "the comparison of replicas: ";
+
 template <class Item>
 std::string join_findings(const std::vector<Item>& items) {
   std::string text;
@@ -80,6 +82,7 @@ private:
 
   void tick() {
     handles_.hashes.cancel_idle();
+    storage::lift_write_stalls(handles_);
     forget_dropped_replicas();
     if (state_.finished_ms == 0) {
       state_.finished_ms = services_.now();
@@ -153,7 +156,11 @@ private:
 
   void finish() {
     // A scrub that was resumed cannot know what was found before the restart.
-    if (errors_at_start_ && pass_.unchecked.empty())
+    // A failed comparison says nothing about the local checksums.
+    if (errors_at_start_
+        && std::ranges::all_of(pass_.unchecked, [](const auto& text) {
+             return text.starts_with(comparison_label);
+           }))
       handles_.corruption.clear(*errors_at_start_);
     state_.damaged_uploads = pass_.damaged_uploads;
     state_.finished_ms = services_.now();
@@ -215,8 +222,8 @@ private:
     } else if (suspects) {
       pass_.damage.push_back("shard " + std::to_string(shard.value())
                              + " differs on node " + join_findings(*suspects));
-    } else if (const auto text = "the comparison of replicas: "
-                                 + describe_scrub_error(suspects.error());
+    } else if (const auto text
+               = comparison_label + describe_scrub_error(suspects.error());
                std::ranges::count(pass_.unchecked, text) == 0) {
       pass_.unchecked.push_back(text);
     }

@@ -84,7 +84,13 @@ void print_scrub(const nlohmann::json& scrub, int code) {
 } // namespace
 
 int run_scrub(const admin_options& options) {
-  const auto scrub = wait_for_scrub(options);
+  nlohmann::json scrub;
+  try {
+    scrub = wait_for_scrub(options);
+  } catch (const std::runtime_error& why) { // exit code 1 would mean damage
+    std::cerr << "caucus: " << why.what() << '\n';
+    return scrub_is_incomplete;
+  }
   const auto code = find_scrub_exit_code(scrub);
   if (options.json)
     std::cout << scrub.dump() << '\n';

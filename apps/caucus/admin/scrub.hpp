@@ -7,7 +7,7 @@ namespace caucus::cli {
 
 /// Starts a scrub on every node, waits for it, and prints the findings. Returns
 /// 0 if all data is intact, 1 if some is damaged, and otherwise 3 if some could
-/// not be checked. Throws like `ask`.
+/// not be checked, or no node responds.
 [[nodiscard]] int run_scrub(const admin_options& options);
 
 } // namespace caucus::cli

@@ -108,7 +108,7 @@ void check_expiry(const certificate_watch& watch,
                   std::vector<node_problem>& warnings) {
   for (const auto& [label, certificate] : watch.get())
     if (const auto problem
-        = cluster::check_certificate(certificate, now_ms())) {
+        = cluster::check_certificate(certificate.main, now_ms())) {
       if (problem->is_critical)
         stop_with(problem->text);
       warnings.push_back(*problem);

@@ -46,12 +46,24 @@ bool certificate_watch::read() {
   for (const auto& [label, file] : files_) {
     const auto pem = read_regular_file(file);
     content += pem;
-    if (const auto valid = auth::find_earliest_expiry(pem))
-      read_[label] = {file.string(), label == "client", valid->not_before_ms,
-                      valid->not_after_ms};
+    const auto all = auth::read_validities(pem);
+    if (all.empty())
+      continue;
+    const auto [earliest, latest]
+      = std::ranges::minmax(all, {}, &auth::certificate_validity::not_after_ms);
+    const auto main = label == "cluster_ca" ? latest : all.front();
+    read_[label] = {
+      {file.string(), label == "client", main.not_before_ms, main.not_after_ms},
+      earliest.not_after_ms};
   }
   const auto hash = std::hash<std::string>{}(content);
   return std::exchange(content_hash_, hash) != hash;
+}
+
+bool certificate_watch::is_premature(unix_ms now) const {
+  return std::ranges::any_of(read_, [now](const auto& entry) {
+    return now < entry.second.main.not_before_ms;
+  });
 }
 
 } // namespace caucus::node

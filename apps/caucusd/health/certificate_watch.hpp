@@ -7,12 +7,19 @@
 
 namespace caucus::node {
 
+struct certificate_file {
+  /// The node's own certificate, or the newest CA. Peers may not need the
+  /// file's other certificates, so an expired one proves nothing.
+  cluster::loaded_certificate main;
+  unix_ms earliest_expiry_ms = 0; // of any certificate in the file
+};
+
 /// The PEM files of one TLS context: the client port's, or the cluster links'.
 /// Only `get` is thread safe.
 class certificate_watch {
 public:
   /// By the label of the metric: `client`, `cluster` or `cluster_ca`.
-  using certificates = std::map<std::string, cluster::loaded_certificate>;
+  using certificates = std::map<std::string, certificate_file>;
 
   /// These read the files, so call them just before TLS loads them.
   [[nodiscard]] static certificate_watch for_clients(const config& options);
@@ -21,6 +28,10 @@ public:
   /// Reads the files again. Returns whether they have changed since the last
   /// read.
   bool read();
+  /// Whether a certificate that was last read is not valid yet.
+  [[nodiscard]] bool is_premature(unix_ms now) const;
+  /// Makes the next `read` report a change.
+  void read_again() { content_hash_ = 0; }
   /// Call once TLS has accepted the files that were last read.
   void mark_loaded() { loaded_.set(read_); }
   [[nodiscard]] certificates get() const { return loaded_.get(); }

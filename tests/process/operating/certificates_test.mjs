@@ -1,6 +1,6 @@
 // Certificates that expire, and their renewal without a restart.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
 import { call } from "../lib/back_end.mjs";
@@ -30,7 +30,8 @@ describe("a certificate", { concurrency: true }, () => {
       let status;
       return until(
         () => `${pattern} in ${status?.text}`,
-        async () => (status = await caucus("admin", "status", "--data", node.data)).code === code && pattern.test(status.text),
+        async () =>
+          (status = await caucus("admin", "status", "--data", node.data)).code === code && pattern.test(status.text),
         { pause: 500 },
       );
     };
@@ -46,8 +47,12 @@ describe("a certificate", { concurrency: true }, () => {
     assert.equal(rejected.code, 2);
     assert.match(rejected.stderr, /expired on/);
 
+    // Clients do not need the expired certificate that follows the new one.
+    const expired = readFileSync(join(dir, "chat.pem"));
     reissue(0);
+    appendFileSync(join(dir, "chat.pem"), expired);
     await reports(0, /^OK/);
+    assert.equal((await checkConfig()).code, 0);
     assert.equal((await node.handshake()).name, "chat");
   });
 

@@ -130,6 +130,21 @@ TEST_CASE_FIXTURE(replica, "whoever reads a corrupt block records it") {
   CHECK(is_corrupt());
 }
 
+TEST_CASE_FIXTURE(replica, "failing compactions never stall the writes") {
+  flip_bit(file.path, file.size / 2);
+  REQUIRE_FALSE(verify_table_file(handles(), file));
+  SUBCASE("while the node runs") {
+    lift_write_stalls(handles());
+  }
+  SUBCASE("after a restart") {
+    reopen();
+  }
+  const auto options = handles().db->GetOptions(handles().data);
+  CHECK(options.level0_slowdown_writes_trigger > 1'000'000);
+  CHECK(options.level0_stop_writes_trigger > 1'000'000);
+  CHECK(options.hard_pending_compaction_bytes_limit == 0);
+}
+
 TEST_CASE_FIXTURE(replica, "the applier records a corrupt row") {
   put(keys.conversation(group), "x");
   reopen();
