@@ -181,7 +181,10 @@ task<admin_response> operator_commands::finish_upgrade() {
   if (result.error == errc::none)
     result = AWAIT(core_.write(raise));
   raises_version_ = false;
-  co_return AWAIT(make_response(result.error));
+  auto response = AWAIT(make_response(result.error));
+  // If leadership has just moved, this node has not applied the change yet.
+  response.format.version = std::max(response.format.version, format.version);
+  co_return response;
 }
 
 task<admin_response> operator_commands::commit(command change) {

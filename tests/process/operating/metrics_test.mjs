@@ -182,7 +182,7 @@ test("the certificate expiry is the earliest in the loaded chain", async t => {
   writeFileSync(cert, chain);
   await reload(node, "certificate_reloaded");
   assert.equal(await expiryAt(node, "client"), expiryIn(brief));
-  assert.equal(await expiryAt(node, "cluster"), first);
+  await until("the same file on the cluster port", async () => (await expiryAt(node, "cluster")) === expiryIn(brief));
 });
 
 test("delivery latency is measured from the sender's node", async t => {
