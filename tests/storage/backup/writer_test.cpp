@@ -11,9 +11,9 @@
 #include "storage/files/digest.hpp"
 #include "storage/files/orphans.hpp"
 #include "support/memory_guard.hpp"
+#include "support/utc_time.hpp"
 #include "tests/fixtures/temp_dir.hpp"
 #include "tests/storage/store_fixture.hpp"
-#include "support/utc_time.hpp"
 
 #include <doctest/doctest.h>
 
