@@ -201,9 +201,7 @@ describe("a monitored cluster", () => {
         pause: 500,
       });
     const alertAt = (name, node) => prometheus.assertData(`ALERTS{alertname="${name}", instance="${addressOf(node)}"}`);
-    await prometheus.assertData(
-      'absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing)"})',
-    );
+    await prometheus.assertData('absent(ALERTS{alertname=~".*(Down|Critical|Scraped|Missing)"})');
     await nodesUp(3);
     await Promise.all([first.kill(), second.kill()]);
     await alertAt("CaucusNodeDown", first);
