@@ -195,7 +195,7 @@ private:
   /// Warns that backups are not encrypted. The health status stays OK, because
   /// the backups work and the operator may trust the bucket.
   void report_missing_key() {
-    const auto problem = make_problem("backups_unencrypted");
+    const auto problem = make_problem("backup_unencrypted");
     services_.status.problems.set("backup_unencrypted", problem);
     services_.events.add(log_level::warning, "backup_unencrypted", {},
                          problem.advice);
@@ -229,8 +229,8 @@ private:
     }
     const cluster::check_values values{{"destination", deps_.target->url()},
                                        {"directories", directories}};
-    const auto problem = is_new ? make_problem("backups_not_restored", values)
-                                : make_problem("backups_abandoned", values);
+    const auto problem = is_new ? make_problem("backup_not_restored", values)
+                                : make_problem("backup_abandoned", values);
     if (directories.empty())
       services_.status.problems.clear("other_backups");
     else if (services_.status.problems.set("other_backups", problem))

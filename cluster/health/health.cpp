@@ -45,7 +45,7 @@ bool discounts_replicas(const node_problem& problem) {
 class health_evaluator {
 public:
   explicit health_evaluator(const health_facts& facts)
-    : facts_(facts), groups_(facts.mark_damaged_voters()) {}
+    : facts_(facts), groups_(facts.discount_voters()) {}
 
   health_report evaluate() && {
     measure_margin();
@@ -396,15 +396,15 @@ private:
 
 } // namespace
 
-group_conditions health_facts::mark_damaged_voters() const {
-  std::set<node_id> damaged;
+group_conditions health_facts::discount_voters() const {
+  std::set<node_id> discounted;
   for (const auto& node : nodes)
     if (std::ranges::any_of(node.problems, discounts_replicas))
-      damaged.insert(node.node);
+      discounted.insert(node.node);
   auto marked = groups;
   for (auto& group : marked)
     for (auto& voter : group.voters)
-      voter.is_damaged = damaged.contains(voter.node);
+      voter.is_discounted = discounted.contains(voter.node);
   return marked;
 }
 

@@ -41,8 +41,8 @@ struct health_facts {
   bool lacks_backups = false; // this node has no --backup-to on another disk
   std::vector<node_problem> settings_problems{};
 
-  /// Returns `groups`, in which the voters of damaged nodes are marked.
-  [[nodiscard]] group_conditions mark_damaged_voters() const;
+  /// Returns `groups`, with `is_discounted` set from the nodes' problems.
+  [[nodiscard]] group_conditions discount_voters() const;
 };
 
 /// Fault tolerance: how many more nodes or zones can fail, in the worst case,

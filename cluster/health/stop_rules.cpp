@@ -17,9 +17,14 @@ bool keeps_majority_without(const group_condition& group,
   return group.count_spare() >= (loses_voter ? 1 : 0);
 }
 
-std::string describe_voter(const voter_condition& voter) {
-  if (voter.is_damaged)
-    return node_label(voter.node) + " has damaged data";
+std::string describe_voter(const health_facts& facts,
+                           const voter_condition& voter) {
+  for (const auto& reporter : facts.nodes)
+    for (const auto& problem : reporter.problems)
+      if (reporter.node == voter.node
+          && find_check(problem.check).on_stop
+               == stop_effect::discounts_replicas)
+        return node_label(voter.node) + ": " + problem.text;
   if (voter.waits_for_disk)
     return node_label(voter.node) + " has a stalled or slow disk";
   const auto state = name_in(
@@ -37,7 +42,7 @@ std::vector<std::string> find_stop_obstacles(const health_facts& facts,
     for (const auto& problem : reporter.problems)
       if (find_check(problem.check).on_stop == stop_effect::forbids_stop)
         obstacles.insert(node_label(reporter.node) + ": " + problem.text);
-  for (const auto& group : facts.mark_damaged_voters()) {
+  for (const auto& group : facts.discount_voters()) {
     if (keeps_majority_without(group, node))
       continue;
     if (!group.has_leader) {
@@ -51,7 +56,7 @@ std::vector<std::string> find_stop_obstacles(const health_facts& facts,
                        "while one replica is stopped");
     for (const auto& voter : group.voters)
       if ((!voter.is_reliable() || voter.waits_for_disk) && voter.node != node)
-        obstacles.insert(describe_voter(voter));
+        obstacles.insert(describe_voter(facts, voter));
   }
   // Only the controller knows the other nodes' problems.
   if (obstacles.empty() && !facts.has_controller)

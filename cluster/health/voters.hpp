@@ -27,12 +27,12 @@ struct voter_condition {
   /// True if the voter lags or its Raft group is stalled, and the voter's node
   /// reports slow disk writes.
   bool waits_for_disk = false;
-  /// The voter works, but may fail at any time, because its data is damaged.
-  bool is_damaged = false;
+  /// The voter works, but a quorum cannot depend on it: see `stop_effect`.
+  bool is_discounted = false;
 
   /// Whether the voter counts towards the fault tolerance.
   [[nodiscard]] bool is_reliable() const {
-    return state == voter_state::ready && !is_damaged;
+    return state == voter_state::ready && !is_discounted;
   }
 };
 

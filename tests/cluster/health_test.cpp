@@ -189,7 +189,7 @@ TEST_CASE_FIXTURE(trio,
   CHECK(evaluate().advice.at(0).starts_with("replace the damaged node"));
   CHECK(find_stop_obstacles(*this, one).empty());
   CHECK(find_stop_obstacles(*this, three)
-        == phrases{"node 1 has damaged data"});
+        == phrases{"node 1: the database is corrupt: 7.sst"});
   CHECK_FALSE(find_stop_obstacles(*this, std::nullopt).empty());
 }
 
@@ -217,6 +217,14 @@ TEST_CASE_FIXTURE(trio,
   CHECK(evaluate().level == health_level::warning);
   nodes[2].problems = nodes[1].problems;
   CHECK(evaluate().level == health_level::critical);
+}
+
+TEST_CASE_FIXTURE(trio,
+                  "a quorum cannot depend on a node with a slow network") {
+  nodes[0].problems = {make_problem("network_slow")};
+  CHECK(evaluate().survives.nodes == 0);
+  CHECK(find_stop_obstacles(*this, one).empty());
+  CHECK_FALSE(find_stop_obstacles(*this, two).empty());
 }
 
 TEST_CASE_FIXTURE(trio, "each check in the table has its declared effects") {
