@@ -189,7 +189,7 @@ try {
     assert.equal(await hashHistory(user, conv), hash, `${conv} has changed since its round`);
   await cluster.whole();
   await checkCopies(markers);
-  const scrubbed = await scrub(cluster.nodes[0]);
+  const scrubbed = await scrub(cluster.nodes[0], "--allow-remote");
   assert.equal(scrubbed.code, 0, scrubbed.text);
   // No injected fault restores an older disk state, so no node may have been isolated as rolled back.
   for (const node of cluster.nodes) assert.equal(/.*msg=(quarantined|link_refused).*/.exec(node.said)?.[0], undefined);

@@ -118,10 +118,10 @@ export async function replaceNode(cluster, node) {
 
 /// Runs `caucus admin scrub` until it has checked everything or has found damage. On a busy machine, a
 /// replica can be too slow for a comparison.
-export function scrub(node) {
+export function scrub(node, ...options) {
   let last;
   return until(
     () => `a complete scrub: ${last.text}`,
-    async () => (last = await adminAt(node, "scrub")).code !== 3 && last,
+    async () => (last = await adminAt(node, "scrub", ...options)).code !== 3 && last,
   );
 }
