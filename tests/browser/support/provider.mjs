@@ -1,12 +1,12 @@
 // A real OpenID Connect provider: `oidc-provider` with its default settings.
 
-import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 
 import OidcProvider from "oidc-provider";
 
+import { keyPair } from "../../process/lib/keys.mjs";
 import { freePort } from "../../process/lib/node.mjs";
 
 export class Provider {
@@ -41,7 +41,7 @@ export class Provider {
 
   /** Signs with a new key from now on, and withdraws the old one. */
   rotateKey() {
-    const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+    const { privateKey } = keyPair("rsa");
     this.#handle = new OidcProvider(this.issuer, {
       clients: this.#clients,
       jwks: { keys: [privateKey.export({ format: "jwk" })] },

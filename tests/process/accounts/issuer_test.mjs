@@ -1,17 +1,18 @@
 // Tests that JWTs from an external issuer are accepted only if they are signed with a key that the
 // operator configured.
 import assert from "node:assert/strict";
-import { createHmac, generateKeyPairSync, randomBytes, sign } from "node:crypto";
+import { createHmac, randomBytes, sign } from "node:crypto";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
+import { keyPair } from "../lib/keys.mjs";
 import { Node, freePort, password, run, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
-const rsa = generateKeyPairSync("rsa", { modulusLength: 2048 });
-const ec = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const rsa = keyPair("rsa");
+const ec = keyPair("ec");
 const secret = randomBytes(48);
 const dir = tempDir();
 const jwks = join(dir, "jwks.json");
@@ -158,7 +159,7 @@ test("a wrong password takes equally long for every kind of user", async () => {
 
 test("tokens with a wrong signature or wrong claims are rejected", async () => {
   const iss = "https://id.example";
-  const other = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const other = keyPair("rsa");
   const pem = rsa.publicKey.export({ type: "spki", format: "pem" });
   const now = Math.floor(Date.now() / 1000);
   await isRejected(rs256({ iss, sub: "rita" }, other));
@@ -201,7 +202,7 @@ test("external tokens can be revoked, but not exchanged for new ones", async () 
 
 test("SIGHUP loads new keys, and keeps the old ones if the file is invalid", async () => {
   const iss = "https://id.example";
-  const next = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const next = keyPair("rsa");
   const token = () => rs256({ iss, sub: "nina" }, next, "n");
   await isRejected(token());
   writeFileSync(jwks, "no keys");

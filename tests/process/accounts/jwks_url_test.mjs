@@ -1,18 +1,19 @@
 // Tests that every entry point follows the key rotations of a JWT issuer with a `jwks_url`.
 import assert from "node:assert/strict";
-import { generateKeyPairSync, randomUUID, sign } from "node:crypto";
+import { randomUUID, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { after, before, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
+import { keyPair } from "../lib/keys.mjs";
 import { Node } from "../lib/node.mjs";
 import { part } from "../lib/token.mjs";
 
 /// Returns a new public key, and a token that is signed with the private key.
 function newKey(kid = randomUUID()) {
-  const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+  const { publicKey, privateKey } = keyPair("ec");
   const iat = Math.floor(Date.now() / 1000);
   const text = `${part({ alg: "ES256", kid })}.${part({ iss: "id", sub: "ann", iat, exp: iat + 600 })}`;
   const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" });

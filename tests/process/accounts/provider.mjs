@@ -1,10 +1,11 @@
 // A fake OpenID Connect provider that returns whichever claims a test specifies.
-import { generateKeyPairSync, sign } from "node:crypto";
+import { sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { keyPair } from "../lib/keys.mjs";
 import { part } from "../lib/token.mjs";
 
-const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+const { publicKey, privateKey } = keyPair("ec");
 
 /// Returns the request handler of the provider `issuer`. The authorisation code is the ID token itself.
 export const serveProvider = issuer => async (request, response) => {

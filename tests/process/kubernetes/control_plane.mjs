@@ -1,13 +1,14 @@
 // Runs the control plane of Kubernetes at its usual ports: etcd, the API server, the
 // controllers and the scheduler.
 import { execFile, spawn } from "node:child_process";
-import { generateKeyPairSync, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { openSync, readFileSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
+import { keyPair } from "../lib/keys.mjs";
 import { until } from "../lib/wait.mjs";
 
 const server = "https://127.0.0.1:6443";
@@ -27,7 +28,7 @@ export class ControlPlane {
     write("tokens", `${this.#token},admin,1,system:masters`);
     write(
       "accounts.key",
-      generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey.export({ type: "pkcs1", format: "pem" }),
+      keyPair("rsa").privateKey.export({ type: "pkcs1", format: "pem" }),
     );
     write(
       "kubeconfig",

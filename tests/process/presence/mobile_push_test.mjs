@@ -1,6 +1,5 @@
 // Tests which message text a node sends to a stand-in for FCM.
 import assert from "node:assert/strict";
-import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -10,6 +9,7 @@ import { test } from "node:test";
 import { call } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
+import { keyPair } from "../lib/keys.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -27,7 +27,7 @@ async function startFcm(t) {
     server.closeAllConnections();
     rmSync(directory, { recursive: true });
   });
-  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const { privateKey } = keyPair("rsa");
   const private_key = privateKey.export({ type: "pkcs8", format: "pem" });
   const key = join(directory, "account.json");
   writeFileSync(key, JSON.stringify({ project_id: "p", client_email: "a@b", private_key, token_uri: `${url}/token` }));

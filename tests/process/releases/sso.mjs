@@ -1,10 +1,11 @@
 // A minimal OpenID Connect provider. It also acts as a push endpoint and a moderation webhook,
 // because those need a stable URL too.
 import assert from "node:assert/strict";
-import { generateKeyPairSync, sign } from "node:crypto";
+import { sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { preload } from "../lib/faults/preload.mjs";
+import { keyPair } from "../lib/keys.mjs";
 import { part } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -15,7 +16,7 @@ export const ssoArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
 export const deviceUrl = `${issuer}/push`;
 export const checkUrl = `${issuer}/check`;
 
-const { publicKey, privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+const { publicKey, privateKey } = keyPair("rsa");
 const pages = {
   "/.well-known/openid-configuration": {
     issuer,
