@@ -150,8 +150,13 @@ void client_commands::charge_cost(std::size_t units) {
 void client_commands::end_command(command_ref ref, errc code,
                                   std::size_t response_bytes) {
   client_.request_dispatch();
-  if (ref.stats != nullptr)
-    ref.stats->add(client_.now() - ref.since, code);
+  if (ref.stats != nullptr) {
+    const auto now = client_.now();
+    ref.stats->add(now - ref.since, code);
+    // If it expired by the server's fault, the earlier commands show that.
+    if (!ref.has_expired())
+      ref.stats->add_run(now - ref.started, code);
+  }
   if (ref.ticket == 0)
     return;
   for (auto& [ticket, request] : audited_)

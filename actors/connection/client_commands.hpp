@@ -19,6 +19,12 @@ struct command_ref {
   bool is_page = false;     // a paginated read; its response may be large
   command_stats::row* stats = nullptr; // the command's metrics
   std::chrono::nanoseconds since{}; // arrival time, from `client_context::now`
+  std::chrono::nanoseconds started = since; // when its turn came
+
+  /// Whether it has waited too long for the client's earlier commands.
+  [[nodiscard]] bool has_expired() const {
+    return started - since > limits::command_retry_time;
+  }
 };
 
 /// A command that has passed the rate limits and is queued in `command_order`.

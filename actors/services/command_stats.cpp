@@ -1,6 +1,8 @@
 // Latency and error metrics for client commands.
 #include "actors/services/command_stats.hpp"
 
+#include "model/limits/health.hpp"
+
 #include <algorithm>
 
 namespace caucus {
@@ -11,6 +13,14 @@ void command_stats::row::add(std::chrono::nanoseconds duration,
     static_cast<std::uint64_t>(duration / std::chrono::microseconds{1}));
   if (code != errc::none && code <= errc::last)
     ++errors[static_cast<std::size_t>(without_reason(code))];
+}
+
+void command_stats::row::add_run(std::chrono::nanoseconds duration,
+                                 errc code) noexcept {
+  if (duration > limits::slow_request)
+    ++slow_runs;
+  if (is_server_error(without_reason(code)))
+    ++failed_runs;
 }
 
 std::uint64_t command_stats::row::server_errors() const noexcept {

@@ -8,11 +8,9 @@ namespace caucus::node {
 
 namespace {
 
-/// Counts the slow requests in a histogram whose unit is `Unit`.
-template <class Unit>
+/// Counts the slow requests in a histogram of milliseconds.
 cluster::request_counts count_slow(const power_histogram& durations) {
-  constexpr auto slow
-    = static_cast<std::uint64_t>(Unit{limits::slow_request}.count());
+  constexpr auto slow = static_cast<std::uint64_t>(in_ms(limits::slow_request));
   cluster::request_counts counts;
   for (std::size_t i = 0; i < power_histogram::bucket_count; ++i) {
     const auto count = durations.bucket(i);
@@ -28,17 +26,15 @@ void add_requests(cluster::node_measurements& measured,
     const auto total = row.duration_us.count();
     if (total == 0)
       continue;
-    measured.errors[std::string{row.name}] = {total, row.server_errors()};
+    measured.errors[std::string{row.name}] = {total, row.failed_runs};
     measured.overload_rejections.total += total;
     if (row.name == frame::msg_send::declared.name)
-      measured.slow_sends
-        = count_slow<std::chrono::microseconds>(row.duration_us);
+      measured.slow_sends = {total, row.slow_runs};
     if (row.name == frame::msg_search::declared.name)
       measured.incomplete_searches = {total, metrics.incomplete_searches};
   }
   measured.overload_rejections.bad = metrics.frames.sends_rejected;
-  measured.slow_deliveries
-    = count_slow<std::chrono::milliseconds>(metrics.frames.delay_ms);
+  measured.slow_deliveries = count_slow(metrics.frames.delay_ms);
   measured.errors["login"] = {metrics.logins, metrics.login_errors};
   // Nothing counts the successful transfers, so every failure is a symptom.
   measured.errors["file transfer"] = {0, metrics.transferred.failures};

@@ -2,6 +2,8 @@
 #include "model/limits/overload.hpp"
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
+#include <deque>
+
 namespace connection_test {
 
 using namespace caucus;
@@ -293,6 +295,33 @@ TEST_CASE_FIXTURE(connection_fixture, "a delayed answer counts as in flight") {
   say(conn, ask);
   advance(limits::not_found_time);
   CHECK(out->take().size() == 1);
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
+                  "waiting for a client's own commands is no symptom") {
+  auto conn = enter("alice", out);
+  std::deque<caf::typed_response_promise<frame::reply>> running;
+  script.on_conv_late = [&](auto to) { running.push_back(to); };
+  const auto send_behind = [&](std::int64_t deletions, auto time_of_each) {
+    for (auto left = deletions; left > 0; --left)
+      say(conn, R"({"op":"msg.delete","conv":"g:1","seq":1})");
+    say(conn,
+        R"({"op":"msg.send","conv":"g:1","cid":"c","body":{"text":"a"}})");
+    for (; !running.empty(); running.pop_front()) {
+      advance(time_of_each);
+      running.front().deliver(frame::reply{frame::done{}});
+      advance(1ms);
+    }
+  };
+  const auto& sends = services->metrics.commands.row_of(frame::msg_send{});
+  send_behind(3, 900ms);
+  send_behind(limits::command_retry_time / 900ms + 1, 900ms);
+  CHECK(sends.duration_us.count() == 2);
+  CHECK(sends.server_errors() == 1);
+  CHECK(sends.slow_runs == 0);
+  CHECK(sends.failed_runs == 0);
+  send_behind(0, 1100ms);
+  CHECK(sends.slow_runs == 1);
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
