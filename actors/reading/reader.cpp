@@ -53,6 +53,14 @@ caf::error make_unreadable_error() {
                          std::string{"the server cannot read its database"});
 }
 
+/// Calls `read` for a client. A corrupt block then fails only this request.
+template <class Result>
+caf::result<Result> read_or_fail(auto read) {
+  caf::result<Result> found = make_unreadable_error();
+  (void)storage::try_reads([&] { found = caf::result<Result>{read()}; });
+  return found;
+}
+
 caf::error no_room_for(const user_id& user, const user_id& adder) {
   return caf::make_error(
     errc::too_large, user == adder
@@ -235,7 +243,8 @@ public:
         -> caf::result<std::vector<membership_row>> {
         if (is_outdated(query))
           return caf::make_error(errc::unavailable);
-        return load_memberships(*state_, query);
+        return read_or_fail<std::vector<membership_row>>(
+          [&] { return load_memberships(*state_, query); });
       },
       [this](const read_summaries& query) {
         return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
@@ -244,22 +253,26 @@ public:
         return in_turn<sync_rows>(query, load_sync);
       },
       [this](const read_users& query) {
-        return load_users(*state_, query, adds_, mono_now(self_));
+        return read_or_fail<std::vector<user_row>>(
+          [&] { return load_users(*state_, query, adds_, mono_now(self_)); });
       },
-      [this](const read_credentials& query)
-        -> caf::result<storage::credentials_row> {
-        return load_credentials(*state_, query);
+      [this](const read_credentials& query) {
+        return read_or_fail<storage::credentials_row>(
+          [&] { return load_credentials(*state_, query); });
       },
       [this](const read_user_sessions& query) {
-        return state_->sessions_of(query.user);
+        return read_or_fail<user_sessions>(
+          [&] { return state_->sessions_of(query.user); });
       },
       [this](const check_token& request) -> caf::result<frame::reply> {
         if (is_outdated(request))
           return caf::make_error(errc::unavailable);
-        return validate_token(*state_, request);
+        return read_or_fail<frame::reply>(
+          [&] { return validate_token(*state_, request); });
       },
       [this](const read_members& query) {
-        return load_members(*state_, query);
+        return read_or_fail<std::vector<user_id>>(
+          [&] { return load_members(*state_, query); });
       },
       [this](const read_feed& query) {
         return in_turn<feed_part>(query, load_feed);
@@ -273,13 +286,17 @@ public:
         return state_->online_users(query.shard, query.after, query.limit);
       },
       [this](const read_contacts& query) {
-        return state_->contacts_of(query.user, query.after, query.limit);
+        return read_or_fail<std::vector<user_id>>([&] {
+          return state_->contacts_of(query.user, query.after, query.limit);
+        });
       },
       [this](const read_watchers& query) {
         return state_->watchers_of(query.user, limits::presence_peers_max);
       },
       [this](const read_blocks& query) {
-        return state_->blocks_of(query.user, query.after, query.limit);
+        return read_or_fail<std::vector<user_id>>([&] {
+          return state_->blocks_of(query.user, query.after, query.limit);
+        });
       },
       [this](const read_hidden_users& query) {
         return load_hidden_users(*state_, query);

@@ -2,10 +2,12 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/reading/reader.hpp"
 #include "model/limits.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "tests/fixtures/actors/deterministic.hpp"
 #include "tests/fixtures/state_filler.hpp"
 
 #include <doctest/doctest.h>
+#include <rocksdb/db.h>
 
 namespace reader_test {
 
@@ -68,6 +70,22 @@ TEST_CASE_FIXTURE(fixture,
   auto setting = ask<setting_value>(reader, read_setting{"name"});
   REQUIRE(setting);
   CHECK(setting->value == "value");
+}
+
+TEST_CASE_FIXTURE(fixture, "a corrupt account fails a login, not the node") {
+  fill.put(shard_of(ann), create_user{ann, "", "", 1});
+  const auto& handles = disk.db->handles();
+  const storage::data_keys keys{shard_of(ann)};
+  for (const std::string& key :
+       {std::string{keys.user(ann)}, std::string{keys.credentials(ann)}})
+    REQUIRE(handles.db->Put({}, handles.data, key, "\xff\xff\xff").ok());
+  const auto fails = [](const auto& response) {
+    return !response && to_errc(response.error()) == errc::internal;
+  };
+  CHECK(fails(ask<storage::credentials_row>(reader, read_credentials{ann})));
+  CHECK(fails(ask<frame::reply>(reader, check_token{ann, {}})));
+  CHECK(fails(ask<std::vector<user_row>>(reader, read_users{{ann}})));
+  CHECK_FALSE(handles.corruption.cause().empty());
 }
 
 TEST_CASE_FIXTURE(fixture,
