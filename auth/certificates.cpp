@@ -5,6 +5,7 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
+#include <openssl/x509v3.h>
 
 #include <ctime>
 #include <memory>
@@ -13,6 +14,8 @@
 namespace caucus::auth {
 
 namespace {
+
+using certificate_ptr = std::unique_ptr<X509, freed_by<&X509_free>>;
 
 std::optional<unix_ms> unix_time_of(const ASN1_TIME* time) {
   std::tm when{};
@@ -27,15 +30,21 @@ std::vector<certificate_validity> read_validities(std::string_view pem) {
   const std::unique_ptr<BIO, freed_by<&BIO_free>> in{
     BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size()))};
   std::vector<certificate_validity> found;
+  certificate_ptr end_of_chain;
   while (in) {
-    const std::unique_ptr<X509, freed_by<&X509_free>> cert{
+    certificate_ptr cert{
       PEM_read_bio_X509_AUX(in.get(), nullptr, nullptr, nullptr)};
     if (!cert)
       break;
     const auto begin = unix_time_of(X509_get0_notBefore(cert.get()));
     const auto end = unix_time_of(X509_get0_notAfter(cert.get()));
+    const bool is_in_chain
+      = !end_of_chain
+        || X509_check_issued(cert.get(), end_of_chain.get()) == X509_V_OK;
     if (begin && end)
-      found.push_back({*begin, *end});
+      found.push_back({*begin, *end, is_in_chain});
+    if (is_in_chain)
+      end_of_chain = std::move(cert);
   }
   ERR_clear_error(); // OpenSSL reports the end of the input as an error
   return found;

@@ -161,13 +161,16 @@ inline constexpr health_check rows[]{
    "raise the open file limit or the memory limit, or add a node", 10min},
 
   // -- certificates and clocks ------------------------------------------------
-  {"client_certificate_expired", critical,
-   "the HTTPS certificate in {file} expired on {date}, so clients cannot connect",
+  {"client_certificate_invalid", critical,
+   "the HTTPS certificate in {file} {expired_or_not_yet_valid}, so clients cannot connect",
    "renew {file}; the node reloads it within seconds, or logs `msg=certificate_kept`"},
-  {"cluster_certificate_expired", critical,
-   "a certificate in {file} expired on {date}, so the nodes cannot reconnect to each other",
+  {"cluster_certificate_invalid", critical,
+   "a certificate in {file} {expired_or_not_yet_valid}, so the nodes cannot reconnect to each other",
    "renew {file} before you stop any node; the node reloads it within seconds, or logs `msg=cluster_certificate_kept`",
    0s, stop_effect::forbids_stop},
+  {"certificate_chain_expired", warning,
+   "an intermediate certificate in {file} expired on {date}, so connections may fail",
+   "replace the chain in {file}; the node reloads it within seconds"},
   {"certificate_expiring", warning, "a certificate in {file} expires on {date}",
    "renew {file}; the node reloads it within seconds"},
   {"clock_skew", warning, "the system clock is over a minute {direction} the other nodes",
@@ -254,6 +257,10 @@ inline constexpr health_check rows[]{
   return *std::ranges::find(std::begin(check_table::rows), last, name,
                             &health_check::name);
 }
+
+/// Gives `problem` the name of its check, if that check has a `stop_effect`.
+/// Until an upgrade from 1.1 is finished, nodes exchange only the texts.
+void recognise_check(node_problem& problem);
 
 /// A check, given by its name. A misspelt name does not compile.
 class check_ref {

@@ -27,17 +27,29 @@ bool is_backup_overdue(const node_measurements& measured, unix_ms now) {
 
 std::optional<node_problem>
 check_certificate(const loaded_certificate& certificate, unix_ms now) {
-  const auto& [file, is_for_clients, not_before, not_after] = certificate;
-  const check_values values{
-    {"file", file}, {"date", format_utc(not_after, "%Y-%m-%d %H:%M UTC")}};
-  if (now > not_after)
-    return is_for_clients ? make_problem("client_certificate_expired", values)
-                          : make_problem("cluster_certificate_expired", values);
+  const auto& [file, is_for_clients, not_before, not_after, chain_not_after]
+    = certificate;
+  const auto format
+    = [](unix_ms time) { return format_utc(time, "%Y-%m-%d %H:%M UTC"); };
+  if (now < not_before || now > not_after) {
+    const auto why = now > not_after
+                       ? "expired on " + format(not_after)
+                       : "is not valid until " + format(not_before);
+    const check_values values{{"file", file},
+                              {"expired_or_not_yet_valid", why}};
+    return is_for_clients ? make_problem("client_certificate_invalid", values)
+                          : make_problem("cluster_certificate_invalid", values);
+  }
+  // Only a warning, because peers may know another path to a trusted root.
+  if (now > chain_not_after)
+    return make_problem("certificate_chain_expired",
+                        {{"file", file}, {"date", format(chain_not_after)}});
   const auto notice
     = std::min(in_ms(limits::certificate_notice),
                (not_after - not_before) / limits::certificate_notice_divisor);
   if (now > not_after - notice)
-    return make_problem("certificate_expiring", values);
+    return make_problem("certificate_expiring",
+                        {{"file", file}, {"date", format(not_after)}});
   return std::nullopt;
 }
 

@@ -15,12 +15,13 @@ struct request_counts {
   std::uint64_t bad = 0; // by the server's fault
 };
 
-/// The certificate in a PEM file that expires first.
+/// The node's own certificate, or the newest CA of a PEM file.
 struct loaded_certificate {
   std::string file;
   bool is_for_clients = false; // otherwise for cluster links
   unix_ms not_before_ms = 0;
   unix_ms not_after_ms = 0;
+  unix_ms chain_not_after_ms = not_after_ms; // including its intermediates
 };
 
 struct node_measurements {
@@ -47,7 +48,7 @@ struct node_measurements {
   std::chrono::seconds backup_interval{};
 };
 
-/// Returns nothing unless the certificate has expired or needs renewal.
+/// Returns nothing unless the certificate is invalid or needs renewal.
 [[nodiscard]] std::optional<node_problem>
 check_certificate(const loaded_certificate& certificate, unix_ms now);
 

@@ -120,8 +120,30 @@ TEST_CASE(
   CHECK(check_at(true, 90 * day, 77 * day) == "certificate_expiring");
   CHECK(check_at(true, 6 * day, 4 * day).empty());
   CHECK(check_at(true, 6 * day, 5 * day) == "certificate_expiring");
-  CHECK(check_at(true, 6 * day, 7 * day) == "client_certificate_expired");
-  CHECK(check_at(false, 6 * day, 7 * day) == "cluster_certificate_expired");
+  CHECK(check_at(true, 6 * day, 7 * day) == "client_certificate_invalid");
+  CHECK(check_at(false, 6 * day, 7 * day) == "cluster_certificate_invalid");
+}
+
+TEST_CASE("a certificate must be valid already, and so must its chain") {
+  const auto early = check_certificate({"a.pem", true, 60'000, 900'000}, 0);
+  REQUIRE(early);
+  CHECK(early->is_critical);
+  CHECK(early->text.find("is not valid until 1970-01-01 00:01")
+        != early->text.npos);
+  const loaded_certificate chained{"a.pem", true, 0, 1000, 10};
+  CHECK_FALSE(check_certificate(chained, 10));
+  CHECK(check_certificate(chained, 11).value_or(node_problem{}).check
+        == "certificate_chain_expired");
+}
+
+TEST_CASE("each check that affects a stop is recognised by its text") {
+  for (const auto& row : check_table::rows) {
+    CAPTURE(row.name);
+    // The placeholders serve as their own values.
+    node_problem problem{.text = std::string{row.cause}};
+    recognise_check(problem);
+    CHECK(problem.check == (row.on_stop == stop_effect::none ? "" : row.name));
+  }
 }
 
 } // namespace node_checker_test

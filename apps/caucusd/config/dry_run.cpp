@@ -103,7 +103,8 @@ std::vector<node_problem> require_valid_settings(const config& options) {
   return loaded.get().warnings;
 }
 
-/// Throws if the certificate has expired, although a node would start with it.
+/// Throws if the certificate is not valid now, although a node would start with
+/// it.
 void check_expiry(const certificate_watch& watch,
                   std::vector<node_problem>& warnings) {
   for (const auto& [label, certificate] : watch.get())

@@ -51,10 +51,15 @@ bool certificate_watch::read() {
       continue;
     const auto [earliest, latest]
       = std::ranges::minmax(all, {}, &auth::certificate_validity::not_after_ms);
-    const auto main = label == "cluster_ca" ? latest : all.front();
-    read_[label] = {
-      {file.string(), label == "client", main.not_before_ms, main.not_after_ms},
-      earliest.not_after_ms};
+    const bool is_ca = label == "cluster_ca"; // a set of roots, not a chain
+    const auto main = is_ca ? latest : all.front();
+    cluster::loaded_certificate loaded{file.string(), label == "client",
+                                       main.not_before_ms, main.not_after_ms};
+    for (const auto& one : all)
+      if (one.is_in_chain && !is_ca)
+        loaded.chain_not_after_ms
+          = std::min(loaded.chain_not_after_ms, one.not_after_ms);
+    read_[label] = {loaded, earliest.not_after_ms};
   }
   const auto hash = std::hash<std::string>{}(content);
   return std::exchange(content_hash_, hash) != hash;

@@ -8,8 +8,6 @@
 namespace caucus::node {
 
 struct certificate_file {
-  /// The node's own certificate, or the newest CA. Peers may not need the
-  /// file's other certificates, so an expired one proves nothing.
   cluster::loaded_certificate main;
   unix_ms earliest_expiry_ms = 0; // of any certificate in the file
 };

@@ -58,7 +58,8 @@ cluster::health_facts gather_health_facts(const node_services& services,
   for (const auto& seen : response.nodes) {
     if (seen.row.state == node_state::removed)
       continue;
-    const auto notices = seen.notices.value_or(node_notices{});
+    auto notices = seen.notices.value_or(node_notices{});
+    std::ranges::for_each(notices.problems, cluster::recognise_check);
     facts.nodes.push_back(
       {.node = seen.row.node,
        .zone = seen.row.zone,

@@ -1,5 +1,6 @@
 // Certificates that expire, and their renewal without a restart.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
@@ -54,6 +55,15 @@ describe("a certificate", { concurrency: true }, () => {
     await reports(0, /^OK/);
     assert.equal((await checkConfig()).code, 0);
     assert.equal((await node.handshake()).name, "chat");
+
+    // They may need its issuer, of which this is an older certificate.
+    const issuer = ["-in", join(dir, "ca.pem"), "-key", join(dir, "ca.key"), "-days", "1"];
+    const past = clocks.wrap("openssl", -2 * dayMs);
+    appendFileSync(join(dir, "chat.pem"), execFileSync("env", [...past, "openssl", "x509", ...issuer]));
+    await reports(1, /an intermediate certificate in \S+chat.pem expired on/);
+
+    reissue(-1);
+    assert.match((await checkConfig()).stderr, /is not valid until/);
   });
 
   it("between nodes forbids a stop once it has expired, until its file is renewed", async t => {
