@@ -1,6 +1,6 @@
 // Compares `caucus admin status` with what an independent client experiences, under each fault: if the client cannot
 // do something for a minute, or its sends take seconds, the status is not OK. The faults run side by side, because
-// most of the time is spent waiting. health_checks.mjs does the same for the faults of a cluster.
+// most of the time is spent waiting. health_checks.mjs does the same for partitions and the soak test.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
@@ -10,6 +10,7 @@ import { describe, it } from "node:test";
 import { addKey, backEnd } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node, password, tempDir } from "../lib/node.mjs";
 import { upload } from "../lib/uploads.mjs";
@@ -71,19 +72,53 @@ async function statusOf(node) {
   return { code, text, names: checks.map(({ name }) => name) };
 }
 
-/// Starts a node with a group, and passes { node, disks, account, client, shop } to `use`.
-async function withNode(options, use) {
+/// Starts a node with a group, and passes { node, peers, disks, account, client, shop, key } to `use`. With
+/// `options.isCluster`, the node has two peers, which share the disk "peers".
+async function withNode({ isCluster, ...options } = {}, use) {
   const disks = new SlowDisks();
-  const node = await Node.start({ ...options, wrap: disks.wrap("disk") });
+  const cluster = new Cluster();
   try {
+    const wrap = [...(options.wrap ?? []), ...disks.wrap("disk")];
+    if (isCluster) {
+      await cluster.launch({ ...options, wrap, expect: 3 });
+      for (let i = 0; i < 2; ++i) await cluster.launch({ wrap: disks.wrap("peers"), expect: 3 });
+      await cluster.ready();
+    } else cluster.nodes.push(await Node.start({ ...options, wrap }));
+    const [node, ...peers] = cluster.nodes;
     const [account] = await node.accounts("ann", "bob");
-    const shop = backEnd(node, await addKey(node, "shop"));
+    const key = await addKey(node, "shop");
+    const shop = backEnd(node, key);
     await shop("PUT", `conversations/${conv}`, { title: "General", members: ["ann"] });
-    await use({ node, disks, account, shop, client: await Client.open(node, account) });
+    await use({ node, peers, disks, account, shop, key, client: await Client.open(node, account) });
   } finally {
     disks.remove();
-    await node.remove();
+    await cluster.remove();
   }
+}
+
+/// Opens a backend's connections until the node has no room for more. Returns the repair.
+async function fillConnections({ node, key }) {
+  const clients = [];
+  let isOver = false;
+  const open = () =>
+    Client.open(node, { user: "shop", token: key }).then(
+      client => clients.push(client),
+      () => 0,
+    );
+  while (await open());
+  const refilling = (async () => {
+    while (!isOver) if (!(await open())) await rest(pauseMs / 4);
+  })();
+  return async () => {
+    isOver = true;
+    await refilling;
+    for (const client of clients) client.terminate();
+  };
+}
+
+function pausePeers({ peers }) {
+  for (const { pid } of peers) process.kill(pid, "SIGSTOP");
+  return () => peers.map(({ pid }) => process.kill(pid, "SIGCONT"));
 }
 
 /// Puts a file where the node expects a directory, which no check looks for. Returns the repair.
@@ -116,11 +151,16 @@ const minFreeShare = share => {
   return { args: ["--min-free", `${Math.floor(share * bavail * bsize)}`] };
 };
 
-/// `breaks` is the activity that must fail, and `check` the health check that must then report it. `options` returns the
-/// node's options. `inject` may return
-/// a function that cleans up. With `heals`, the status must then return to OK.
+/// `breaks` is the activity that must fail, and `check` the health check that must then report it, in the words `says`.
+/// `options` returns the node's options. `inject` may return a function that cleans up. With `heals`, the status must
+/// then return to OK. With `isUnreachable`, a peer is asked for the status. `mayBeUnready` skips the check of /readyz.
 const faults = {
-  "a frozen disk": { breaks: "send", check: "writes_stalled", inject: ({ disks }) => disks.freeze("disk") },
+  "a frozen disk": {
+    breaks: "send",
+    check: "writes_stalled",
+    mayBeUnready: true,
+    inject: ({ disks }) => disks.freeze("disk"),
+  },
   "syncs of 2 s": { breaks: "send", check: "slow_sends", inject: ({ disks }) => disks.slow("disk", 2000) },
   "a nearly full disk": { breaks: "upload", check: "disk_nearly_full", options: () => minFreeShare(0.7) },
   "a full disk": {
@@ -159,13 +199,39 @@ const faults = {
     options: privateWebhooks,
     inject: parts => moderate(parts, () => 500),
   },
+  "too many connections": {
+    breaks: "connect",
+    check: "chat_failing",
+    says: /these requests: .*connect/,
+    isUnreachable: true,
+    options: () => ({ isCluster: true, wrap: ["prlimit", "--nofile=700"] }),
+    inject: fillConnections,
+  },
+  "two paused peers": {
+    breaks: "login",
+    check: "chat_failing",
+    says: /these requests: .*login/,
+    mayBeUnready: true,
+    options: () => ({ isCluster: true }),
+    inject: pausePeers,
+  },
+  "two peers with frozen disks": {
+    breaks: "send",
+    check: "chat_failing",
+    mayBeUnready: true,
+    options: () => ({ isCluster: true }),
+    inject: ({ disks }) => disks.freeze("peers"),
+  },
 };
 
 describe("the status of a node", { concurrency: true }, () => {
-  for (const [name, { breaks, check, options, inject, heals }] of Object.entries(faults))
+  for (const [
+    name,
+    { breaks, check, says = /./, options, inject, heals, isUnreachable, mayBeUnready },
+  ] of Object.entries(faults))
     it(`is not OK while a client suffers from ${name}`, () =>
       withNode(options?.(), async parts => {
-        const { node, account, client } = parts;
+        const { node, peers, account, client } = parts;
         const repair = await inject?.(parts);
         const oracle = new Oracle(node, account, client);
         try {
@@ -173,12 +239,15 @@ describe("the status of a node", { concurrency: true }, () => {
           let status;
           await until(
             () => `${check} in ${status?.text}`,
-            async () => (status = await statusOf(node)).names.includes(check),
+            async () =>
+              (status = await statusOf(isUnreachable ? peers[0] : node)).names.includes(check) &&
+              says.test(status.text),
             { ms: oracle.failingSince.get(breaks) + boundMs + marginMs - Date.now(), pause: pauseMs },
           );
           assert.notEqual(status.code, 0);
+          if (isUnreachable) return;
           assert.equal((await fetch(`${node.http}/healthz`)).status, 200);
-          if (check !== "writes_stalled") assert.equal((await fetch(`${node.http}/readyz`)).status, 200);
+          if (!mayBeUnready) assert.equal((await fetch(`${node.http}/readyz`)).status, 200);
         } finally {
           parts.disks.remove();
           await repair?.();

@@ -190,6 +190,12 @@ test("after `upgrade finish`, every node has the new version, and nobody is logg
   await install(nodes[0], current); // a restart, so that clients reconnect
 });
 
+test("replicas that both releases have written are equal, and a scrub finds no damage", async () => {
+  const { stdout } = await slowAdmin(current, "scrub", "--data", nodes[0].data);
+  assert.match(stdout, /^intact: no node has found any damage$/m);
+  assert.doesNotMatch(stdout, /not compared/i);
+});
+
 test("then the previous release rejects the data and the backup, and changes no file", async () => {
   const [backup, restored] = [join(work, "after"), join(work, "restored")];
   const node = nodes[2];
