@@ -59,7 +59,7 @@ inline constexpr std::size_t apply_members_max = 64 * 1024;
 /// Raft log, and sends clients the latest sequence number of each affected
 /// conversation. With more than `takeover_heads_max` conversations, all clients
 /// resync.
-inline constexpr std::uint64_t takeover_entries = 128;
+inline constinit std::uint64_t takeover_entries = 128;
 inline constexpr std::size_t takeover_heads_max = 1000;
 /// After a failover, the new leader scans backwards through the Raft log for
 /// events that clients may have missed. The scan covers this much time, up to

@@ -33,6 +33,8 @@ constexpr auto usage = R"(usage: caucus_simulator COMMAND
 constexpr rlim_t cpu_seconds_max = 300;
 constexpr unsigned wall_seconds_max = 1200;
 
+constexpr std::uint64_t progress_step = 20; // in seeds
+
 const char* program = nullptr;
 
 struct child {
@@ -124,6 +126,10 @@ bool run_seeds(std::uint64_t count, std::uint64_t first, std::uint64_t jobs) {
       running.emplace(started.id, started);
     } else if (int status = 0; auto ended = running.extract(::wait(&status))) {
       sum.add(ended.mapped(), status);
+      if (const auto done = seed - first - running.size();
+          done % progress_step == 0 && done < count)
+        std::cout << sum.passed << " of " << done << " seeds so far"
+                  << std::endl;
     }
   }
   sum.print(count, std::chrono::steady_clock::now() - begin);

@@ -27,6 +27,8 @@ void device::take_event(const json& event) {
   const auto& conv = event["conv"].text();
   if (event["id"]) {
     take_entry(event);
+    if (world_.now() < verify_events_until && world_.random().percent(25))
+      call_once("conv.list", {}); // only for the model: it repairs no cache
   } else if (type == "resync") {
     const auto delay = world_.random().between(0, event["within_ms"].number());
     world_.after(delay * millisecond, on_ready);

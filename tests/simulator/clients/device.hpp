@@ -39,6 +39,9 @@ public:
   const presence_source source;
   std::map<std::string, cached_conversation> conversations;
   std::map<std::string, cached_presence> presence;
+  /// Until then, the device often reads right after an event, when a node that
+  /// is behind would show an older state.
+  micros verify_events_until = 0;
 
   void sync();
   void mark_read(const std::string& conv, seq_number seq);

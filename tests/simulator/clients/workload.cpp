@@ -75,7 +75,10 @@ public:
       repeat_one_command(choose_conversation());
     if (random_.percent(70))
       change_statuses();
-    const auto reconnect_percent = random_.one_of({0, 20, 50});
+    if (random_.percent(50))
+      for (auto& one : all_.devices)
+        one.verify_events_until = world_.now() + second;
+    const auto reconnect_percent = random_.one_of({0, 30, 100});
     for (auto& one : all_.devices)
       if (random_.percent(reconnect_percent))
         reconnect_soon(one);
@@ -161,7 +164,7 @@ private:
       members = {random_.pick(members)};
     // A send, or else any command in proportion to its weight.
     const auto* row = &modelled_commands.front();
-    if (random_.percent(50))
+    if (random_.percent(60))
       do
         row = &random_.pick(modelled_commands);
       while (!random_.percent(row->weight));

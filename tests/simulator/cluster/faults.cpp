@@ -43,7 +43,7 @@ fault_injector::fault_injector(data_centre& site, machines& nodes)
                   &self::partition, &self::reset_links, &self::move_leaders,
                   &self::drain, &self::shut_down, &self::flood_link,
                   &self::reset_links, &self::move_behind_slow_link,
-                  &self::move_behind_slow_link});
+                  &self::move_behind_slow_link, &self::move_unnoticed});
   for (auto count = random_.between(2, 10); count > 0; --count)
     mix_.push_back(random_.pick(kinds));
 }
@@ -83,8 +83,14 @@ void fault_injector::inject_single(std::size_t round) {
   using self = fault_injector;
   std::vector kinds{random_.pick(mix_), &self::flood_relays};
   if (nodes_.size() > 1)
-    kinds = {&self::move_behind_slow_link, &self::flood_link, &self::delay,
-             &self::move_behind_slow_link, random_.pick(mix_)};
+    kinds
+      = {&self::move_behind_slow_link,
+         &self::flood_link,
+         &self::delay,
+         &self::move_behind_slow_link,
+         random_.pick(mix_),
+         &self::delay,
+         random_.one_of({&self::move_unnoticed, &self::move_behind_slow_link})};
   const auto kind = kinds[round % kinds.size()];
   const auto leader
     = nodes_[0].services().actors.leaders.server(random_.pick(busy_));
@@ -411,14 +417,17 @@ void fault_injector::move_leaders(machine& target) {
   transfer_leaders(target, choose_peer(target));
 }
 
-/// Moves each leadership to a voter other than node `avoided`, if there is one.
+/// Moves all or some leaderships to voters other than node `avoided`.
 void fault_injector::transfer_leaders(machine& target, std::size_t avoided) {
   heal_after(in_ms(limits::leadership_transfer_timeout) * millisecond,
              begin(fault_kind::move, {target.number}, "leadership transfers"));
   const auto& actors = target.services().actors;
+  const auto percent = random_.one_of<std::size_t>({60, 100});
   target.running().system().spawn(
-    [this, &actors, avoided](caf::event_based_actor* self) {
+    [this, &actors, avoided, percent](caf::event_based_actor* self) {
       for (const auto& led : actors.leaders.led_by(actors.node)) {
+        if (!random_.percent(percent))
+          continue;
         const auto replica = actors.replicas[led.shard.value()];
         ask(self, replica, read_status{led.shard})
           .then([=, this](const caf::expected<replica_status>& status) {
@@ -446,6 +455,17 @@ void fault_injector::move_behind_slow_link(machine& target) {
     if (!target.running().is_dead)
       transfer_leaders(target, peer);
   });
+}
+
+/// Lets a leader hear of its successor from a third node first.
+void fault_injector::move_unnoticed(machine& target) {
+  const auto peer = choose_peer(target);
+  change_routes(fault_kind::delay, {{peer, target.number}},
+                {.delay = random_.one_of({200, 600}) * millisecond});
+  auto avoided = choose_peer(target);
+  while (avoided == peer)
+    avoided = choose_peer(target);
+  transfer_leaders(target, avoided);
 }
 
 /// With spare nodes, draining moves replicas, and undraining moves them back.

@@ -61,6 +61,7 @@ private:
   void flood_link(machine& target);
   void move_leaders(machine& target);
   void move_behind_slow_link(machine& target);
+  void move_unnoticed(machine& target);
   void drain(machine& target);
 
   data_centre& site_;

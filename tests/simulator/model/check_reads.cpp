@@ -199,11 +199,22 @@ seq_number find_floor(const model& facts, const operation& op) {
   return floor;
 }
 
+/// A conversation's head includes what the connection has been told.
+void check_head(const operation& op, const json& row) {
+  const auto& known = op.attempts.back().known_heads;
+  if (const auto seen = known.find(row["conv"].text()); seen != known.end())
+    require(row["head"].number() >= seen->second, "stale read: expected seq ",
+            seen->second, ", saw ", row, " in ", op);
+}
+
 } // namespace
 
 void check_reads(const model& facts) {
   for (const auto& op : facts.record.operations)
     if (op.result && op.name != "report.list") { // a report keeps an old copy
+      check_head(op, op.result);
+      for (const auto& row : op.result["conversations"].items())
+        check_head(op, row);
       reader by{facts, op.user, describe(op), op.acknowledged(),
                 find_floor(facts, op)};
       check_value(by, op.result, op.args);

@@ -28,6 +28,8 @@ struct received_event {
   micros queued; // when the server wrote it
 };
 
+using seq_by_conv = std::map<std::string, seq_number>;
+
 struct connection {
   std::string name;
   std::size_t node;
@@ -36,7 +38,10 @@ struct connection {
   micros closed = never;
   int close_code = 0; // 0 if the client closed it
   std::vector<received_event> events{};
-  std::map<std::string, seq_number> highest_seq{}; // by conversation
+  seq_by_conv highest_seq{};
+  /// Like `highest_seq`, but without history pages. Followers serve those, and
+  /// may be ahead of their leader.
+  seq_by_conv announced_seq{};
 };
 
 struct attempt {
@@ -46,6 +51,7 @@ struct attempt {
   seq_number known_seq = 0; // `highest_seq` at that time
   micros responded = never;
   std::string error{};
+  seq_by_conv known_heads{}; // `announced_seq`, if the command returns heads
 
   [[nodiscard]] bool has_unknown_outcome() const {
     return responded == never || error == "timeout" || error == "internal";
