@@ -97,7 +97,7 @@ public:
 
   /// Removes a request that has its final result. `errc::none` means success.
   Call finish(ticket id, errc result) {
-    end_probe(end_attempt(id), !retryable(result));
+    end_probe(end_attempt(id), result == errc::none);
     return remove(id);
   }
 
@@ -141,8 +141,10 @@ public:
   void resend(ticket id) { enqueue(end_attempt(id), stage::resumed); }
 
   /// Schedules a retry after the error `why`. If the retry policy allows none,
-  /// returns false and sets `why` to the error for the client.
-  bool retry(ticket id, errc& why, mono_ms now, auto& rng) {
+  /// returns false and sets `why` to the error for the client. `at_once` skips
+  /// the backoff, for a request whose obstacle is known to be gone.
+  bool retry(ticket id, errc& why, mono_ms now, auto& rng,
+             bool at_once = false) {
     auto& call = calls_.at(id);
     const auto delay = call.policy.next(why, now, rng);
     if (!delay) {
@@ -152,7 +154,7 @@ public:
     enqueue(end_attempt(id), stage::retry);
     auto& stalled = stalls_[call.key];
     if (stalled.probe == id || (stalled.probe == 0 && !stalled.retry_at))
-      stalled = {.retry_at = now + delay->count()};
+      stalled = {.retry_at = at_once ? now : now + delay->count()};
     return true;
   }
 
@@ -464,14 +466,14 @@ private:
   }
 
   /// A probe is the one request that is retried while later requests with the
-  /// same ordering key wait. If it reached the shard's leader, they all resume.
-  /// Otherwise the next becomes the probe. Does nothing if `call` is not a
-  /// probe.
-  void end_probe(const entry& call, bool reached_leader) {
+  /// same ordering key wait. If it has succeeded, they all resume. Otherwise
+  /// the next becomes the probe: pipelined messages that follow a rejected one
+  /// would only fail again. Does nothing if `call` is not a probe.
+  void end_probe(const entry& call, bool resumes_all) {
     const auto i = stalls_.find(call.key);
     if (i == stalls_.end() || i->second.probe != call.id)
       return;
-    if (!reached_leader && first(stage::retry, call.key)) {
+    if (!resumes_all && first(stage::retry, call.key)) {
       i->second = start_probe(call.key);
     } else {
       resume_all(stage::retry, call.key);

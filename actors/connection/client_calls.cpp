@@ -277,6 +277,15 @@ const caf::message& client_calls::message_to_send(ticket id) {
   return own.message;
 }
 
+/// Whether the request was sent behind a message that has finished since. If
+/// that one was rejected, this request has failed only because of it.
+bool client_calls::has_outlived_predecessor(ticket id) {
+  const auto& own = scheduler_.at(id);
+  return pipelined_cid(own) != nullptr
+         && own.message.get_as<conv_call>(0).follows
+         && scheduler_.find_earlier(id, pipelined_cid) == nullptr;
+}
+
 /// Resends an admin's rejected request with admin permissions, like `sudo`.
 /// Only this second attempt is audited, so an admin's ordinary chat activity
 /// stays out of the audit log. Returns false if the caller must report `why` to
@@ -303,7 +312,8 @@ void client_calls::failed(ticket id, const caf::error& why) {
   auto code = to_errc(why);
   if (!client_.closing) {
     if (escalate(id, code)
-        || scheduler_.retry(id, code, mono_now(client_.self), client_.rng))
+        || scheduler_.retry(id, code, mono_now(client_.self), client_.rng,
+                            has_outlived_predecessor(id)))
       return;
     // The user may have lost access after an earlier attempt succeeded. A
     // continuation interprets a denial itself.

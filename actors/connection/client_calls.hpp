@@ -109,6 +109,7 @@ public:
 private:
   void schedule(std::string key, call_needs needs, call&& call);
   [[nodiscard]] bool may_defer_receipts(const acting_user& by) const;
+  [[nodiscard]] bool has_outlived_predecessor(ticket id);
   bool escalate(ticket id, errc& why);
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why);

@@ -29,6 +29,7 @@ bool client_commands::admit(const frame::op& op) {
 
 void client_commands::enqueue(queued_command&& queued, std::string subject,
                               bool is_barrier, std::size_t bytes) {
+  queued.is_behind_others = is_barrier || order_.has_unfinished(subject);
   // If the command runs on behalf of another user (`as` or `from`), look that
   // user up only after earlier commands for them, which may change their
   // permissions.
@@ -151,11 +152,12 @@ void client_commands::end_command(command_ref ref, errc code,
                                   std::size_t response_bytes) {
   client_.request_dispatch();
   if (ref.stats != nullptr) {
-    const auto now = client_.now();
-    ref.stats->add(now - ref.since, code);
-    // If it expired by the server's fault, the earlier commands show that.
-    if (!ref.has_expired())
-      ref.stats->add_run(now - ref.started, code);
+    const auto duration = client_.now() - ref.since;
+    ref.stats->add(duration, code);
+    // A command that timed out behind earlier ones is no symptom. If the server
+    // was slow, those commands count.
+    if (ref.own_wait <= limits::command_retry_time)
+      ref.stats->add_symptoms(duration - ref.own_wait, code);
   }
   if (ref.ticket == 0)
     return;

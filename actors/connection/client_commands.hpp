@@ -19,12 +19,8 @@ struct command_ref {
   bool is_page = false;     // a paginated read; its response may be large
   command_stats::row* stats = nullptr; // the command's metrics
   std::chrono::nanoseconds since{}; // arrival time, from `client_context::now`
-  std::chrono::nanoseconds started = since; // when its turn came
-
-  /// Whether it has waited too long for the client's earlier commands.
-  [[nodiscard]] bool has_expired() const {
-    return started - since > limits::command_retry_time;
-  }
+  /// How long it has waited for the client's own earlier commands.
+  std::chrono::nanoseconds own_wait{};
 };
 
 /// A command that has passed the rate limits and is queued in `command_order`.
@@ -39,6 +35,9 @@ struct queued_command {
   /// The value identifies the queued command that will run on that user's
   /// behalf.
   std::uint64_t looks_up_for = 0;
+  /// Whether it may have to wait for the client's earlier commands. If not,
+  /// only the server can delay it.
+  bool is_behind_others = false;
 };
 
 /// Tracks a client's commands from arrival to response. The connection actor

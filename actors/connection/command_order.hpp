@@ -39,6 +39,11 @@ public:
     return last_;
   }
 
+  /// Whether a new command for `subject` would follow an unfinished one.
+  [[nodiscard]] bool has_unfinished(const std::string& subject) const {
+    return queues_.contains(subject) || !barriers_.empty();
+  }
+
   /// The total size of all unfinished commands.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
 

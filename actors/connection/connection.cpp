@@ -245,10 +245,11 @@ private:
     if (queued.looks_up_for != 0) // a lookup for a command with `as`
       return look_up_acting_user(client_, commands_, calls_, id, queued);
     const auto& declared = frame::declaration_of(command.op);
-    const command_ref ref{
-      command.rid,       id,
-      declared.is_paged, &client_.node().metrics.commands.row_of(command.op),
-      queued.since,      client_.now()};
+    command_ref ref{command.rid, id, declared.is_paged,
+                    &client_.node().metrics.commands.row_of(command.op),
+                    queued.since};
+    if (queued.is_behind_others)
+      ref.own_wait = client_.now() - queued.since;
     if (command.as.value().empty()) {
       by.role = client_.role;
       by.rights = client_.rights;
@@ -263,7 +264,7 @@ private:
       case audit_step::count: ++client_.node().audit.ordinary; break;
       case audit_step::log: commands_.audit(ref, command.op, command.as); break;
     }
-    if (auto why = check_at_start(ref, queued); why.code != errc::none)
+    if (auto why = check_at_start(queued); why.code != errc::none)
       return commands_.fail(ref, std::move(why));
     visit([&](auto& request) { route(ref, std::move(by), request); },
           command.op);
@@ -271,11 +272,11 @@ private:
 
   /// Checks the conditions that may have changed while the command was queued.
   [[nodiscard]] frame::failure
-  check_at_start(const command_ref& ref, const queued_command& queued) const {
+  check_at_start(const queued_command& queued) const {
     const auto now = mono_now(client_.self);
     if (queued.rejection.code != errc::none)
       return queued.rejection;
-    if (ref.has_expired())
+    if (client_.now() - queued.since > limits::command_retry_time)
       return {errc::unavailable, "timed out waiting for earlier commands"};
     if (now < commands_.throttled_until())
       return {errc::rate_limited,

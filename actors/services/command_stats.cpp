@@ -15,12 +15,12 @@ void command_stats::row::add(std::chrono::nanoseconds duration,
     ++errors[static_cast<std::size_t>(without_reason(code))];
 }
 
-void command_stats::row::add_run(std::chrono::nanoseconds duration,
-                                 errc code) noexcept {
+void command_stats::row::add_symptoms(std::chrono::nanoseconds duration,
+                                      errc code) noexcept {
   if (duration > limits::slow_request)
-    ++slow_runs;
+    ++slow_by_server;
   if (is_server_error(without_reason(code)))
-    ++failed_runs;
+    ++failed_by_server;
 }
 
 std::uint64_t command_stats::row::server_errors() const noexcept {

@@ -23,16 +23,17 @@ public:
   struct row {
     /// Records one finished command. `code` is errc::none on success.
     void add(std::chrono::nanoseconds duration, errc code) noexcept;
-    /// Records it for the health checks. `duration` excludes the wait for the
-    /// same client's earlier commands, because the client controls that.
-    void add_run(std::chrono::nanoseconds duration, errc code) noexcept;
+    /// Records a finished command for the health checks. `duration` excludes
+    /// the wait for the same client's earlier commands, because the client
+    /// controls that.
+    void add_symptoms(std::chrono::nanoseconds duration, errc code) noexcept;
     [[nodiscard]] std::uint64_t server_errors() const noexcept;
 
     std::string_view name;
     power_histogram duration_us; // of successes and failures
     std::array<std::atomic<std::uint64_t>, errc_max + 1> errors{}; // by code
-    std::atomic<std::uint64_t> slow_runs{0};   // see limits::slow_request
-    std::atomic<std::uint64_t> failed_runs{0}; // see `is_server_error`
+    std::atomic<std::uint64_t> slow_by_server{0};   // see limits::slow_request
+    std::atomic<std::uint64_t> failed_by_server{0}; // see `is_server_error`
   };
 
   command_stats();

@@ -15,7 +15,8 @@ inline constexpr std::chrono::seconds symptom_gap{25};
 inline constexpr unsigned failed_percent = 1;
 /// The same for requests that succeed, but are slow or incomplete.
 inline constexpr unsigned degraded_percent = 10;
-/// For fan-out, rounded up to the next bucket of its histogram.
+/// A send or a fan-out that takes longer is slow. For fan-out, this is rounded
+/// up to the next bucket of its histogram.
 inline constexpr std::chrono::seconds slow_request{1};
 
 /// The warning begins this long before a certificate expires, but only in the

@@ -26,10 +26,10 @@ void add_requests(cluster::node_measurements& measured,
     const auto total = row.duration_us.count();
     if (total == 0)
       continue;
-    measured.errors[std::string{row.name}] = {total, row.failed_runs};
+    measured.errors[std::string{row.name}] = {total, row.failed_by_server};
     measured.overload_rejections.total += total;
     if (row.name == frame::msg_send::declared.name)
-      measured.slow_sends = {total, row.slow_runs};
+      measured.slow_sends = {total, row.slow_by_server};
     if (row.name == frame::msg_search::declared.name)
       measured.incomplete_searches = {total, metrics.incomplete_searches};
   }

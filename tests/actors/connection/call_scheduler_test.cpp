@@ -170,17 +170,19 @@ TEST_CASE_FIXTURE(fixture, "later calls with the same key wait for a retry") {
 }
 
 TEST_CASE_FIXTURE(fixture, "calls that failed together are retried in order") {
-  add("abc");
-  CHECK(sent() == "abc");
-  for (const char name : {'b', 'c', 'a'})
+  add("abcd");
+  CHECK(sent() == "abcd");
+  for (const char name : {'b', 'd', 'c', 'a'})
     CHECK(retry(name));
   CHECK(sent_at_deadline() == "a");
   CHECK(retry('a'));
   CHECK(sent_at_deadline() == "a");
   CHECK(!retry('a', errc::not_member));
-  // Even a rejection proves that the shard has a leader again.
+  // If the next is rejected too, the messages behind it would fail again.
   finish('a', errc::not_member);
-  CHECK(sent() == "bc");
+  CHECK(sent() == "b");
+  finish('b');
+  CHECK(sent() == "cd");
 }
 
 TEST_CASE_FIXTURE(fixture, "when a call runs out of retries, the next probes") {

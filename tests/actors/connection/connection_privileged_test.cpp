@@ -304,6 +304,16 @@ TEST_CASE_FIXTURE(fixture,
                                     "request=2 outcome=forbidden"});
 }
 
+TEST_CASE_FIXTURE(fixture, "a failed lookup of the acting user is a symptom") {
+  auto conn = enter_as(user_role::service);
+  user_error = errc::unavailable;
+  say(conn, send_as("ann", "g:1"));
+  advance(2 * limits::command_retry_time);
+  const auto& sends = services->metrics.commands.row_of(frame::msg_send{});
+  CHECK(sends.slow_by_server == 1);
+  CHECK(sends.failed_by_server == 1);
+}
+
 TEST_CASE_FIXTURE(fixture,
                   "the admin role is used only where member permissions do not "
                   "suffice, and never in a direct conversation") {

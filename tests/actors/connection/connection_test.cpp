@@ -3,6 +3,7 @@
 #include "tests/fixtures/actors/connection_fixture.hpp"
 
 #include <deque>
+#include <set>
 
 namespace connection_test {
 
@@ -318,10 +319,43 @@ TEST_CASE_FIXTURE(connection_fixture,
   send_behind(limits::command_retry_time / 900ms + 1, 900ms);
   CHECK(sends.duration_us.count() == 2);
   CHECK(sends.server_errors() == 1);
-  CHECK(sends.slow_runs == 0);
-  CHECK(sends.failed_runs == 0);
+  CHECK(sends.slow_by_server == 0);
+  CHECK(sends.failed_by_server == 0);
   send_behind(0, 1100ms);
-  CHECK(sends.slow_runs == 1);
+  CHECK(sends.slow_by_server == 1);
+}
+
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "rejected messages do not delay those pipelined behind them") {
+  constexpr std::size_t count = 30;
+  for (const std::size_t rejected_every : {1, 2, 7}) {
+    CAPTURE(rejected_every);
+    auto conn = enter("alice", out);
+    script.conv_calls.clear();
+    std::set<std::string> stored;
+    script.on_conv = [&](const conv_call& call) -> caf::result<frame::reply> {
+      const auto& cid = get<frame::msg_send>(call.op).cid;
+      if (call.follows && !stored.contains(call.follows->cid))
+        return caf::make_error(errc::unavailable); // as the state machine does
+      if (std::stoul(cid) % rejected_every == 0)
+        return caf::make_error(errc::forbidden);
+      stored.insert(cid);
+      return frame::reply{frame::done{}};
+    };
+    std::string batch;
+    for (std::size_t i = 1; i <= count; ++i)
+      batch += std::string{i == 1 ? "[" : ","}
+               + R"({"op":"msg.send","rid":2,"conv":"g:1","body":{},"cid":")"
+               + std::to_string(i) + "\"}";
+    say(conn, batch + "]");
+    for (std::size_t i = 0; i < count; ++i)
+      advance(5ms);
+    CHECK(out->take().size() == count);
+    CHECK(stored.size() == count - count / rejected_every);
+    if (rejected_every == 1)
+      CHECK(script.conv_calls.size() < 2 * count);
+  }
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
