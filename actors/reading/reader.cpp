@@ -54,6 +54,8 @@ caf::error make_unreadable_error() {
 }
 
 /// Calls `read` for a client. A corrupt block then fails only this request.
+/// Reads that nobody would retry or report terminate the node instead, so that
+/// another replica takes over.
 template <class Result>
 caf::result<Result> read_or_fail(auto read) {
   caf::result<Result> found = make_unreadable_error();

@@ -179,10 +179,7 @@ private:
     if (shard_ == control_shard)
       serve();
     else
-      take_over(era_).then([this](const caf::expected<void>& result) {
-        if (!result)
-          take_over_failed(result.error());
-      });
+      keep_taking_over(era_).detach();
   }
 
   void stop_serving() {
@@ -229,15 +226,19 @@ private:
     }
   }
 
-  /// Loading the online users should fail only at shutdown. After any other
-  /// failure, the shard stays unavailable until its leader changes.
-  void take_over_failed(const caf::error& why) {
-    if (!services_->status.stopping)
+  /// Retries while this node leads, because a read of the disk can fail.
+  task<> keep_taking_over(std::uint64_t era) {
+    while (era == era_) {
+      const auto result = AWAIT_RESULT(take_over(era));
+      if (result || services_->status.stopping)
+        co_return;
       services_->events.add(
         log_level::error, "takeover_failed", {"shard", shard_.value()},
         "this node became the leader but cannot serve requests: "
-          + caf::to_string(why)
+          + caf::to_string(result.error())
           + ". Restart this node if the problem persists");
+      AWAIT(delay(self_, limits::takeover_retry));
+    }
   }
 
   /// Starts accepting requests. The router announces the new leader, and every

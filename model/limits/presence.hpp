@@ -34,6 +34,9 @@ inline constinit std::size_t presence_batch_max = 500;
 /// batches become smaller and then less frequent, which delays updates.
 inline constexpr std::size_t presence_batches_per_second = 1000;
 inline constexpr std::size_t presence_rows_per_second = 50'000;
+/// How long a new shard leader waits after it has failed to load its online
+/// users.
+inline constexpr auto takeover_retry = 1s;
 /// How long a new shard leader waits for all nodes to report their connections.
 inline constexpr auto presence_recovery = 5s;
 /// After a failover, the new shard leader republishes the presence changes from

@@ -45,6 +45,17 @@ TEST_CASE_FIXTURE(with_room, "a shard refuses calls until it is led here") {
   CHECK(post("c") == 1);
 }
 
+TEST_CASE_FIXTURE(with_room,
+                  "a new leader retries a failed read of its users") {
+  lead(false);
+  disk->read_error = errc::internal;
+  lead(true);
+  CHECK(services->status.shards_ready < limits::shard_count);
+  disk->read_error = errc::none;
+  advance(limits::takeover_retry);
+  CHECK(services->status.shards_ready == limits::shard_count);
+}
+
 TEST_CASE_FIXTURE(
   with_room,
   "an idle conversation leaves memory and is loaded again when needed") {
