@@ -38,12 +38,14 @@ std::vector<certificate_validity> read_validities(std::string_view pem) {
       break;
     const auto begin = unix_time_of(X509_get0_notBefore(cert.get()));
     const auto end = unix_time_of(X509_get0_notAfter(cert.get()));
-    const bool is_in_chain
-      = !end_of_chain
-        || X509_check_issued(cert.get(), end_of_chain.get()) == X509_V_OK;
+    const auto has_issued = [&cert](const certificate_ptr& subject) {
+      return X509_check_issued(cert.get(), subject.get()) == X509_V_OK;
+    };
+    const bool is_intermediate
+      = end_of_chain && has_issued(end_of_chain) && !has_issued(cert);
     if (begin && end)
-      found.push_back({*begin, *end, is_in_chain});
-    if (is_in_chain)
+      found.push_back({*begin, *end, is_intermediate});
+    if (is_intermediate || !end_of_chain)
       end_of_chain = std::move(cert);
   }
   ERR_clear_error(); // OpenSSL reports the end of the input as an error

@@ -11,9 +11,9 @@ namespace caucus::auth {
 struct certificate_validity {
   unix_ms not_before_ms = 0;
   unix_ms not_after_ms = 0;
-  /// Whether this is the first certificate, or the issuer of the last one in
-  /// its chain (RFC 8446 section 4.4.2). Peers ignore any others.
-  bool is_in_chain = false;
+  /// Whether this is an intermediate CA in the first certificate's chain (RFC
+  /// 8446 section 4.4.2). Peers ignore a root, and any unrelated certificate.
+  bool is_intermediate = false;
 };
 
 /// Returns the validity of each readable certificate in `pem`, in file order.

@@ -125,7 +125,7 @@ cluster::node_measurements node::measure_health() const {
   measured.last_backup_ms = started_ms_; // counts until the first backup
   measured.backup_interval = options_.backup.rules.interval;
   for (const auto& [label, certificate] : loaded_certificates())
-    measured.certificates.push_back(certificate.main);
+    measured.certificates.push_back(certificate.loaded);
   return measured;
 }
 

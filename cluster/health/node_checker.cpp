@@ -23,33 +23,39 @@ bool is_backup_overdue(const node_measurements& measured, unix_ms now) {
          && now - *measured.last_backup_ms > in_ms(allowed);
 }
 
+std::string format_date(unix_ms time) {
+  return format_utc(time, "%Y-%m-%d %H:%M UTC");
+}
+
 } // namespace
 
 std::optional<node_problem>
 check_certificate(const loaded_certificate& certificate, unix_ms now) {
-  const auto& [file, is_for_clients, not_before, not_after, chain_not_after]
+  const auto& [file, is_for_clients, not_before, not_after, chain_not_before,
+               chain_not_after]
     = certificate;
-  const auto format
-    = [](unix_ms time) { return format_utc(time, "%Y-%m-%d %H:%M UTC"); };
-  if (now < not_before || now > not_after) {
-    const auto why = now > not_after
-                       ? "expired on " + format(not_after)
-                       : "is not valid until " + format(not_before);
-    const check_values values{{"file", file},
-                              {"expired_or_not_yet_valid", why}};
-    return is_for_clients ? make_problem("client_certificate_invalid", values)
-                          : make_problem("cluster_certificate_invalid", values);
-  }
+  const auto report_invalid = [&](check_ref check, unix_ms begin, unix_ms end) {
+    const auto why = now > end ? "expired on " + format_date(end)
+                               : "is not valid until " + format_date(begin);
+    return make_problem(
+      check, {{"file", certificate.file}, {"expired_or_not_yet_valid", why}});
+  };
+  if (now < not_before || now > not_after)
+    return report_invalid(is_for_clients
+                            ? check_ref{"client_certificate_invalid"}
+                            : check_ref{"cluster_certificate_invalid"},
+                          not_before, not_after);
   // Only a warning, because peers may know another path to a trusted root.
-  if (now > chain_not_after)
-    return make_problem("certificate_chain_expired",
-                        {{"file", file}, {"date", format(chain_not_after)}});
+  if (now < chain_not_before || now > chain_not_after)
+    return report_invalid("certificate_chain_invalid", chain_not_before,
+                          chain_not_after);
   const auto notice
     = std::min(in_ms(limits::certificate_notice),
                (not_after - not_before) / limits::certificate_notice_divisor);
-  if (now > not_after - notice)
-    return make_problem("certificate_expiring",
-                        {{"file", file}, {"date", format(not_after)}});
+  if (now > chain_not_after - notice)
+    return make_problem(
+      "certificate_expiring",
+      {{"file", file}, {"date", format_date(chain_not_after)}});
   return std::nullopt;
 }
 

@@ -15,13 +15,15 @@ struct request_counts {
   std::uint64_t bad = 0; // by the server's fault
 };
 
-/// The node's own certificate, or the newest CA of a PEM file.
+/// When the node's own certificate is valid, or any CA of a PEM file.
 struct loaded_certificate {
   std::string file;
   bool is_for_clients = false; // otherwise for cluster links
   unix_ms not_before_ms = 0;
   unix_ms not_after_ms = 0;
-  unix_ms chain_not_after_ms = not_after_ms; // including its intermediates
+  /// When its intermediate certificates are valid too.
+  unix_ms chain_not_before_ms = not_before_ms;
+  unix_ms chain_not_after_ms = not_after_ms;
 };
 
 struct node_measurements {

@@ -88,6 +88,14 @@ TEST_CASE_FIXTURE(watched_node,
   CHECK(sends(0).empty());
 }
 
+TEST_CASE_FIXTURE(watched_node, "a slow fan-out is a symptom") {
+  const auto add_slow = [&] {
+    ++measured.slow_deliveries.total;
+    ++measured.slow_deliveries.bad;
+  };
+  CHECK(run(1min, add_slow) == names{"slow_delivery"});
+}
+
 TEST_CASE_FIXTURE(watched_node, "a condition must last for its check's delay") {
   measured.is_purge_pending = true;
   CHECK(run(5h).empty());
@@ -130,10 +138,15 @@ TEST_CASE("a certificate must be valid already, and so must its chain") {
   CHECK(early->is_critical);
   CHECK(early->text.find("is not valid until 1970-01-01 00:01")
         != early->text.npos);
-  const loaded_certificate chained{"a.pem", true, 0, 1000, 10};
-  CHECK_FALSE(check_certificate(chained, 10));
-  CHECK(check_certificate(chained, 11).value_or(node_problem{}).check
-        == "certificate_chain_expired");
+  const auto check_chain_at = [](unix_ms now) {
+    return check_certificate({"a.pem", true, 0, 1000, 100, 500}, now)
+      .value_or(node_problem{})
+      .check;
+  };
+  CHECK(check_chain_at(99) == "certificate_chain_invalid");
+  CHECK(check_chain_at(100).empty());
+  CHECK(check_chain_at(499) == "certificate_expiring");
+  CHECK(check_chain_at(501) == "certificate_chain_invalid");
 }
 
 TEST_CASE("each check that affects a stop is recognised by its text") {

@@ -17,12 +17,15 @@ expected<tls_context> failed(const std::string& problem) {
 
 /// Fails if peers would reject this node's certificate.
 expected<void> verify_own_certificate(SSL_CTX* context) {
+  STACK_OF(X509)* intermediates = nullptr;
+  SSL_CTX_get0_chain_certs(context, &intermediates);
   for (const auto end : {X509_PURPOSE_SSL_SERVER, X509_PURPOSE_SSL_CLIENT}) {
     const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)>
       verifier{X509_STORE_CTX_new(), &X509_STORE_CTX_free};
     if (!verifier
         || !X509_STORE_CTX_init(verifier.get(), SSL_CTX_get_cert_store(context),
-                                SSL_CTX_get0_certificate(context), nullptr)
+                                SSL_CTX_get0_certificate(context),
+                                intermediates)
         || !X509_STORE_CTX_set_purpose(verifier.get(), end))
       return unexpected{"cannot set up certificate verification"};
     if (X509_verify_cert(verifier.get()) != 1)

@@ -105,11 +105,11 @@ std::vector<node_problem> require_valid_settings(const config& options) {
 
 /// Throws if the certificate is not valid now, although a node would start with
 /// it.
-void check_expiry(const certificate_watch& watch,
-                  std::vector<node_problem>& warnings) {
+void check_validity(const certificate_watch& watch,
+                    std::vector<node_problem>& warnings) {
   for (const auto& [label, certificate] : watch.get())
     if (const auto problem
-        = cluster::check_certificate(certificate.main, now_ms())) {
+        = cluster::check_certificate(certificate.loaded, now_ms())) {
       if (problem->is_critical)
         stop_with(problem->text);
       warnings.push_back(*problem);
@@ -137,8 +137,8 @@ expected<std::vector<node_problem>> dry_run(const config& options) {
       require_local_host(remoting.host);
       require_separate_ports(options);
     }
-    check_expiry(certificate_watch::for_clients(options), warnings);
-    check_expiry(certificate_watch::for_cluster(options), warnings);
+    check_validity(certificate_watch::for_clients(options), warnings);
+    check_validity(certificate_watch::for_cluster(options), warnings);
     return warnings;
   } catch (const std::exception& why) {
     return unexpected{why.what()};

@@ -16,6 +16,17 @@ std::string read_regular_file(const std::filesystem::path& file) {
            : "";
 }
 
+/// While a CA is being replaced, its file has the old and the new root. One
+/// valid root suffices.
+auth::certificate_validity
+unite_roots(const std::vector<auth::certificate_validity>& roots) {
+  auto span = roots.front();
+  for (const auto& root : roots)
+    span = {std::min(span.not_before_ms, root.not_before_ms),
+            std::max(span.not_after_ms, root.not_after_ms)};
+  return span;
+}
+
 } // namespace
 
 certificate_watch certificate_watch::for_clients(const config& options) {
@@ -49,17 +60,19 @@ bool certificate_watch::read() {
     const auto all = auth::read_validities(pem);
     if (all.empty())
       continue;
-    const auto [earliest, latest]
-      = std::ranges::minmax(all, {}, &auth::certificate_validity::not_after_ms);
-    const bool is_ca = label == "cluster_ca"; // a set of roots, not a chain
-    const auto main = is_ca ? latest : all.front();
+    using validity = auth::certificate_validity;
+    const auto span = label == "cluster_ca" ? unite_roots(all) : all.front();
     cluster::loaded_certificate loaded{file.string(), label == "client",
-                                       main.not_before_ms, main.not_after_ms};
+                                       span.not_before_ms, span.not_after_ms};
     for (const auto& one : all)
-      if (one.is_in_chain && !is_ca)
+      if (one.is_intermediate && label != "cluster_ca") {
+        loaded.chain_not_before_ms
+          = std::max(loaded.chain_not_before_ms, one.not_before_ms);
         loaded.chain_not_after_ms
           = std::min(loaded.chain_not_after_ms, one.not_after_ms);
-    read_[label] = {loaded, earliest.not_after_ms};
+      }
+    read_[label] = {
+      loaded, std::ranges::min(all, {}, &validity::not_after_ms).not_after_ms};
   }
   const auto hash = std::hash<std::string>{}(content);
   return std::exchange(content_hash_, hash) != hash;
@@ -67,7 +80,7 @@ bool certificate_watch::read() {
 
 bool certificate_watch::is_premature(unix_ms now) const {
   return std::ranges::any_of(read_, [now](const auto& entry) {
-    return now < entry.second.main.not_before_ms;
+    return now < entry.second.loaded.chain_not_before_ms;
   });
 }
 

@@ -8,7 +8,7 @@
 namespace caucus::node {
 
 struct certificate_file {
-  cluster::loaded_certificate main;
+  cluster::loaded_certificate loaded;
   unix_ms earliest_expiry_ms = 0; // of any certificate in the file
 };
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { tempDir } from "./node.mjs";
 
 /// Makes NAME.pem and NAME.key in `dir`, for NAME and 127.0.0.1. First makes
-/// the CA ca.pem, if there is none. `wrap` is a command prefix for openssl.
-export function issueCertificate(dir, name, days = 365, wrap = []) {
+/// the CA `ca`.pem, if there is none. `wrap` is a command prefix for openssl.
+export function issueCertificate(dir, name, days = 365, wrap = [], ca = "ca") {
   const make = (file, ...args) =>
     execFileSync(
       "env",
@@ -31,15 +31,15 @@ export function issueCertificate(dir, name, days = 365, wrap = []) {
       { cwd: dir, stdio: "pipe" },
     );
   mkdirSync(dir, { recursive: true });
-  if (!existsSync(join(dir, "ca.pem"))) make("ca", "-days", "3650", "-addext", "keyUsage=keyCertSign");
+  if (!existsSync(join(dir, `${ca}.pem`))) make(ca, "-days", "3650", "-addext", "keyUsage=keyCertSign");
   make(
     name,
     "-days",
     `${days}`,
     "-CA",
-    "ca.pem",
+    `${ca}.pem`,
     "-CAkey",
-    "ca.key",
+    `${ca}.key`,
     "-addext",
     "basicConstraints=CA:FALSE",
     "-addext",

@@ -1,7 +1,7 @@
 // Certificates that expire, and their renewal without a restart.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { appendFileSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, describe, it } from "node:test";
 import { call } from "../lib/back_end.mjs";
@@ -16,6 +16,17 @@ import { until } from "../lib/wait.mjs";
 
 const dayMs = 86400000;
 const clocks = new WrongClocks();
+
+/// Turns the CA in `dir` into an intermediate of a new root. Returns both as PEM. The intermediate is valid for one day,
+/// from `startDays` after now.
+function crossSign(dir, startDays) {
+  const rootDir = join(dir, "root");
+  issueCertificate(rootDir, "unused", 1, [], "root");
+  const subject = ["-key", "../ca.key", "-subj", "/CN=ca", "-days", "1", "-addext", "keyUsage=keyCertSign"];
+  const command = ["openssl", "req", "-x509", ...subject, "-CA", "root.pem", "-CAkey", "root.key"];
+  const intermediate = execFileSync("env", [...clocks.wrap("cross", startDays * dayMs), ...command], { cwd: rootDir });
+  return { intermediate, root: readFileSync(join(rootDir, "root.pem")) };
+}
 
 describe("a certificate", { concurrency: true }, () => {
   after(() => clocks.remove());
@@ -56,14 +67,23 @@ describe("a certificate", { concurrency: true }, () => {
     assert.equal((await checkConfig()).code, 0);
     assert.equal((await node.handshake()).name, "chat");
 
-    // They may need its issuer, of which this is an older certificate.
-    const issuer = ["-in", join(dir, "ca.pem"), "-key", join(dir, "ca.key"), "-days", "1"];
-    const past = clocks.wrap("openssl", -2 * dayMs);
-    appendFileSync(join(dir, "chat.pem"), execFileSync("env", [...past, "openssl", "x509", ...issuer]));
+    appendFileSync(join(dir, "chat.pem"), crossSign(dir, -2).intermediate);
     await reports(1, /an intermediate certificate in \S+chat.pem expired on/);
 
     reissue(-1);
     assert.match((await checkConfig()).stderr, /is not valid until/);
+  });
+
+  it("between nodes may have an intermediate CA, and the CA file may hold a future root", async t => {
+    const { dir, args } = makeCerts();
+    t.after(() => rmSync(dir, { recursive: true, force: true }));
+    const { intermediate, root } = crossSign(dir, 0);
+    issueCertificate(join(dir, "next"), "node", 1, clocks.wrap("future", 30 * dayMs));
+    appendFileSync(join(dir, "node.pem"), intermediate);
+    writeFileSync(join(dir, "ca.pem"), `${root}${readFileSync(join(dir, "next", "ca.pem"))}`);
+    const links = ["--cluster-listen", `127.0.0.1:${await freePort()}`];
+    const { code, stderr } = await run(["--check-config", "--data", join(dir, "data"), ...links, ...args]);
+    assert.equal(code, 0, stderr);
   });
 
   it("between nodes forbids a stop once it has expired, until its file is renewed", async t => {
