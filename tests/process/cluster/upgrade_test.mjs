@@ -1,10 +1,11 @@
 // Tests a rolling upgrade under load. The two binaries differ only in the version that they report (see
 // tests/process/older/). releases/upgrade/rolling_upgrade.mjs tests against the real previous release.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
-import { Cluster } from "../lib/cluster.mjs";
+import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { fileStates } from "../lib/files.mjs";
 import { binary, freePort, run, tempDir } from "../lib/node.mjs";
 import { Traffic } from "../lib/traffic/traffic.mjs";
@@ -58,6 +59,23 @@ test("a node can be downgraded, even after all nodes were upgraded", async () =>
   assert.equal((await cluster.status()).cluster_version, older);
   await restart(cluster.nodes[1], older);
   await restart(cluster.nodes[1], newer);
+});
+
+test("before `upgrade finish`, another node's corrupt database already forbids a stop", async () => {
+  const [asked, damaged] = cluster.nodes;
+  await damaged.stop();
+  writeFileSync(join(damaged.data, "db", "caucus.corrupt"), "a bad block");
+  await damaged.up();
+  const corrupt = RegExp(`node ${damaged.number}: the database is corrupt`);
+  await until("the obstacle", async () => corrupt.test((await adminAt(asked, "upgrade", "check")).text));
+  await until(
+    "a clean scrub",
+    async () => {
+      await adminAt(damaged, "scrub");
+      return (await adminAt(asked, "upgrade", "check")).code === 0;
+    },
+    { ms: moveMs },
+  );
 });
 
 test("after `upgrade finish`, every node has the new version", async () => {

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
-import { Cluster } from "../lib/cluster.mjs";
+import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { damageRandomFile, replaceNode, scrub } from "../lib/damage.mjs";
+import { allThreadsStopped } from "../lib/faults/pause.mjs";
 import { readAll } from "../lib/log.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { until } from "../lib/wait.mjs";
@@ -63,12 +64,13 @@ test("damage to a database file is harmless or reported", async t => {
   /// Returns how the operator learns of the damage, or undefined if all is intact.
   async function findReport(victim) {
     const [other] = cluster.others(victim);
-    for (;;) {
+    for (const deadline = Date.now() + moveMs; ; ) {
       await until("the node to be ready or to exit", async () => !victim.alive || (await victim.isReady()));
       if (!victim.alive) return (await victim.prints(advice)) && "the node has exited";
       await readsAll(victim);
       const { code, text } = await adminAt(other, "scrub");
       if (code === 0) return undefined;
+      assert(Date.now() < deadline, `no scrub has finished: ${text}`);
       if (code !== 1 || !victim.alive) continue;
       assert.match(text, new RegExp(`node ${victim.number}: DAMAGED: the database is corrupt`));
       await until("the advice", async () => advice.test((await adminAt(other, "status")).text) || !victim.alive);
@@ -87,7 +89,7 @@ test("damage to a database file is harmless or reported", async t => {
     }
     const isRunning = random.chance(0.5);
     if (isRunning) process.kill(victim.pid, "SIGSTOP");
-    else await victim.kill();
+    await (isRunning ? allThreadsStopped(victim) : victim.kill());
     const damage = damageRandomFile(join(victim.data, "db"), random);
     if (isRunning) process.kill(victim.pid, "SIGCONT");
     let report = isRunning && (await findReport(victim));

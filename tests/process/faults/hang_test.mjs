@@ -2,25 +2,18 @@
 // commands in its socket buffers must not undo the clients' later changes, or outlive a revocation.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { readFileSync, readdirSync } from "node:fs";
 import { request } from "node:http";
 import { test } from "node:test";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { allThreadsStopped } from "../lib/faults/pause.mjs";
 import { Node } from "../lib/node.mjs";
 import { rest, until } from "../lib/wait.mjs";
 
 const hangMs = 31000; // exceeds `limits::hang_time_max`, after which a node discards buffered client input
 const stallMs = 4100; // exceeds `limits::stall_time_max`
 const holdMs = 450; // just under `limits::stall_hold_time`
-
-const allThreadsStopped = node =>
-  until("all threads to stop", () =>
-    readdirSync(`/proc/${node.pid}/task`).every(id =>
-      /^State:\tT/m.test(readFileSync(`/proc/${node.pid}/task/${id}/status`, "utf8")),
-    ),
-  );
 
 test("a node that wakes from a hang runs none of the stale commands", async t => {
   const node = await Node.start();

@@ -5,12 +5,12 @@ import { after, before, describe, test } from "node:test";
 import { addKey, backEnd } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
-import { Cluster } from "../lib/cluster.mjs";
+import { Cluster, moveMs } from "../lib/cluster.mjs";
 import { secretArgs } from "../lib/cluster_secret.mjs";
 import { Network } from "../lib/faults/network.mjs";
 import { oneOfEachShard } from "../lib/shards.mjs";
 import { mint } from "../lib/token.mjs";
-import { parallel, until } from "../lib/wait.mjs";
+import { longMs, parallel, until } from "../lib/wait.mjs";
 
 const linkPort = 7685;
 const slowMs = 600;
@@ -38,7 +38,7 @@ describe("a cluster whose nodes are 30 to 80 ms apart", { skip: Network.problem(
         status = await cluster.status(cluster.nodes[1]);
         return isReached(status) && status;
       },
-      { pause: 500 },
+      { ms: moveMs, pause: 500 }, // a node that is short of CPU measures no round trips
     );
   }
 
@@ -48,7 +48,7 @@ describe("a cluster whose nodes are 30 to 80 ms apart", { skip: Network.problem(
     const client = await Client.open(node, mint(node, "ann"));
     const times = await parallel(convs, 8, async conv => {
       let best = Infinity;
-      for (let i = 0; i < 15 && best >= slowMs; ++i) {
+      for (const end = Date.now() + longMs; best >= slowMs && Date.now() < end; ) {
         const begin = performance.now();
         await client.send(conv, "hello");
         best = Math.min(best, performance.now() - begin);

@@ -83,6 +83,7 @@ async function withNode({ isCluster, ...options } = {}, use) {
       await cluster.launch({ ...options, wrap, expect: 3 });
       for (let i = 0; i < 2; ++i) await cluster.launch({ wrap: disks.wrap("peers"), expect: 3 });
       await cluster.ready();
+      await cluster.leadersPlaced();
     } else cluster.nodes.push(await Node.start({ ...options, wrap }));
     const [node, ...peers] = cluster.nodes;
     const [account] = await node.accounts("ann", "bob");
@@ -202,7 +203,7 @@ const faults = {
   "too many connections": {
     breaks: "connect",
     check: "chat_failing",
-    says: /these requests: .*connect/,
+    says: /these requests: [^"]*connect/,
     isUnreachable: true,
     options: () => ({ isCluster: true, wrap: ["prlimit", "--nofile=700"] }),
     inject: fillConnections,
@@ -210,7 +211,7 @@ const faults = {
   "two paused peers": {
     breaks: "login",
     check: "chat_failing",
-    says: /these requests: .*login/,
+    says: /these requests: [^"]*login/,
     mayBeUnready: true,
     options: () => ({ isCluster: true }),
     inject: pausePeers,
@@ -268,9 +269,15 @@ describe("the status of a node", { concurrency: true }, () => {
         () => assert.rejects(upload(node, account.token, "bytes", { conv: "a:missing" }, { retryDelays: [] })),
         () => fetch(`${node.http}/api/v1/files/missing`).then(reply => reply.arrayBuffer()),
       ];
-      for (const end = Date.now() + 45000; Date.now() < end; await rest(pauseMs))
-        await Promise.all(mistakes.map(mistake => mistake()));
-      // A busy machine may have a slow disk for a moment, but a symptom lasts for longer.
-      await until("OK", async () => (await statusOf(node)).code === 0, { ms: marginMs });
+      // A busy machine may cause a symptom for a while, but one that the mistakes caused would never end.
+      const end = Date.now() + 45000;
+      await until(
+        "OK",
+        async () => {
+          await Promise.all(mistakes.map(mistake => mistake()));
+          return Date.now() > end && (await statusOf(node)).code === 0;
+        },
+        { ms: 3 * boundMs, pause: pauseMs },
+      );
     }));
 });

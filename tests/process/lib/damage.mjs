@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import {
   closeSync,
+  existsSync,
   openSync,
   readFileSync,
   readSync,
@@ -50,18 +51,19 @@ export function damageRandomFile(directory, random) {
   return { file, kind, text: `${kind} ${file} (${size} bytes)${kind === "delete" ? "" : ` at byte ${offset}`}` };
 }
 
-/// Flips a bit of `text` in the SST file that holds the node's tables. `text` must be incompressible.
+/// Flips a bit of `text` in the SST files that hold the node's tables. `text` must be incompressible.
 /// Flipping it again with the returned function undoes the damage.
 export function flipStoredText(node, text) {
-  // Only the tables have a Bloom filter. The Raft log has a second copy of the text.
-  const [file] = listFiles(join(node.data, "db")).filter(name => {
-    const bytes = name.endsWith(".sst") && readFileSync(name);
-    return bytes && bytes.includes(text) && bytes.includes("BloomFilter");
+  // Only the tables have a Bloom filter. The Raft log has a second copy of the text. After a crash, both the input
+  // and the output of a compaction may exist.
+  const places = listFiles(join(node.data, "db")).flatMap(file => {
+    const bytes = file.endsWith(".sst") && readFileSync(file);
+    return bytes && bytes.includes(text) && bytes.includes("BloomFilter") ? [[file, bytes.indexOf(text)]] : [];
   });
-  assert(file, `no SST file has ${text}`);
-  const offset = readFileSync(file).indexOf(text);
-  flipBit(file, offset);
-  return () => flipBit(file, offset);
+  assert(places.length > 0, `no SST file has ${text}`);
+  const flip = () => places.forEach(([file, offset]) => existsSync(file) && flipBit(file, offset));
+  flip();
+  return flip;
 }
 
 function bigEndian(number, size) {
@@ -123,5 +125,6 @@ export function scrub(node, ...options) {
   return until(
     () => `a complete scrub: ${last.text}`,
     async () => (last = await adminAt(node, "scrub", ...options)).code !== 3 && last,
+    { ms: moveMs },
   );
 }

@@ -151,7 +151,10 @@ test("a damaged replica is named, and is not copied", async t => {
   await statusSays(fresh, /corrupt/);
   assert.notEqual((await adminAt(fresh, "upgrade", "check")).code, 0);
   await leadsNothing(b);
-  const backup = await adminAt(b, "backup", "--dir", mkdtempSync(join(b.data, "backup-")));
+  const backup = await until("a backup during which no leader moves", async () => {
+    const result = await adminAt(b, "backup", "--dir", mkdtempSync(join(b.data, "backup-")));
+    return result.code !== 3 && result;
+  });
   assert.equal(backup.code, 0, backup.text);
   await replaceNode(cluster, c);
   assert(b.alive, b.said);

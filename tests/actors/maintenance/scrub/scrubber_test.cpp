@@ -8,6 +8,9 @@
 #include "tests/storage/store_fixture.hpp"
 
 #include <doctest/doctest.h>
+#include <rocksdb/db.h>
+
+#include <random>
 
 namespace scrubber_test {
 
@@ -65,6 +68,23 @@ TEST_CASE_FIXTURE(scrubbed_node, "a scrub runs weekly, despite restarts") {
   let_pass(1h);
   CHECK(finished() == 1);
   let_pass(limits::scrub_interval - 1h);
+  CHECK(finished() == 1);
+}
+
+TEST_CASE_FIXTURE(scrubbed_node, "the weekly scrub is throttled") {
+  const auto& handles = db->handles();
+  std::mt19937 random;
+  std::string noise(limits::scrub_bytes_per_second, '\0');
+  std::ranges::generate(noise, [&] { return static_cast<char>(random()); });
+  REQUIRE(handles.db->Put({}, handles.raft, "\xff\xff", noise).ok());
+  REQUIRE(handles.db->Flush({}, handles.raft).ok());
+  now += in_ms(limits::scrub_interval);
+  while (!call(false).is_running)
+    advance(100ms);
+  for (auto left = 900; left > 0; --left)
+    advance(1ms);
+  CHECK(finished() == 0);
+  advance(10s);
   CHECK(finished() == 1);
 }
 

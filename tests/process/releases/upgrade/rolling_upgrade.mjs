@@ -12,6 +12,7 @@ import { promisify } from "node:util";
 import { addKey, call } from "../../lib/back_end.mjs";
 import { adminAt, runCli } from "../../lib/caucus.mjs";
 import { Cluster } from "../../lib/cluster.mjs";
+import { scrub } from "../../lib/damage.mjs";
 import { fileStates } from "../../lib/files.mjs";
 import { Node, run, tempDir } from "../../lib/node.mjs";
 import { adminToken } from "../../lib/token.mjs";
@@ -191,9 +192,8 @@ test("after `upgrade finish`, every node has the new version, and nobody is logg
 });
 
 test("replicas that both releases have written are equal, and a scrub finds no damage", async () => {
-  const { stdout } = await slowAdmin(current, "scrub", "--data", nodes[0].data);
-  assert.match(stdout, /^intact: no node has found any damage$/m);
-  assert.doesNotMatch(stdout, /not compared/i);
+  const { code, text } = await scrub(nodes[0]);
+  assert.equal(code, 0, text);
 });
 
 test("then the previous release rejects the data and the backup, and changes no file", async () => {
