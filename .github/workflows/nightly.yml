@@ -65,6 +65,7 @@ jobs:
           path: |
             build/*/*.log
             build/browsers
+            build/quick/caucus_simulator
             build/fuzz/crashes
             build/soak
             build/*/Testing/Temporary/LastTest.log

@@ -27,6 +27,7 @@ constexpr auto usage = R"(usage: caucus_simulator COMMAND
   seed SEED                 run one seed in this process
   replay SEED               also print faults, logs and client traffic
   trace SEED                also print every actor message
+All numbers are positive integers. FIRST is the first seed, by default 1.
 )";
 
 /// These catch an endless loop and a deadlock, even with sanitizers.
@@ -201,6 +202,9 @@ int main(int argc, char** argv) {
     0, 1, std::max(1U, std::thread::hardware_concurrency())};
   for (int i = 2; i < std::min(argc, 5); ++i)
     numbers[i - 2] = parse_number<std::uint64_t>(argv[i]).value_or(0);
-  const bool is_valid = argc <= 5 && std::ranges::count(numbers, 0U) == 0;
-  return simulator::run_command(is_valid ? argv[1] : "", numbers);
+  const std::string_view command = argc > 1 ? argv[1] : "";
+  const int numbers_max = command == "run" ? 3 : command == "compare" ? 2 : 1;
+  const bool is_valid
+    = argc <= 2 + numbers_max && std::ranges::count(numbers, 0U) == 0;
+  return simulator::run_command(is_valid ? command : "", numbers);
 }

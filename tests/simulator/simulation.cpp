@@ -59,6 +59,9 @@ public:
       fail("replicas differ: " + found);
     if (const auto found = find_scrub_alarm(nodes_); !found.empty())
       fail("a scrub has raised a false alarm: " + found);
+    for (auto& node : nodes_)
+      if (node.services().metrics.commands.invalid().duration_us.count() > 0)
+        fail("a generator has sent a malformed command; look for bad_request");
     std::printf(summary_format, node_count(), clients_->acknowledged_writes(),
                 faults().size(), static_cast<std::size_t>(now() / second));
   }

@@ -7,7 +7,8 @@ namespace caucus::simulator {
 
 /// The last line of a run that has passed, for printf and scanf.
 inline constexpr const char* summary_format
-  = "passed: %zu nodes, %zu acknowledged writes, %zu faults, %zu simulated "
+  = "passed: cluster of %zu, %zu acknowledged writes, %zu faults, %zu "
+    "simulated "
     "seconds\n";
 
 /// Exits the process, with 0 if the seed has passed.

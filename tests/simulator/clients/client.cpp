@@ -124,7 +124,7 @@ json client::begin_attempt(operation& op) {
   op.attempts.push_back(
     {link_, ++last_rid_, world_.now(), link_->highest_seq[op.conv]});
   if (is_among(op.name, "sync conv.list conv.info"))
-    op.attempts.back().known_heads = link_->announced_seq;
+    op.attempts.back().known_heads = link_->known_heads;
   json frame{{"op", op.name}, {"rid", last_rid_}};
   for (const auto& key : op.args.keys())
     frame = frame.with(key, op.args[key.c_str()]);
@@ -166,8 +166,8 @@ void client::receive(const json& frame, micros queued) {
       {highest, content["seq"].number(), content["to_seq"].number()});
   }
   if (content["id"]) {
-    auto& announced = link_->announced_seq[content["conv"].text()];
-    announced = std::max(announced, content["seq"].number());
+    auto& head = link_->known_heads[content["conv"].text()];
+    head = std::max(head, content["seq"].number());
   }
   if (frame["ev"]) {
     link_->events.push_back({frame, queued});

@@ -14,6 +14,17 @@ constexpr auto is_later = [](const event& a, const event& b) {
   return a.time != b.time ? a.time > b.time : a.number > b.number;
 };
 
+/// Shortens the long runs of `x` that make message bodies large.
+std::string omit_padding(std::string_view line) {
+  constexpr std::string_view padding = "xxxxxxxxxxxxxxxx";
+  std::string shortened;
+  for (std::size_t at; (at = line.find(padding)) != line.npos;) {
+    shortened.append(line.substr(0, at)).append("xxx...");
+    line.remove_prefix(std::min(line.find_first_not_of('x', at), line.size()));
+  }
+  return shortened.append(line);
+}
+
 } // namespace
 
 void event_loop::after(micros delay, action run, event_owner* owner) {
@@ -50,7 +61,8 @@ void event_loop::run_for(micros duration) {
 
 void event_loop::print(const std::string& line) const {
   std::printf("%10.6f %-2s %s\n", static_cast<double>(now_) / second,
-              running_ ? running_->name.c_str() : "-", line.c_str());
+              running_ ? running_->name.c_str() : "-",
+              omit_padding(line).c_str());
 }
 
 void event_loop::fail(std::string_view reason) const {

@@ -463,7 +463,7 @@ void fault_injector::move_unnoticed(machine& target) {
   change_routes(fault_kind::delay, {{peer, target.number}},
                 {.delay = random_.one_of({200, 600}) * millisecond});
   auto avoided = choose_peer(target);
-  while (avoided == peer)
+  while (avoided == peer) // a cluster has at least three nodes
     avoided = choose_peer(target);
   transfer_leaders(target, avoided);
 }

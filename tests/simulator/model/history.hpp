@@ -41,7 +41,7 @@ struct connection {
   seq_by_conv highest_seq{};
   /// Like `highest_seq`, but without history pages. Followers serve those, and
   /// may be ahead of their leader.
-  seq_by_conv announced_seq{};
+  seq_by_conv known_heads{};
 };
 
 struct attempt {
@@ -51,7 +51,7 @@ struct attempt {
   seq_number known_seq = 0; // `highest_seq` at that time
   micros responded = never;
   std::string error{};
-  seq_by_conv known_heads{}; // `announced_seq`, if the command returns heads
+  seq_by_conv known_heads{}; // the connection's, if the command returns heads
 
   [[nodiscard]] bool has_unknown_outcome() const {
     return responded == never || error == "timeout" || error == "internal";
