@@ -353,9 +353,8 @@ private:
           ask_status(work.seen.shard); // do not wait for the next tick
   }
 
-  /// Forgets that a peer is unfit to lead when its cluster link goes down, but
-  /// not when the link comes up. The peer resends its status on reconnecting,
-  /// possibly before the link-up notification arrives here.
+  /// Forgets that a peer is unfit to lead when its cluster link goes down. The
+  /// peer resends its status on reconnecting.
   void on_link(const link_changed& change) {
     balance_.link_changed(change.peer, change.up, mono_now(self_));
     if (!change.up) {

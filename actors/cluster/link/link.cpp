@@ -660,11 +660,14 @@ private:
 
   /// Reports the link's state to the pub/sub broker first, then to the router.
   /// The router makes the peer's clients resync, and the broker's subscriptions
-  /// must be up to date by then.
+  /// must be up to date by then. The rebalancer is told directly, because it
+  /// gets the peer's fitness directly, and only once. After a detour, the end
+  /// of an old link could erase the fitness that has arrived on the new one.
   void announce_change(bool is_up) {
     const link_changed change{peer_.node, peer_boot_, is_up};
     if (const auto& broker = deps_.services->actors.broker)
       self_->send(broker, change);
+    self_->send(deps_.services->actors.rebalancer, change);
     self_->send(deps_.services->actors.router, change);
   }
 

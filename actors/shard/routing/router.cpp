@@ -332,7 +332,6 @@ private:
     for (const auto& shard : services_->actors.shards)
       self_->send(shard, change);
     self_->send(services_->actors.controller, change);
-    self_->send(services_->actors.rebalancer, change);
     if (!change.up)
       return;
     // Report which shards this node leads, but only after notifying the shard

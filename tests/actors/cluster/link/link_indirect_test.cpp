@@ -127,10 +127,10 @@ TEST_CASE_FIXTURE(
 
   // The indirect cluster link stays up, although both nodes keep trying to
   // connect directly.
-  const auto changed = nodes[0].got->all<link_changed>().size();
+  const auto changed = nodes[0].got->all<link_changed>("router").size();
   advance(30s);
   CHECK(link(0, 1));
-  CHECK(nodes[0].got->all<link_changed>().size() == changed);
+  CHECK(nodes[0].got->all<link_changed>("router").size() == changed);
 }
 
 TEST_CASE_FIXTURE(three_nodes, "the direct path is used again when it works") {

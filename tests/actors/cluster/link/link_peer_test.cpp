@@ -119,7 +119,7 @@ TEST_CASE_FIXTURE(rude_peer,
                   "a new hello restarts the link, and reports down and up") {
   hello(2);
   REQUIRE(to_b());
-  const auto seen = a.got->all<link_changed>();
+  const auto seen = a.got->all<link_changed>("router");
   REQUIRE(seen.size() == 3);
   CHECK(seen[0].up);
   CHECK_FALSE(seen[1].up);

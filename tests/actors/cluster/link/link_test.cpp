@@ -18,13 +18,25 @@ TEST_CASE_FIXTURE(two_nodes, "both sides connect and notify their routers") {
   connect();
   CHECK(to_b());
   CHECK(to_a());
-  const auto seen = a.got->all<link_changed>();
+  const auto seen = a.got->all<link_changed>("router");
   REQUIRE(seen.size() == 1);
   CHECK(seen[0].peer == node_id{1});
   CHECK(seen[0].boot == b.boot);
   CHECK(seen[0].up);
-  REQUIRE(b.got->all<link_changed>().size() == 1);
-  CHECK(b.got->all<link_changed>()[0].boot == a.boot);
+  REQUIRE(b.got->all<link_changed>("router").size() == 1);
+  CHECK(b.got->all<link_changed>("router")[0].boot == a.boot);
+}
+
+TEST_CASE_FIXTURE(two_nodes,
+                  "a link reports its changes directly to the rebalancer") {
+  connect();
+  kill(caf::actor_cast<caf::actor>(
+    caf::actor_cast<caf::strong_actor_ptr>(to_a())));
+  // The fake router forwards nothing, so these come from the link itself.
+  const auto seen = a.got->all<link_changed>("rebalancer");
+  REQUIRE(seen.size() >= 2);
+  CHECK(seen[0].up);
+  CHECK_FALSE(seen[1].up);
 }
 
 TEST_CASE_FIXTURE(two_nodes, "a request is answered by the peer's actor") {
@@ -73,7 +85,7 @@ TEST_CASE_FIXTURE(two_nodes,
     return caf::make_message(frame::with_units(frame::done{}, 7));
   };
   CHECK(ask<frame::reply>(to_b(), call("g:1"))->units == 7);
-  CHECK(a.got->all<link_changed>().size() == 1);
+  CHECK(a.got->all<link_changed>("router").size() == 1);
 }
 
 TEST_CASE_FIXTURE(two_nodes, "posts arrive once, in order, at their actors") {
@@ -148,7 +160,7 @@ TEST_CASE_FIXTURE(
   kill(caf::actor_cast<caf::actor>(
     caf::actor_cast<caf::strong_actor_ptr>(to_a())));
   CHECK(*heard == errc::timeout);
-  const auto seen = a.got->all<link_changed>();
+  const auto seen = a.got->all<link_changed>("router");
   REQUIRE(seen.size() >= 2);
   CHECK_FALSE(seen[1].up);
 }
@@ -195,7 +207,7 @@ TEST_CASE_FIXTURE(two_nodes, "a crashed link restarts automatically") {
   advance(limits::link_retry_max);
   CHECK(to_b());
   CHECK(to_a());
-  CHECK(a.got->all<link_changed>().back().up);
+  CHECK(a.got->all<link_changed>("router").back().up);
 }
 
 TEST_CASE_FIXTURE(two_nodes, "a stopping node dials nobody") {
@@ -210,7 +222,8 @@ TEST_CASE_FIXTURE(two_nodes,
                   "a peer that is silent for three seconds counts as dead") {
   connect();
   advance(std::chrono::seconds{30});
-  CHECK(a.got->all<link_changed>().size() == 1); // pings kept the link up
+  CHECK(a.got->all<link_changed>("router").size()
+        == 1); // pings kept the link up
 }
 
 TEST_CASE_FIXTURE(two_nodes,
@@ -230,7 +243,7 @@ TEST_CASE_FIXTURE(two_nodes,
     += limits::link_timeout;
   run();
   CHECK(b.got->all<fan_out>().empty());
-  const auto seen = b.got->all<link_changed>();
+  const auto seen = b.got->all<link_changed>("router");
   REQUIRE(seen.size() == 2);
   CHECK_FALSE(seen.back().up);
 }

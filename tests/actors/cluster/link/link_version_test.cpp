@@ -71,7 +71,8 @@ TEST_CASE_FIXTURE(two_nodes,
     CHECK(ask<frame::reply>(link, call("g:1")));
   }
   CHECK(a.got->all<conv_call>().size() == 1);
-  CHECK(a.got->all<link_changed>().size() == 1); // the link never went down
+  CHECK(a.got->all<link_changed>("router").size()
+        == 1); // the link never went down
 }
 
 TEST_CASE_FIXTURE(
