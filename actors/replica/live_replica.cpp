@@ -590,6 +590,15 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
   if (has + limits::raft_promotion_lag_max < raft_.last_index().value())
     return caf::make_error(errc::unavailable);
   release_deferred();
+  // A target ignores the transfer while its log has a deposed leader's
+  // uncommitted entries. Only a new entry replaces those, and an idle shard may
+  // never write one.
+  const std::pair attempt{term_, raft_.last_index()};
+  if (std::exchange(last_transfer_, attempt) == attempt
+      && services_->status.space_level != disk_space_level::exhausted)
+    carry_out(raft_.submit(entry_kind::barrier,
+                           std::make_shared<const std::string>(),
+                           mono_now(self_)));
   auto out = raft_.transfer(request.to, mono_now(self_));
   const bool rejected = out.rejected;
   carry_out(std::move(out));

@@ -156,6 +156,8 @@ private:
   bool leads_ = false;
   log_term term_;
   log_index ready_at_; // the log's end when leadership began
+  /// The term and the log's end at the last attempt to transfer leadership.
+  std::pair<log_term, log_index> last_transfer_;
   bool ready_ = false;
   std::optional<change_in_flight> change_;
 

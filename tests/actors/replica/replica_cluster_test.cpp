@@ -142,6 +142,27 @@ TEST_CASE("a leader that is cut off answers timeout, and later follows the new "
   cluster.kill(from);
 }
 
+TEST_CASE("an idle leader can transfer to a replica with uncommitted entries") {
+  replica_cluster cluster;
+  const auto old = cluster.leader();
+  REQUIRE(old.has_value());
+  cluster.advance(1s);
+  cluster.cut(*old, true);
+  cluster.tell(cluster.replica(*old), replica_cluster::user(0));
+  cluster.advance(6s);
+  const auto fresh = cluster.leader();
+  REQUIRE(fresh.has_value());
+  cluster.cut(*old, false);
+  cluster.advance(3s);
+  REQUIRE(cluster.status(*old).last > cluster.status(*fresh).last);
+  const transfer_leader back{replica_cluster::shard, cluster.status(*old).self};
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    CHECK(cluster.ask_void(cluster.replica(*fresh), back));
+    cluster.advance(3s);
+  }
+  CHECK(cluster.leader(0s) == old);
+}
+
 TEST_CASE("a node without the shard answers unavailable") {
   replica_cluster cluster{2, 1};
   const auto& absent = cluster.replica(1);
