@@ -255,8 +255,17 @@ export class Inbox {
   takeEntry(event) {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed" && event.members.includes(this.me);
+    const known = this.conversations.get(conv);
+    // The user's removal was missed, and joining again has reset their read position and preferences.
+    if (
+      event.ev === "conv.member_added" &&
+      event.members.includes(this.me) &&
+      known?.unknown === false &&
+      seq > known.log.seen
+    )
+      this.loadRow(conv).catch(() => {});
     if (!putOut) this.deliver(this.ensure(conv, seq - 1), [event]);
-    else if (seq > (this.conversations.get(conv)?.log.seen ?? 0))
+    else if (seq > (known?.log.seen ?? 0))
       // The user was removed from the conversation. Comparing seqs ignores an old removal that arrives after a rejoin.
       this.drop(conv);
   }

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { CaucusClient } from "../../../clients/javascript/caucus.js";
-import { connected, LONG_MS, oneConversation } from "../support/client.mjs";
+import { connected, LONG_MS, oneConversation, oneGroup } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
@@ -56,6 +56,20 @@ describe("a client that starts", () => {
     client.connect();
     await settled();
     assert.deepEqual([client.state, heard, reported], ["online", 1, ["a bug"]]);
+  });
+});
+
+describe("a client that misses its user's removal from a group", () => {
+  it("takes the new read position when the user joins again", async () => {
+    const { node, group } = oneGroup(3);
+    const { client, timers } = await connected(node);
+    assert.equal(client.conversations.get("c").unread, 3);
+    group.remove("ben", ["anna"]);
+    const joined = group.add("ben", ["anna"]);
+    group.row.read = joined.seq;
+    node.tellEntry(joined);
+    await timers.advance(1000);
+    assert.equal(client.conversations.get("c").unread, 0);
   });
 });
 

@@ -69,6 +69,10 @@ void device::take_entry(const json& entry) {
   if (type_of(entry) == "conv.member_removed" && entry["members"].contains(user)
       && seq > cache.complete_to)
     return drop(conv);
+  // The user's removal was missed, and joining again resets their state.
+  if (type_of(entry) == "conv.member_added" && entry["members"].contains(user)
+      && seq > cache.head)
+    load_row(conv);
   if (seq == cache.complete_to + 1) {
     cache.complete_to = seq;
     const auto target = cache.messages.find(entry["target"].number());
