@@ -98,8 +98,8 @@ void population::create_key() {
   const json args{{"name", backend_user}};
   http({"POST", "/api/v1/admin/keys", cluster.admin_token(), args.raw()},
        [this](const json& result) {
-         if (!result)
-           cluster.fail("cannot create an API key");
+         if (!result) // leaders still move after the bootstrap
+           return create_key();
          const auto& key = record.credentials.emplace_back(
            credential{backend_user, result["key"].text(), 0, cluster.now()});
          for (auto* one : {&backend, &feed_reader_}) {
@@ -125,12 +125,13 @@ void population::create_users() {
              has_password_.insert(user);
            });
   }
-  // With 97, a group crosses the limit of 100 members in both directions. That
-  // queues an outbox row for each member, which takes seconds with tiny limits.
+  // With 97, a group crosses the limit of 100 members in both directions. A
+  // large group queues an outbox row for each member. With tiny limits, that
+  // delays other rows for many seconds (KI-76).
   const bool is_outbox_slow
     = std::min(limits::outbox_worker_window, limits::outbox_worker_rows_max)
       < 16;
-  for (auto count = random.one_of({0, 0, 0, is_outbox_slow ? 0 : 97, 101});
+  for (auto count = random.one_of({0, 0, 0, 97, 101}) * !is_outbox_slow;
        count-- > 0;)
     backend.call("user.put",
                  {{"user", crowd_.emplace_back(make_busy_name("account"))}});
