@@ -241,13 +241,7 @@ public:
       [this](const read_history& query) {
         return in_turn<frame::reply>(query, respond_to_history);
       },
-      [this](const read_memberships& query)
-        -> caf::result<std::vector<membership_row>> {
-        if (is_outdated(query))
-          return caf::make_error(errc::unavailable);
-        return read_or_fail<std::vector<membership_row>>(
-          [&] { return load_memberships(*state_, query); });
-      },
+      [this](const read_memberships& query) { return list_memberships(query); },
       [this](const read_summaries& query) {
         return in_turn<std::vector<frame::conv_summary>>(query, load_summaries);
       },
@@ -266,12 +260,7 @@ public:
         return read_or_fail<user_sessions>(
           [&] { return state_->sessions_of(query.user); });
       },
-      [this](const check_token& request) -> caf::result<frame::reply> {
-        if (is_outdated(request))
-          return caf::make_error(errc::unavailable);
-        return read_or_fail<frame::reply>(
-          [&] { return validate_token(*state_, request); });
-      },
+      [this](const check_token& request) { return verify(request); },
       [this](const read_members& query) {
         return read_or_fail<std::vector<user_id>>(
           [&] { return load_members(*state_, query); });
@@ -338,6 +327,21 @@ private:
       return floor_->lacks(shard_of(conv_of(query)));
     else
       return floor_->lacks(shard_of(query.user));
+  }
+
+  caf::result<std::vector<membership_row>>
+  list_memberships(const read_memberships& query) {
+    if (is_outdated(query))
+      return caf::make_error(errc::unavailable);
+    return read_or_fail<std::vector<membership_row>>(
+      [&] { return load_memberships(*state_, query); });
+  }
+
+  caf::result<frame::reply> verify(const check_token& request) {
+    if (is_outdated(request))
+      return caf::make_error(errc::unavailable);
+    return read_or_fail<frame::reply>(
+      [&] { return validate_token(*state_, request); });
   }
 
   /// Checks for staleness after reading, because the replica and its rows may

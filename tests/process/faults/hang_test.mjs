@@ -9,7 +9,7 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { allThreadsStopped } from "../lib/faults/pause.mjs";
 import { Node } from "../lib/node.mjs";
-import { rest, until } from "../lib/wait.mjs";
+import { rest } from "../lib/wait.mjs";
 
 const hangMs = 31000; // exceeds `limits::hang_time_max`, after which a node discards buffered client input
 const stallMs = 4100; // exceeds `limits::stall_time_max`

@@ -26,10 +26,7 @@ export class ControlPlane {
   async start() {
     const write = (name, content) => writeFileSync(join(this.#dir, name), content);
     write("tokens", `${this.#token},admin,1,system:masters`);
-    write(
-      "accounts.key",
-      keyPair("rsa").privateKey.export({ type: "pkcs1", format: "pem" }),
-    );
+    write("accounts.key", keyPair("rsa").privateKey.export({ type: "pkcs1", format: "pem" }));
     write(
       "kubeconfig",
       JSON.stringify({
