@@ -50,7 +50,8 @@ caucus_library(files PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto)
 caucus_library(outbound PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
-                       nlohmann_json::nlohmann_json PkgConfig::libxml)
+                       nlohmann_json::nlohmann_json PkgConfig::libxml
+                       PkgConfig::sodium)
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
 caucus_library(backup PUBLIC caucus_storage caucus_files

@@ -262,11 +262,10 @@ public:
     if (uses_proxy(options_, call->http_request.url,
                    call->http_request.has_operator_url))
       call->proxy = options_.proxy.url;
-    {
-      const std::lock_guard lock{mutex_};
-      fresh_.push_back(std::move(call));
-    }
-    curl_multi_wakeup(multi_);
+    const std::lock_guard lock{mutex_};
+    fresh_.push_back(std::move(call));
+    if (fresh_.size() == 1)
+      curl_multi_wakeup(multi_);
   }
 
 private:
@@ -276,6 +275,8 @@ private:
       int running = 0;
       curl_multi_perform(multi_, &running);
       finish_done();
+      if (running > 0)
+        std::this_thread::sleep_for(options_.poll_interval);
       constexpr int idle_ms = 60'000; // `send` wakes it earlier
       curl_multi_poll(multi_, nullptr, 0, idle_ms, nullptr);
     }

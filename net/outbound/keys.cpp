@@ -8,10 +8,11 @@
 #include <openssl/core_names.h>
 #include <openssl/ecdsa.h>
 #include <openssl/evp.h>
-#include <openssl/hmac.h>
+#include <openssl/obj_mac.h>
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 
+#include <sodium.h>
 #include <stdexcept>
 #include <utility>
 
@@ -25,7 +26,6 @@ constexpr std::size_t point_bytes = 65;
 template <class T, auto Free>
 using owned = std::unique_ptr<T, freed_by<Free>>;
 
-using pkey_ptr = owned<EVP_PKEY, EVP_PKEY_free>;
 using context_ptr = owned<EVP_PKEY_CTX, EVP_PKEY_CTX_free>;
 
 /// Throws if an OpenSSL call failed: out of memory, or an unsupported
@@ -65,13 +65,13 @@ std::string to_raw(const std::string& der) {
 
 } // namespace
 
+/// Uses libsodium, because OpenSSL looks the algorithm up again for each call.
 std::string hmac_sha256(std::string_view key, std::string_view text) {
-  std::string out(EVP_MAX_MD_SIZE, '\0');
-  unsigned size = 0;
-  need(HMAC(EVP_sha256(), key.data(), static_cast<int>(key.size()),
-            bytes_of(text), text.size(), bytes_of(out), &size)
-       != nullptr);
-  out.resize(size);
+  std::string out(crypto_auth_hmacsha256_BYTES, '\0');
+  crypto_auth_hmacsha256_state state;
+  crypto_auth_hmacsha256_init(&state, bytes_of(key), key.size());
+  crypto_auth_hmacsha256_update(&state, bytes_of(text), text.size());
+  crypto_auth_hmacsha256_final(&state, bytes_of(out));
   return out;
 }
 
@@ -80,12 +80,13 @@ std::string aes128gcm(std::string_view key, std::string_view nonce,
   constexpr std::size_t tag_bytes = 16;
   const owned<EVP_CIPHER_CTX, EVP_CIPHER_CTX_free> context{
     EVP_CIPHER_CTX_new()};
+  static const auto* cipher = EVP_CIPHER_fetch(nullptr, "AES-128-GCM", nullptr);
   std::string out(text.size() + tag_bytes, '\0');
   auto* to = bytes_of(out);
   int size = 0;
   need(context
-       && EVP_EncryptInit_ex(context.get(), EVP_aes_128_gcm(), nullptr,
-                             bytes_of(key), bytes_of(nonce))
+       && EVP_EncryptInit_ex(context.get(), cipher, nullptr, bytes_of(key),
+                             bytes_of(nonce))
             == 1
        && EVP_EncryptUpdate(context.get(), to, &size, bytes_of(text),
                             static_cast<int>(text.size()))
@@ -167,19 +168,6 @@ std::optional<curve_key> curve_key::of(std::string_view scalar) {
   return curve_key{key};
 }
 
-/// Every Web Push message needs an ephemeral key. Generating it directly is
-/// much faster than building it from a scalar with `curve_key::of`.
-curve_key curve_key::random() {
-  // Copying the curve from another key is faster than looking it up by name.
-  static const pkey_ptr model{EVP_EC_gen("P-256")};
-  need(model != nullptr);
-  const context_ptr context{EVP_PKEY_CTX_new(model.get(), nullptr)};
-  EVP_PKEY* key = nullptr;
-  need(context && EVP_PKEY_keygen_init(context.get()) == 1
-       && EVP_PKEY_keygen(context.get(), &key) == 1);
-  return curve_key{std::shared_ptr<EVP_PKEY>{key, EVP_PKEY_free}};
-}
-
 curve_key curve_key::derived(std::string_view secret,
                              std::string_view purpose) {
   std::string text{purpose};
@@ -188,23 +176,38 @@ curve_key curve_key::derived(std::string_view secret,
       return *key;
 }
 
-std::string curve_key::shared_with(std::string_view point) const {
-  const pkey_ptr owner{EVP_PKEY_new()};
-  const context_ptr context{EVP_PKEY_CTX_new(raw(key_), nullptr)};
-  need(owner && context && EVP_PKEY_copy_parameters(owner.get(), raw(key_)) == 1
-       && EVP_PKEY_derive_init(context.get()) == 1);
-  std::string out(scalar_bytes, '\0');
-  auto size = out.size();
+/// Multiplies the points directly, as OpenSSL's own ECDH does. Creating
+/// `EVP_PKEY` objects for each message would cost a third more.
+std::optional<key_agreement> agree_on_key(std::string_view scalar,
+                                          std::string_view peer_point) {
+  static const auto* curve = EC_GROUP_new_by_curve_name(NID_X9_62_prime256v1);
+  thread_local const owned<BN_CTX, BN_CTX_free> scratch{BN_CTX_new()};
+  const owned<BIGNUM, BN_clear_free> secret{
+    BN_bin2bn(bytes_of(scalar), static_cast<int>(scalar.size()), nullptr)};
+  const owned<EC_POINT, EC_POINT_free> peer{EC_POINT_new(curve)};
+  const owned<EC_POINT, EC_POINT_clear_free> product{EC_POINT_new(curve)};
+  need(scratch && secret && peer && product);
+  BN_set_flags(secret.get(), BN_FLG_CONSTTIME);
   // Decoding verifies that the point is on the curve. P-256 has no small
-  // subgroups, so OpenSSL's costly check of the point's order is turned off.
-  if (point.size() != point_bytes
-      || EVP_PKEY_set1_encoded_public_key(owner.get(), bytes_of(point),
-                                          point.size())
-           != 1
-      || EVP_PKEY_derive_set_peer_ex(context.get(), owner.get(), 0) != 1
-      || EVP_PKEY_derive(context.get(), bytes_of(out), &size) != 1)
-    return {};
-  return out;
+  // subgroups, so the point's order needs no check.
+  if (peer_point.size() != point_bytes
+      || EC_POINT_oct2point(curve, peer.get(), bytes_of(peer_point),
+                            point_bytes, scratch.get())
+           != 1)
+    return std::nullopt;
+  const auto multiply = [&](const EC_POINT* point) { // null: the generator
+    std::string out(point_bytes, '\0');
+    need(EC_POINT_mul(curve, product.get(), point ? nullptr : secret.get(),
+                      point, point ? secret.get() : nullptr, scratch.get())
+           == 1
+         && EC_POINT_point2oct(curve, product.get(),
+                               POINT_CONVERSION_UNCOMPRESSED, bytes_of(out),
+                               point_bytes, scratch.get())
+              == point_bytes);
+    return out;
+  };
+  return key_agreement{multiply(nullptr),
+                       multiply(peer.get()).substr(1, scalar_bytes)};
 }
 
 std::string make_jwt(const signing_key& key, std::string_view head,

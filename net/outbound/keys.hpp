@@ -42,22 +42,29 @@ public:
   /// Creates a key from a 32-byte scalar. Returns nothing if the scalar is
   /// invalid, as about 1 in 2^32 random values are.
   [[nodiscard]] static std::optional<curve_key> of(std::string_view scalar);
-  [[nodiscard]] static curve_key random();
   /// Derives a key deterministically, so that all nodes get the same key.
   [[nodiscard]] static curve_key derived(std::string_view secret,
                                          std::string_view purpose);
 
   /// The public key: an uncompressed point of 65 bytes.
   [[nodiscard]] const std::string& point() const noexcept { return point_; }
-  /// The ECDH shared secret for the public key `point`. Empty if `point` is
-  /// invalid.
-  [[nodiscard]] std::string shared_with(std::string_view point) const;
 
 private:
   explicit curve_key(std::shared_ptr<void> key);
 
   std::string point_;
 };
+
+struct key_agreement {
+  std::string point;  // the public key of `scalar`: 65 bytes, uncompressed
+  std::string secret; // 32 bytes
+};
+
+/// ECDH on P-256 (SEC 1, section 3.3.1) between the ephemeral private key
+/// `scalar`, which is 32 random bytes, and a public key. Returns nothing if the
+/// public key is invalid.
+[[nodiscard]] std::optional<key_agreement>
+agree_on_key(std::string_view scalar, std::string_view peer_point);
 
 /// Creates a signed JWT from its JSON header and claims.
 [[nodiscard]] std::string make_jwt(const signing_key& key,

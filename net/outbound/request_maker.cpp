@@ -41,21 +41,21 @@ std::string dump_with_preview(json payload, const notice_preview& preview) {
 }
 
 std::string to_json(const notice& notice, bool is_encrypted = false) {
-  json out{
-    {"type", name_in({"message", "clear", "test", "redacted", "login_required"},
-                     notice.type)},
-    {"user", notice.user.value()}};
+  json out; // initialiser lists would be much slower
+  out["type"] = name_in(
+    {"message", "clear", "test", "redacted", "login_required"}, notice.type);
+  out["user"] = notice.user.value();
   if (notice.type == notice_type::message || notice.type == notice_type::clear)
     out["conv"] = notice.conv.value();
   if (notice.type == notice_type::clear && notice.unread > 0)
     out["badge"] = notice.unread;
   if (notice.type != notice_type::message)
     return dump_sanitized(out);
-  out.update({{"kind", to_string(notice.kind)},
-              {"seq", notice.seq.value()},
-              {"from", notice.from.value()},
-              {"unread", notice.unread},
-              {"reason", to_string(notice.reason)}});
+  out["kind"] = to_string(notice.kind);
+  out["seq"] = notice.seq.value();
+  out["from"] = notice.from.value();
+  out["unread"] = notice.unread;
+  out["reason"] = to_string(notice.reason);
   if (notice.is_quiet && notice.quiet_unread != notice.unread)
     out["badge"] = notice.quiet_unread;
   if (notice.cause > notice.seq)
@@ -233,7 +233,9 @@ std::string request_maker::vapid_for(const std::string& url,
   if (std::exchange(vapid_period_, period) != period
       || vapid_by_origin_.size() >= limits::vapid_origins_max)
     vapid_by_origin_.clear();
-  auto& header = vapid_by_origin_[origin_of_url(url)];
+  // The text before the path determines the origin, and needs no parsing.
+  auto& header
+    = vapid_by_origin_[url.substr(0, url.find('/', url.find("//") + 2))];
   if (header.empty())
     header = vapid(key_, url, contact_, now);
   return header;
@@ -242,8 +244,9 @@ std::string request_maker::vapid_for(const std::string& url,
 std::optional<request> request_maker::to_browser(const push_device& device,
                                                  const notice& notice,
                                                  unix_ms now) const {
+  const auto random = random_bytes(32 + 16);
   auto body = seal(to_json(notice, true), {device.key, device.auth},
-                   curve_key::random(), random_bytes(16));
+                   random.substr(0, 32), random.substr(32));
   if (body.empty())
     return std::nullopt;
   return request{device.target,

@@ -72,6 +72,9 @@ struct sender_options {
   /// Called on the sender's thread before each unproxied connection.
   std::function<bool(const std::string&)> is_denied
     = [](const std::string&) { return false; };
+  /// The least time between two rounds of socket I/O. Batching saves CPU time,
+  /// but delays each step of a request by up to this long.
+  std::chrono::milliseconds poll_interval{0};
 };
 
 /// Whether a request goes through the outbound proxy. Arbitrary user-supplied

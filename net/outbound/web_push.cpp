@@ -22,20 +22,21 @@ std::string expand(std::string_view key, std::string_view info,
 
 // Follows RFC 8291, section 3.4. The comments below name its variables.
 std::string seal(std::string_view text, const browser_keys& browser,
-                 const curve_key& fresh, std::string_view salt) {
-  const auto both = fresh.shared_with(browser.point); // ecdh_secret
-  if (both.empty())
+                 std::string_view scalar, std::string_view salt) {
+  const auto agreed = agree_on_key(scalar, browser.point);
+  if (!agreed)
     return {};
+  const auto& [point, both] = *agreed; // as_public, ecdh_secret
   std::string info{"WebPush: info\0", 14};
-  info.append(browser.point).append(fresh.point());
+  info.append(browser.point).append(point);
   const auto start = expand(hmac_sha256(browser.secret, both), info, 32); // IKM
   const auto key = hmac_sha256(salt, start);                              // PRK
   const auto cipher = expand(key, {"Content-Encoding: aes128gcm\0", 28}, 16);
   const auto nonce = expand(key, {"Content-Encoding: nonce\0", 24}, 12);
   std::string out{salt};
   out.append({'\0', '\0', '\x10', '\0'}); // RFC 8188: records of 4096 bytes
-  out += static_cast<char>(fresh.point().size());
-  out += fresh.point();
+  out += static_cast<char>(point.size());
+  out += point;
   return out + aes128gcm(cipher, nonce, std::string{text} + '\x02');
 }
 

@@ -16,11 +16,12 @@ struct browser_keys {
   std::string_view secret;
 };
 
-/// Encrypts `text` as a Web Push request body. Use a new ephemeral key `fresh`
-/// and a new 16-byte `salt` per message. Empty if the browser's key is invalid.
+/// Encrypts `text` as a Web Push request body. Each message needs new random
+/// bytes: 32 for the ephemeral key `scalar`, and 16 for `salt`. Empty if the
+/// browser's key is invalid.
 [[nodiscard]] std::string seal(std::string_view text,
                                const browser_keys& browser,
-                               const curve_key& fresh, std::string_view salt);
+                               std::string_view scalar, std::string_view salt);
 
 /// Builds the VAPID `Authorization` header for a request to `url`. `contact` is
 /// the operator's mailto: or https: URI, or empty.

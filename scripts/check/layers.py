@@ -93,7 +93,7 @@ LIBRARIES = {
     "sqlite3.h": ({"storage/search"}, {".cpp"}),
     "zstd.h": ({"storage/backup"}, {".cpp"}),
     "sodium": ({"auth"}, NOT_IN_HEADERS),
-    "sodium.h": ({"support", "storage/backup", "auth"}, NOT_IN_HEADERS),
+    "sodium.h": ({"support", "storage/backup", "auth", "net/outbound"}, NOT_IN_HEADERS),
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({CLI}, {".cpp"}),
     "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),

@@ -42,10 +42,8 @@ const auto own = bytes("yfWPiYE-n46HLnH0KqZOF1fJJU3MYrct3AELtAQ-oRw");
 } // namespace
 
 TEST_CASE("a message is encrypted as in the example of RFC 8291") {
-  const auto key = curve_key::of(own);
-  REQUIRE(key);
   const auto sealed = seal("When I grow up, I want to be a watermelon",
-                           {browser, secret}, *key, salt);
+                           {browser, secret}, own, salt);
   CHECK(to_base64url(sealed)
         == "DGv6ra1nlYgDCS1FRnbzlwAAEABBBP4z9KsN6nGRTbVYI_c7VJSPQTBtkgcy27ml"
            "mlMoZIIgDll6e3vCYLocInmYWAmS6TlzAC8wEqKK6PBru3jl7A_yl95bQpu6cVPT"
@@ -55,8 +53,8 @@ TEST_CASE("a message is encrypted as in the example of RFC 8291") {
 TEST_CASE("nothing is encrypted with an invalid browser key") {
   auto bad = browser;
   bad[5] = static_cast<char>(bad[5] + 1);
-  CHECK(seal("x", {bad, secret}, curve_key::random(), salt).empty());
-  CHECK(seal("x", {"", secret}, curve_key::random(), salt).empty());
+  CHECK(seal("x", {bad, secret}, own, salt).empty());
+  CHECK(seal("x", {"", secret}, own, salt).empty());
 }
 
 TEST_CASE("invalid keys are refused") {
@@ -91,8 +89,7 @@ TEST_CASE("a signature is reused for one push service, for up to an hour") {
   const request_maker maker{accounts{"secret", "", {}, {}}};
   const auto header = [&](const char* url, caucus::unix_ms now) {
     const caucus::push_device device{"d", caucus::push_kind::webpush, url,
-                                     curve_key::random().point(),
-                                     random_bytes(16)};
+                                     browser, random_bytes(16)};
     return maker.make(device, {}, now).value().headers.front();
   };
   const auto first = header("https://a.example/1", 0);
