@@ -18,16 +18,19 @@ public:
 
   high_water_mark_writer_state(high_water_mark_writer_actor::pointer self,
                                storage::node_store* store, fatal_handler fatal,
-                               std::shared_ptr<disk_stats> stats)
+                               std::shared_ptr<disk_stats> stats,
+                               std::function<bool()> is_alone)
     : self_(self), store_(store), fatal_(std::move(fatal)),
-      stats_(std::move(stats)) {}
+      stats_(std::move(stats)), is_alone_(std::move(is_alone)) {}
 
   high_water_mark_writer_actor::behavior_type make_behavior() {
     return {
       [this](std::int64_t high_water_mark_ms) -> caf::result<std::int64_t> {
         const disk_batch pending{*stats_, self_};
-        const auto status = store_->put(fact_sequencer_high_water_mark,
-                                        std::to_string(high_water_mark_ms));
+        const auto key = fact_sequencer_high_water_mark;
+        const auto value = std::to_string(high_water_mark_ms);
+        const auto status = is_alone_() ? store_->put_unsynced(key, value)
+                                        : store_->put(key, value);
         if (status)
           return high_water_mark_ms;
         fatal_("msg=horizon_write_failed error=\"" + status.error().message
@@ -42,11 +45,12 @@ private:
   storage::node_store* store_;
   fatal_handler fatal_;
   std::shared_ptr<disk_stats> stats_;
+  std::function<bool()> is_alone_;
 };
 
 /// Allocates (leases) message ids immediately while their timestamps are below
 /// a limit stored on disk, the high-water mark. After an idle period, a lease
-/// waits for one disk sync. After a restart, leases wait until the clock has
+/// waits for one disk write. After a restart, leases wait until the clock has
 /// passed the previous run's high-water mark.
 class sequencer_state {
 public:
@@ -167,13 +171,12 @@ private:
 
 } // namespace
 
-high_water_mark_writer_actor
-spawn_high_water_mark_writer(caf::actor_system& system,
-                             storage::node_store* store, fatal_handler fatal,
-                             std::shared_ptr<disk_stats> stats) {
+high_water_mark_writer_actor spawn_high_water_mark_writer(
+  caf::actor_system& system, storage::node_store* store, fatal_handler fatal,
+  std::shared_ptr<disk_stats> stats, std::function<bool()> is_alone) {
   return spawn_blocking<
     high_water_mark_writer_actor::stateful_impl<high_water_mark_writer_state>>(
-    system, store, std::move(fatal), std::move(stats));
+    system, store, std::move(fatal), std::move(stats), std::move(is_alone));
 }
 
 sequencer_actor spawn_sequencer(caf::actor_system& system,

@@ -27,9 +27,14 @@ load_high_water_mark(storage::node_store& store);
 /// After an idle period, a new message waits for this actor's write before it
 /// reaches the Raft log. Slow-disk detection must therefore also monitor these
 /// writes, which are recorded in `stats`.
+///
+/// While `is_alone` says that the cluster has no other node, the write needs no
+/// sync: no id is published before this node has synced its Raft log, which is
+/// in the same write-ahead log. Followers could commit an id without that sync.
 high_water_mark_writer_actor spawn_high_water_mark_writer(
   caf::actor_system& system, storage::node_store* store, fatal_handler fatal,
-  std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>());
+  std::shared_ptr<disk_stats> stats = std::make_shared<disk_stats>(),
+  std::function<bool()> is_alone = [] { return false; });
 
 struct sequencer_deps {
   node_id node;

@@ -87,6 +87,29 @@ TEST_CASE_FIXTURE(fixture, "a sequencer leases ids with the clock's time") {
   CHECK(store.puts == 1);
 }
 
+TEST_CASE_FIXTURE(fixture, "only a node with peers syncs its high-water mark") {
+  struct : small_store {
+    storage::io_status put_unsynced(std::string_view,
+                                    std::string_view) override {
+      ++unsynced;
+      return {};
+    }
+    int unsynced = 0;
+  } disk;
+  bool is_alone = true;
+  auto writer = keep(spawn_high_water_mark_writer(
+    system(), &disk, fatal.handler(), std::make_shared<disk_stats>(),
+    [&is_alone] { return is_alone; }));
+  CHECK(ask<std::int64_t>(writer, std::int64_t{1}));
+  CHECK(disk.unsynced == 1);
+  CHECK(disk.puts == 0);
+  is_alone = false;
+  CHECK(ask<std::int64_t>(writer, std::int64_t{2}));
+  CHECK(disk.unsynced == 1);
+  CHECK(disk.puts == 1);
+  kill(writer);
+}
+
 TEST_CASE_FIXTURE(fixture, "many leases need few syncs") {
   auto sequencer = start();
   for (int i = 0; i < 200; ++i) {
