@@ -2,6 +2,7 @@
 // backup destination, and starts a backup when the latest one is too old.
 #include "actors/backup/backup.hpp"
 
+#include "actors/backup/full_backup_thread.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
@@ -32,12 +33,14 @@ constexpr std::string_view last_backup_fact = "last_backup_ms";
 /// Holds a read snapshot on every reachable node. All methods block.
 class frozen_cluster {
 public:
-  frozen_cluster(caf::actor_system& system, const actor_registry& actors)
-    : self_(system), actors_(actors) {}
+  frozen_cluster(caf::actor_system& system, const actor_registry& actors,
+                 bool is_background = false)
+    : self_(system), actors_(actors), is_background_(is_background) {}
 
   ~frozen_cluster() {
     for (const auto& [node, source] : sources_) // responses are ignored
-      self_->request(source, caf::infinite, freeze_store{actors_.node, true});
+      self_->request(source, caf::infinite,
+                     freeze_store{actors_.node, true, is_background_});
   }
 
   /// Takes snapshots on all nodes concurrently, to minimise skew between
@@ -55,7 +58,7 @@ public:
         add_source(row.node, link);
     const auto request_freeze = [this](const caf::actor& source) {
       return self_->request(source, limits::backup_response_timeout,
-                            freeze_store{actors_.node});
+                            freeze_store{actors_.node, false, is_background_});
     };
     std::vector<decltype(request_freeze({}))> requests;
     for (const auto& [node, source] : sources_)
@@ -116,7 +119,7 @@ private:
     caf::error error;
     self_
       ->request(source, limits::backup_response_timeout,
-                read_frozen{actors_.node, query})
+                read_frozen{actors_.node, query, is_background_})
       .receive([&page](storage::frozen_page& got) { page = std::move(got); },
                [&error](const caf::error& why) { error = why; });
     if (!error)
@@ -135,6 +138,7 @@ private:
 
   caf::scoped_actor self_;
   const actor_registry& actors_;
+  bool is_background_;
   std::vector<std::pair<node_id, caf::actor>> sources_;
   std::vector<std::vector<cluster::raft_group_copy>> copies_; // by source
   std::vector<cluster::best_copy> best_;                      // by shard
@@ -142,6 +146,10 @@ private:
 
 std::string describe_gaps(const backups::written_backup& backup) {
   const auto& written = backup.written;
+  if (backup.gaps > 0)
+    return "the backup lacks the latest changes to "
+           + std::to_string(backup.gaps)
+           + " shards, until their full backups have finished";
   if (!written.behind.empty())
     return "the backup may be missing the latest changes to "
            + std::to_string(written.behind.size())
@@ -246,7 +254,7 @@ private:
       return error_with(errc::conflict,
                         "this node has no backup destination: set --backup-to, "
                         "or specify a directory with --dir");
-    const auto report = run(store);
+    const auto report = run(store, limits::backup_full_time_manual);
     if (report.name.empty())
       return error_with(errc::conflict, report.problem);
     if (store == deps_.target)
@@ -284,6 +292,7 @@ private:
   /// Runs a backup if one is due. Returns the milliseconds until this function
   /// should run again.
   unix_ms run_if_due() {
+    bool is_written = false;
     try {
       backups::repository target{deps_.target, deps_.cluster, deps_.key};
       const auto newest = target.load_newest(target.list_manifests());
@@ -305,16 +314,21 @@ private:
         report_other_clusters();
         return due - now;
       }
-      if (run(deps_.target).is_complete) {
+      const std::chrono::milliseconds interval = deps_.rules.interval;
+      const auto report
+        = run(deps_.target, interval / limits::backup_full_share_divisor);
+      is_written = !report.name.empty();
+      if (report.is_complete) {
         failures_in_a_row_ = 0;
         needed_after_ = 0;
         return 0;
       }
     } catch (const std::exception& why) {
-      note_problem(note_failure(why));
+      note_problem(note_failure("the backup", why.what()));
     }
     const auto backoff = deps_.rules.retry_ms(++failures_in_a_row_);
-    retry_at_ = mono_now(self_) + backoff;
+    // An incomplete backup still saves the other shards' logs from truncation.
+    retry_at_ = is_written ? 0 : mono_now(self_) + backoff;
     return backoff;
   }
 
@@ -327,15 +341,27 @@ private:
   }
 
   /// Runs a backup. The report's `name` is empty if no backup was written.
-  backup_report run(const files::object_store_ptr& store) {
+  /// See `background_fulls` for `time_budget`.
+  backup_report run(const files::object_store_ptr& store,
+                    std::chrono::milliseconds time_budget) {
     backups::repository target{store, deps_.cluster, deps_.key};
     backup_report report{store->url()};
-    claimed_ms_ = services_.now();
+    std::optional<backups::background_fulls> background;
+    if (store == deps_.target
+        && services_.settings.cluster_version() >= version_1_2)
+      background = {time_budget, fulls_.finished()};
     try {
-      const auto backup = write(target, store);
+      const auto backup = write(target, store, background);
+      if (background)
+        is_closing_gaps_
+          = backup.gaps > 0 && backup.gaps == backup.written.behind.size();
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
       report.problem = describe_gaps(backup);
+      if (const auto failure
+          = background ? fulls_.start_pending(backup, *background) : "";
+          !failure.empty())
+        report.problem = note_failure("a full backup", failure);
       // A manual backup to another directory must not mask failing scheduled
       // backups.
       if (report.is_complete && (store == deps_.target || !deps_.target))
@@ -345,10 +371,14 @@ private:
       backups::prune(target, backup.written, deps_.rules,
                      [this] { throw_if_stopping(); });
     } catch (const std::exception& why) {
-      report.problem = note_failure(why, !report.name.empty());
+      is_closing_gaps_ = is_closing_gaps_ && !report.name.empty();
+      report.problem = note_failure(report.name.empty()
+                                      ? "the backup"
+                                      : "verification of the retained backups",
+                                    why.what());
     }
     report.sent_bytes = target.sent_bytes();
-    status_.sent_bytes += report.sent_bytes;
+    status_.sent_bytes += report.sent_bytes + background_bytes_.exchange(0);
     // Do not warn about a single incomplete backup: a slow election can cause
     // one, and the retry follows soon.
     const bool is_first_gap
@@ -358,9 +388,11 @@ private:
     return report;
   }
 
-  backups::written_backup write(backups::repository& target,
-                                const files::object_store_ptr& store) {
+  backups::written_backup
+  write(backups::repository& target, const files::object_store_ptr& store,
+        const std::optional<backups::background_fulls>& background) {
     const bool is_regular = store == deps_.target;
+    auto claimed_ms = services_.now();
     const auto map = services_.settings.map.get();
     if (!map || map->format.version == 0)
       throw std::runtime_error{"this node is still starting"};
@@ -378,12 +410,42 @@ private:
     };
     const backups::source from{
       std::bind_front(&frozen_cluster::read, &frozen), *services_.file_store,
-      services_.now, [&] { on_progress(target, is_regular); }, freeze};
-    auto backup
-      = backups::write_backup(target, from, {.writer = node()}, deps_.rules);
+      services_.now, [&] { on_progress(target, is_regular, claimed_ms); },
+      freeze};
+    auto backup = backups::write_backup(target, from, {.writer = node()},
+                                        deps_.rules, background);
     if (const auto hold = make_hold(target, store->url(), backup))
       frozen.announce(*hold);
     return backup;
+  }
+
+  /// Runs on the thread of `fulls_`, so it uses only thread-safe members.
+  backups::full_backup write_in_background(shard_id shard,
+                                           const backups::object_ref& index,
+                                           const std::stop_token& stop) {
+    backups::repository target{deps_.target, deps_.cluster, deps_.key};
+    frozen_cluster frozen{self_->system(), services_.actors, true};
+    auto claimed_ms = services_.now();
+    const auto on_step = [&] {
+      if (stop.stop_requested())
+        throw std::runtime_error{"the backup actor has ended"};
+      // Resetting the time keeps `on_progress` from renewing the lock file, so
+      // that another node can take over.
+      if (!is_closing_gaps_)
+        claimed_ms = services_.now();
+      on_progress(target, true, claimed_ms);
+    };
+    const auto freeze = [&](backups::manifest& draft) {
+      on_step();
+      return frozen.freeze(*services_.settings.map.get(), draft);
+    };
+    auto full = backups::write_full(
+      target,
+      {std::bind_front(&frozen_cluster::read, &frozen), *services_.file_store,
+       services_.now, on_step, freeze},
+      shard, index);
+    background_bytes_ += target.sent_bytes();
+    return full;
   }
 
   /// Returns nullopt if the next backup will build on another node's concurrent
@@ -418,7 +480,8 @@ private:
     }
   }
 
-  void on_progress(backups::repository& target, bool is_regular) {
+  void on_progress(backups::repository& target, bool is_regular,
+                   unix_ms& claimed_ms) const {
     throw_if_stopping();
     if (!is_regular)
       return;
@@ -429,10 +492,10 @@ private:
     // A lock file ("claim") in the backup destination stops other nodes from
     // starting a backup. Write it only after a delay, so that a node that
     // always fails immediately cannot block them.
-    if (services_.now() - claimed_ms_ > deps_.rules.grace_ms({}) / 10) {
-      claimed_ms_ = services_.now();
+    if (services_.now() - claimed_ms > deps_.rules.grace_ms({}) / 10) {
+      claimed_ms = services_.now();
       target.write(backups::claim_path,
-                   to_bytes(backups::claim{node(), claimed_ms_}));
+                   to_bytes(backups::claim{node(), claimed_ms}));
     }
   }
 
@@ -453,13 +516,9 @@ private:
   }
 
   /// Counts and logs the failure, and returns a message for the operator.
-  std::string note_failure(const std::exception& why,
-                           bool was_pruning = false) {
+  std::string note_failure(const std::string& step, const std::string& why) {
     ++status_.failures;
-    auto problem
-      = std::string{was_pruning ? "verification of the retained backups"
-                                : "the backup"}
-        + " failed: " + why.what();
+    auto problem = step + " failed: " + why;
     if (!services_.status.stopping && problem != status_.problem)
       services_.events.add(log_level::warning, "backup_failed", {}, problem);
     return problem;
@@ -483,11 +542,17 @@ private:
   node_services& services_;
   backup_status status_;
   std::optional<mono_ms> started_;
-  unix_ms claimed_ms_ = 0;
   unsigned failures_in_a_row_ = 0;
   mono_ms retry_at_ = 0;
   std::uint64_t needed_after_ = 0; // see `back_up_early`
   tick_timer timer_;
+  std::atomic<std::uint64_t> background_bytes_{0}; // not yet in `status_`
+  /// Whether this node's last backup was incomplete only because of log gaps.
+  /// The background thread then renews the lock file, because another node's
+  /// backup would have the same gaps.
+  std::atomic<bool> is_closing_gaps_{false};
+  full_backup_thread fulls_{
+    std::bind_front(&backup_state::write_in_background, this)};
 };
 
 } // namespace

@@ -1,4 +1,4 @@
-// Keeps one read snapshot for each node that is running a backup, and the Raft
+// Keeps the read snapshots of each node that is running a backup, and the Raft
 // log entries that the next backups need.
 #include "actors/backup/backup_source.hpp"
 
@@ -50,6 +50,8 @@ public:
   }
 
 private:
+  using lease_key = std::pair<node_id, bool>; // the reader, `is_background`
+
   struct lease {
     std::unique_ptr<storage::frozen_store> store;
     mono_ms used = 0;
@@ -63,17 +65,20 @@ private:
   /// Queries leadership before taking the snapshot, so that the snapshot
   /// contains every write that those leaders had acknowledged.
   task<store_copy> freeze(freeze_store request) {
-    leases_.erase(request.reader);
+    const lease_key key{request.reader, request.is_background};
+    leases_.erase(key);
     store_copy copy;
+    if (request.releases && request.is_background)
+      co_return copy;
     if (request.releases) {
       holds_.release_if(std::bind_front(is_in_progress, request.reader));
       publish_holds();
       co_return copy;
     }
-    leases_[request.reader].used = mono_now(self_);
+    leases_[key].used = mono_now(self_);
     start_timer();
     const auto statuses = AWAIT(read_statuses());
-    const auto held = leases_.find(request.reader);
+    const auto held = leases_.find(key);
     if (held == leases_.end()) // the backup was abandoned meanwhile
       co_return error_with(errc::unavailable);
     auto& store = held->second.store;
@@ -88,7 +93,8 @@ private:
           applied != log_index{})
         copy.groups.push_back({shard_id{i}, applied, statuses[i].term,
                                statuses[i].serves, is_damaged});
-    hold_during_backup(request.reader, copy);
+    if (!request.is_background)
+      hold_during_backup(request.reader, copy);
     copy.high_water_mark_ms = load_high_water_mark(db_.node()).value_or(0);
     co_return copy;
   }
@@ -109,7 +115,7 @@ private:
   }
 
   caf::result<storage::frozen_page> read(const read_frozen& request) {
-    const auto held = leases_.find(request.reader);
+    const auto held = leases_.find({request.reader, request.is_background});
     if (held == leases_.end() || !held->second.store)
       return error_with(errc::conflict,
                         "the node has released its backup snapshot");
@@ -230,7 +236,7 @@ private:
   void expire() {
     timer_.ticked(mono_now(self_));
     std::erase_if(leases_, [this](const auto& held) {
-      return !services_->actors.reaches(held.first)
+      return !services_->actors.reaches(held.first.first)
              || mono_now(self_) - held.second.used
                   > in_ms(limits::backup_frozen_idle_max);
     });
@@ -257,7 +263,7 @@ private:
   backup_source_actor::pointer self_;
   services_ptr services_;
   storage::database& db_;
-  std::map<node_id, lease> leases_; // by reader
+  std::map<lease_key, lease> leases_;
   log_holds holds_;
   std::map<shard_id, noticed_purge> purges_;
   std::set<node_id> asked_; // writers asked since their last successful backup

@@ -348,6 +348,7 @@ client_authenticator::make_hello_response(const pending_hello& hello) {
   welcome.rights = rights;
   welcome.group_level = group_level_;
   welcome.cluster_version = client_.node().settings.cluster_version();
+  welcome.reconnect_spread_ms = client_.node().status.reconnect_spread_ms;
   welcome.may_invite &= rights.has(right::invite);
   auto server = client_.node().settings.welcome.get();
   welcome.server_name = std::move(server.server_name);

@@ -83,10 +83,13 @@ private:
   /// Reads this node's outstanding jobs and purges, and updates their metrics.
   node_jobs read_progress() {
     node_jobs found{.purges = context_.purges->states()};
+    auto& backlogs = services_.metrics.backlogs;
+    const auto now = services_.now();
     std::uint64_t long_jobs = 0;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       const shard_id shard{i};
       const auto queue = store_.jobs(shard);
+      const auto listed = found.jobs.size();
       long_jobs += queue.size();
       if (queue.size() > 0)
         if (const auto job = store_.job(shard, queue.finished + 1))
@@ -96,6 +99,12 @@ private:
         if (const auto rows = schedule_.progress(k, shard);
             rows > 0 && task_kinds[k].name != nullptr)
           found.jobs.push_back({shard, task_kinds[k].name, rows});
+      const bool is_purging
+        = std::ranges::any_of(found.purges, [shard](auto& one) {
+            return one.shard == shard && one.pending;
+          });
+      backlogs.jobs.update(shard, found.jobs.size() > listed, now);
+      backlogs.purge.update(shard, is_purging, now);
     }
     services_.metrics.maintenance.long_jobs = long_jobs;
     services_.metrics.maintenance.purges_pending = found.purging();
@@ -106,6 +115,8 @@ private:
   /// applied index first, so that the list of files awaiting deletion is
   /// complete up to that index.
   task<node_jobs> report_for_purge() {
+    services_.status.purge_awaited_until
+      = mono_now(self_) + in_ms(limits::command_timeout);
     auto found = read_progress();
     found.problem = purge_problem_;
     if (services_.status.space_level == disk_space_level::exhausted)

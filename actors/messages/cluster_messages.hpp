@@ -435,6 +435,11 @@ struct node_report {
 struct freeze_store {
   node_id reader;
   bool releases = false; // only release the previous snapshot
+  /// Selects the reader's second snapshot, for full backups in the background.
+  bool is_background = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&freeze_store::is_background, 5}};
 };
 
 /// Describes the snapshot taken by `freeze_store`.
@@ -446,6 +451,10 @@ struct store_copy {
 struct read_frozen {
   node_id reader;
   storage::frozen_query query;
+  bool is_background = false; // see `freeze_store`
+
+  static constexpr std::tuple added_fields{
+    added_field{&read_frozen::is_background, 5}};
 };
 
 /// Asks a node to retain the Raft log entries that the next backup to one

@@ -58,9 +58,10 @@ caf::error make_unreadable_error() {
 /// another replica takes over.
 template <class Result>
 caf::result<Result> read_or_fail(auto read) {
-  caf::result<Result> found = make_unreadable_error();
-  (void)storage::try_reads([&] { found = caf::result<Result>{read()}; });
-  return found;
+  std::optional<caf::result<Result>> found;
+  if (!storage::try_reads([&] { found.emplace(read()); }))
+    return make_unreadable_error();
+  return std::move(*found);
 }
 
 caf::error no_room_for(const user_id& user, const user_id& adder) {

@@ -157,6 +157,7 @@ void live_replica::respond(std::vector<promise> whom, errc why) {
 void live_replica::stop() {
   stopped_ = true;
   services_->status.reads.gone(shard_);
+  services_->metrics.backlogs.apply.update(shard_, false, {});
 }
 
 /// Whether this replica is the only member of its Raft group: it has no
@@ -273,15 +274,34 @@ void live_replica::tick() {
     return;
   if (services_->status.stopping)
     release_deferred();
-  if (leads_)
-    for (const auto& one : raft_.members())
-      if (one.id != id_)
-        retention_.follower(one.id, raft_.match_index(one.id), now);
+  observe_members(now);
+  note_apply_backlog();
   cache_.drop_idle(now);
   if (now >= raft_.next_timeout() && !is_paused())
     carry_out(raft_.timeout(now));
   apply_committed(); // again, in case a read from disk failed
   arm_timer();
+}
+
+/// Records which members need Raft log entries to be retained.
+void live_replica::observe_members(mono_ms now) {
+  for (const auto& one : raft_.members()) {
+    if (one.id == id_)
+      continue;
+    if (leads_)
+      retention_.follower(one.id, raft_.match_index(one.id), now);
+    if (!services_->actors.reaches(node_of(one.id)))
+      retention_.absent(one.id, now, absence_wait_max());
+  }
+}
+
+/// How long the Raft log may be retained for a member whose node is down.
+mono_ms live_replica::absence_wait_max() const {
+  if (services_->status.space_level != disk_space_level::enough)
+    return 0;
+  constexpr auto longest = in_ms(limits::log_absence_time_max);
+  const auto replace_after = in_ms(services_->settings.get().replace_after);
+  return replace_after == 0 ? longest : std::min(replace_after, longest);
 }
 
 /// Treats the leader as possibly failed before the election timeout. For
@@ -473,6 +493,7 @@ void live_replica::applied(entries_applied& done) {
   }
   if (stopped_)
     return;
+  note_apply_backlog();
   window_.drop_to(tables_.applied(),
                   alone() ? 0 : limits::log_window_bytes_max);
   announce_if_ready();
@@ -484,6 +505,11 @@ void live_replica::applied(entries_applied& done) {
   consider_snapshot();
   apply_committed();
   flush_batch();
+}
+
+void live_replica::note_apply_backlog() {
+  services_->metrics.backlogs.apply.update(
+    shard_, tables_.applied() < raft_.commit_index(), services_->now());
 }
 
 /// Lets local reads see the applied Raft log entries. Call before sending the
@@ -551,6 +577,14 @@ caf::result<void> live_replica::change(const change_members& request) {
   return response;
 }
 
+/// Does nothing if the disk is full.
+void live_replica::append_empty_entry() {
+  if (services_->status.space_level != disk_space_level::exhausted)
+    carry_out(raft_.submit(entry_kind::barrier,
+                           std::make_shared<const std::string>(),
+                           mono_now(self_)));
+}
+
 /// A leader must commit a Raft log entry in its own term before it changes the
 /// membership (rule G7 in docs/internals/raft_engine.md). If it has not, this
 /// submits a barrier entry, and is called again once the barrier is applied.
@@ -594,11 +628,8 @@ caf::result<void> live_replica::transfer(const transfer_leader& request) {
   // uncommitted entries. Only a new entry replaces those, and an idle shard may
   // never write one.
   const std::pair attempt{term_, raft_.last_index()};
-  if (std::exchange(last_transfer_, attempt) == attempt
-      && services_->status.space_level != disk_space_level::exhausted)
-    carry_out(raft_.submit(entry_kind::barrier,
-                           std::make_shared<const std::string>(),
-                           mono_now(self_)));
+  if (std::exchange(last_transfer_, attempt) == attempt)
+    append_empty_entry();
   auto out = raft_.transfer(request.to, mono_now(self_));
   const bool rejected = out.rejected;
   carry_out(std::move(out));
@@ -654,6 +685,7 @@ void live_replica::snapshot_written(const snapshot_meta& meta) {
     self_->send(
       services_->actors.backup_source,
       truncation_notice{shard_, retention_.backup_target(meta.index)});
+  observe_members(now);
   const auto trailing = retention_.trailing(meta.index, alone(), now, held);
   carry_out(raft_.snapshot_taken(meta, trailing, now));
   if (meta.index.value() <= trailing)
@@ -672,11 +704,8 @@ void live_replica::cut(const cut_log& request) {
   const auto through = request.through;
   // The last Raft log entry cannot be compacted, and an idle shard may never
   // write another, so append an empty entry.
-  if (leads_ && through == raft_.last_index()
-      && services_->status.space_level != disk_space_level::exhausted)
-    return carry_out(raft_.submit(entry_kind::barrier,
-                                  std::make_shared<const std::string>(),
-                                  mono_now(self_)));
+  if (leads_ && through == raft_.last_index())
+    return append_empty_entry();
   // The commit index check matters after a restart, when Raft's commit index
   // lags behind the applied index.
   if (!tables_.may_take() || through < raft_.first_index()
@@ -691,13 +720,18 @@ void live_replica::cut(const cut_log& request) {
 }
 
 /// Whether compacting the Raft log now would force another replica to fetch a
-/// full snapshot.
+/// full snapshot. A purge that an operator awaits disregards absent members.
 bool live_replica::is_needed_by_others(log_index through) {
   if (snapshots_.held(shard_).value_or(through) < through)
     return true;
   const auto now = mono_now(self_);
   if (std::exchange(cut_through_, through) != through)
     cut_asked_at_ = now;
+  observe_members(now);
+  const bool is_scheduled = now >= services_->status.purge_awaited_until;
+  if (is_scheduled && retention_.is_awaited(through, now)
+      && now - cut_asked_at_ < in_ms(limits::log_absence_time_max))
+    return true;
   const auto lacks_entries = [&](const replication::member& one) {
     return one.id != id_ && raft_.match_index(one.id) < through
            && services_->actors.reaches(node_of(one.id));
@@ -758,6 +792,7 @@ void live_replica::installed() {
   window_ = {};
   cache_.clear();
   retention_.restarted();
+  note_apply_backlog();
   open_reads();
   carry_out(raft_.snapshot_installed(meta, mono_now(self_)));
 }

@@ -96,6 +96,7 @@ private:
   [[nodiscard]] bool is_paused() const; // full disk, or quarantine
   [[nodiscard]] disk_space_level raft_group_space_level() const;
   void flush_batch(); // submits the waiting commands to Raft
+  void append_empty_entry();
   void release_deferred();
   void release_deferred_at(mono_ms deadline);
   void arm_timer();
@@ -121,6 +122,7 @@ private:
   void read_from_disk(log_index from);
   void replay(const std::vector<log_entry>& entries);
   void finish(storage::applied_entry& entry);
+  void note_apply_backlog();
   void open_reads(); // allows reads of the applied entries
 
   // Membership changes.
@@ -130,6 +132,8 @@ private:
   // Taking, fetching and installing snapshots.
   void consider_snapshot();
   void take_snapshot();
+  void observe_members(mono_ms now);
+  [[nodiscard]] mono_ms absence_wait_max() const;
   [[nodiscard]] bool is_needed_by_others(log_index through);
   void snapshot_written(const snapshot_meta& meta);
   void consider_offer(const raft_mail& message, const snapshot_meta& offered);

@@ -27,12 +27,15 @@ struct log_bounds {
   std::chrono::milliseconds keep_timeout = limits::log_keep_timeout;
   std::uint64_t backup_entries = limits::backup_log_entries;
   std::uint64_t backup_bytes = limits::backup_log_bytes;
+  std::uint64_t absence_entries = limits::log_absence_entries;
+  std::uint64_t absence_bytes = limits::log_absence_bytes;
 };
 
 /// Decides when to take a snapshot, and how much of the Raft log to retain. The
 /// log must let a follower catch up after minutes of downtime. More is retained
 /// for a lagging follower while it makes progress, for at most `keep_time`,
-/// and for the next backup.
+/// for a member whose node is down, and for the next backup. Followers retain
+/// entries for an absent member too, because they may lead when it returns.
 ///
 /// A new replica must not replay a long log, because installing a snapshot is
 /// several times cheaper. The first entry is therefore dropped once the log
@@ -54,7 +57,8 @@ public:
     bytes_ += entry.payload->size();
     if (marks_.empty() || bytes_ - marks_.back().bytes >= mark_bytes)
       marks_.push_back({entry.index.value(), bytes_});
-    const auto keep = std::max(bounds_.trailing_bytes, bounds_.backup_bytes)
+    const auto keep = std::max({bounds_.trailing_bytes, bounds_.backup_bytes,
+                                bounds_.absence_bytes})
                       + 2 * bounds_.every_bytes;
     while (marks_.size() > 2 && bytes_ - marks_[1].bytes > keep)
       marks_.pop_front();
@@ -77,6 +81,34 @@ public:
       one.match = match;
       one.grew_at = now;
     }
+  }
+
+  /// Records that a member's node is down. Call this at each tick while it is.
+  /// The member is awaited for at most `wait_max` from the start of its
+  /// absence.
+  void absent(replica_id who, mono_ms now, mono_ms wait_max) {
+    std::erase_if(absences_, [&](const auto& old) {
+      const bool has_returned
+        = now - old.second.noted_at > 2 * in_ms(limits::replica_tick_max);
+      return has_returned
+             && (old.first == who || now >= old.second.awaited_until);
+    });
+    auto& one = absences_.try_emplace(who, absence{now}).first->second;
+    one.noted_at = now;
+    // Only the leader sees a member catch up, so allow as long again for that.
+    const auto grace = std::min(now - one.since + 1, in_ms(bounds_.keep_time));
+    one.awaited_until = std::min(now + grace, one.since + wait_max);
+    if (const auto known = followers_.find(who); known != followers_.end())
+      known->second.behind_since.reset();
+  }
+
+  /// Whether a member that is absent or catching up may lack `entry`.
+  [[nodiscard]] bool is_awaited(log_index entry, mono_ms now) const {
+    return awaits_absent_member(now)
+           || std::ranges::any_of(followers_, [&](const auto& one) {
+                return one.second.match < entry
+                       && is_advancing(one.second, now);
+              });
   }
 
   /// Call this when leadership is lost.
@@ -107,6 +139,10 @@ public:
         = first_within(at, bounds_.backup_entries, bounds_.backup_bytes);
       first = std::min(first, std::max(held.value(), limit));
     }
+    if (awaits_absent_member(now)) // a member without entry 1 is a new replica
+      first = std::min(first, std::max<std::uint64_t>(
+                                2, first_within(at, bounds_.absence_entries,
+                                                bounds_.absence_bytes)));
     for (auto& [who, one] : followers_) {
       if (one.match.value() + 1 >= usual) {
         one.behind_since.reset();
@@ -115,7 +151,7 @@ public:
       if (!one.behind_since)
         one.behind_since = now;
       if (now - *one.behind_since < bounds_.keep_time.count()
-          && now - one.grew_at < bounds_.keep_timeout.count())
+          && is_advancing(one, now))
         first = std::min(first, one.match.value() + 1);
     }
     return at + 1 - first;
@@ -140,10 +176,25 @@ private:
     mono_ms grew_at = 0;
     std::optional<mono_ms> behind_since;
   };
+  struct absence {
+    mono_ms since = 0;
+    mono_ms noted_at = 0; // when it was last seen to be absent
+    mono_ms awaited_until = 0;
+  };
 
   /// The Raft log's size is sampled once per this many bytes, so a 64 MiB log
   /// has 512 samples.
   static constexpr std::uint64_t mark_bytes = 128 * 1024;
+
+  [[nodiscard]] bool is_advancing(const progress& follower, mono_ms now) const {
+    return now - follower.grew_at < bounds_.keep_timeout.count();
+  }
+
+  [[nodiscard]] bool awaits_absent_member(mono_ms now) const {
+    return std::ranges::any_of(absences_, [now](const auto& one) {
+      return now < one.second.awaited_until;
+    });
+  }
 
   [[nodiscard]] bool is_too_long_to_replay(log_index applied) const {
     return applied.value() > 1
@@ -184,6 +235,7 @@ private:
   /// after the next snapshot.
   std::uint64_t replayable_bytes_ = 0;
   std::map<replica_id, progress> followers_;
+  std::map<replica_id, absence> absences_;
 };
 
 } // namespace caucus

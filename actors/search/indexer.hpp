@@ -1,6 +1,7 @@
 // Adds new messages to the search index in the background.
 #pragma once
 
+#include "actors/services/services.hpp"
 #include "storage/search/node_index.hpp"
 
 #include <caf/all.hpp>
@@ -14,6 +15,7 @@ using indexer_actor = caf::typed_actor<
 
 /// `index` must outlive the actor.
 [[nodiscard]] indexer_actor spawn_indexer(caf::actor_system& system,
+                                          services_ptr services,
                                           search::node_index* index);
 
 } // namespace caucus

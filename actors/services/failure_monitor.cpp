@@ -77,6 +77,11 @@ void failure_monitor::expire(mono_ms now) {
   }
 }
 
+bool failure_monitor::is_empty() const {
+  const std::lock_guard lock{mutex_};
+  return streaks_.empty();
+}
+
 bool failure_monitor::has_warnings() const {
   const std::lock_guard lock{mutex_};
   return std::ranges::any_of(

@@ -56,6 +56,8 @@ public:
   void expire(mono_ms now);
 
   [[nodiscard]] bool has_warnings() const;
+  /// Whether no service has a failure on record.
+  [[nodiscard]] bool is_empty() const;
 
 private:
   struct streak {

@@ -1,6 +1,7 @@
 // The counters and gauges that actors update for /metrics.
 #pragma once
 
+#include "actors/services/backlog_age.hpp"
 #include "actors/services/command_stats.hpp"
 #include "actors/services/power_histogram.hpp"
 #include "actors/services/read_floor.hpp"
@@ -76,6 +77,15 @@ struct maintenance_counts {
   std::atomic<std::uint64_t> file_deletes_failed{0};
 };
 
+/// The backlogs of background work. `push_stats` has the one for pushes.
+struct backlog_ages {
+  backlog_age apply;  // committed Raft log entries
+  backlog_age outbox; // cross-shard updates
+  backlog_age search;
+  backlog_age jobs; // long jobs, account erasure, retention and file deletion
+  backlog_age purge;
+};
+
 /// Only atomics, so that /metrics never waits for an actor.
 struct node_metrics {
   read_counts histories;
@@ -93,6 +103,7 @@ struct node_metrics {
   check_counts checks;
   transfer_counts transferred;
   maintenance_counts maintenance;
+  backlog_ages backlogs;
   /// Refreshed every limits::store_sizes_interval.
   std::atomic<std::uint64_t> disk_free_bytes{0};
 };

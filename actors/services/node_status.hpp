@@ -144,6 +144,14 @@ struct node_status {
     return is_corrupt || is_outvoted;
   }
 
+  /// Until this time, an operator counts as waiting for a purge. Extended each
+  /// time that a purge coordinator polls the maintenance actor.
+  std::atomic<mono_ms> purge_awaited_until{0};
+
+  /// The period over which this node's clients should spread their reconnects.
+  /// Updated by the relays, which have similar numbers of clients.
+  std::atomic<std::uint32_t> reconnect_spread_ms{0};
+
   synchronized<backup_status> backups;
   /// By Raft group: the first log entry that backups still need, or 0. Updated
   /// in backup_source.cpp.

@@ -264,7 +264,12 @@ void node_core::start_disk() {
     services_->actors.readers.push_back(new_reader());
   services_->actors.background_reader = new_reader();
   auto mark_writer = keep(spawn_high_water_mark_writer(
-    *system_, &db.node(), die, stats_.high_water_mark));
+    *system_, &db.node(), die, stats_.high_water_mark,
+    [services = services_.get()] {
+      const auto map = services->settings.map.get();
+      return map && map->nodes.size() == 1
+             && map->nodes[0].node == services->actors.node;
+    }));
   for (std::size_t i = 0; i < options_.sizes.applier_threads; ++i) {
     stats_.appliers.push_back(std::make_shared<disk_stats>());
     services_->actors.appliers.push_back(
@@ -315,7 +320,7 @@ void node_core::start_search() {
   };
   if (outside_.has_data_directory) {
     index_ = std::make_unique<search::node_index>(db_->state(), options);
-    keep(spawn_indexer(*system_, index_.get()));
+    keep(spawn_indexer(*system_, services_, index_.get()));
   }
   services_->actors.searcher
     = keep(spawn_reader(*system_, &db_->state(), &db_->log(), die,
@@ -330,13 +335,15 @@ void node_core::start_pushers() {
   for (std::size_t i = 0; i < options_.sizes.pusher_threads; ++i) {
     auto sender = outbound::with_fcm_tokens(
       [this] { return fcm_account_.get(); },
-      outside_.new_http_sender({is_private_allowed, options_.proxy}),
+      outside_.new_http_sender({.private_addresses = is_private_allowed,
+                                .proxy = options_.proxy,
+                                .poll_interval = limits::push_poll_interval}),
       outside_.now);
-    services_->actors.pushers.push_back(keep(
-      spawn_pusher(*system_, {services_->actors, services_->settings, failures,
-                              services_->now, &db_->state(), std::move(sender),
-                              [this] { return push_maker_.get(); },
-                              stats_.pushes, tokens_, random_seed(), i})));
+    services_->actors.pushers.push_back(keep(spawn_pusher(
+      *system_, {services_->actors, services_->settings, failures,
+                 services_->now, &db_->state(), std::move(sender),
+                 [this] { return push_maker_.get(); }, stats_.pushes, tokens_,
+                 random_seed(), i, options_.sizes.push_requests})));
   }
 }
 

@@ -213,6 +213,8 @@ std::string node::metrics_text() {
   append_transfer_metrics(out, services_->metrics.transferred);
   append_push_metrics(out, *core_->stats().pushes);
   append_webhook_metrics(out, services_->metrics.webhooks, services_->now());
+  append_backlog_metrics(out, services_->metrics.backlogs,
+                         *core_->stats().pushes, services_->now());
   append_check_metrics(out, services_->metrics.checks);
   append_job_metrics(out, services_->metrics.maintenance);
   gauges_.append(out, services_->actors.links);

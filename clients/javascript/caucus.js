@@ -210,6 +210,7 @@ export class CaucusClient extends BatchCommands {
       handshake: connection => this.#handshake(connection),
       onEvent: event => this.#catchUp.admits(event) && this.#onEvent(event),
       onState: state => this.emit("state", state),
+      spreadMs: () => this.hello.reconnect_spread_ms ?? 0,
       onFresh: () => this.#catchUp.dropCursor(),
       prepare: () => this.#tokenManager.prepare(),
       canRenew: error => this.#tokenManager.canRenew(error),

@@ -978,6 +978,9 @@ export interface Hello {
   /** The cluster version, which determines the accepted commands and fields. If omitted, the
    * version is 3 or lower. */
   cluster_version?: number;
+  /** If the connection breaks without a close frame, wait a random time of up to this many
+   * milliseconds before reconnecting. It grows with the node's number of clients. */
+  reconnect_spread_ms?: number;
   /** The commands that this server supports. If omitted, it supports all commands. */
   commands?: string[];
 }

@@ -5721,6 +5721,10 @@ components:
           type: integer
           minimum: 0
           description: The cluster version, which determines the accepted commands and fields. If omitted, the version is 3 or lower.
+        reconnect_spread_ms:
+          type: integer
+          minimum: 0
+          description: If the connection breaks without a close frame, wait a random time of up to this many milliseconds before reconnecting. It grows with the node's number of clients.
         commands:
           type: array
           items:

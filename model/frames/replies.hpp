@@ -79,10 +79,12 @@ struct hello_ok {
   std::vector<conv_id> default_groups{};
   std::uint32_t cluster_version = 0;
   notify_level group_level{};
+  std::uint32_t reconnect_spread_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::cluster_version, 4},
-    added_field{&hello_ok::group_level, 4}};
+    added_field{&hello_ok::group_level, 4},
+    added_field{&hello_ok::reconnect_spread_ms, 5}};
 
   void describe(auto& d) const {
     d.object("Hello", "The response to `hello`.");
@@ -122,6 +124,10 @@ struct hello_ok {
     d.optional("cluster_version", cluster_version,
                "The cluster version, which determines the accepted commands "
                "and fields. If omitted, the version is 3 or lower.");
+    d.optional("reconnect_spread_ms", reconnect_spread_ms,
+               "If the connection breaks without a close frame, wait a random "
+               "time of up to this many milliseconds before reconnecting. It "
+               "grows with the node's number of clients.");
     // Only caucus-redis, the simpler comparison server, sends this field.
     d.optional("commands", std::vector<std::string>{},
                "The commands that this server supports. If omitted, it "

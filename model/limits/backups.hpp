@@ -27,11 +27,15 @@ inline constexpr std::size_t backup_decoding_factor = 3;
 /// The longest time between two full backups of a shard. Only a full backup
 /// omits deleted text. This limit also bounds the log that a restore replays.
 inline constexpr std::chrono::days backup_full_interval{6};
+/// A scheduled backup spends at most this part of the backup interval on full
+/// backups, and a manual backup at most this long. The remaining full backups
+/// continue in the background, and later backups adopt them.
+inline constexpr int backup_full_share_divisor = 4;
+inline constexpr std::chrono::minutes backup_full_time_manual{1};
 /// Maximum log segments recorded inline in a shard's backup index. At this
 /// limit, they move to a separate list.
 inline constexpr std::size_t backup_inline_segments_max = 64;
-/// Maximum lists of log segments per shard. At this limit, the shard gets a
-/// full backup.
+/// With this many lists of log segments, a shard gets a full backup.
 inline constexpr std::size_t backup_segment_lists_max = 1024;
 /// Maximum new uploads recorded inline in a shard's backup index. Above this
 /// limit, they are merged into the shard's separate file list.
@@ -45,6 +49,10 @@ inline constexpr std::chrono::minutes backup_files_time{5};
 inline constexpr std::chrono::minutes backup_file_failure_time{1};
 /// The longest time for which a restore protects its backup from pruning.
 inline constexpr std::chrono::days backup_pin_time{1};
+/// A restore downloads up to this many shards concurrently, and needs this much
+/// available memory for each.
+inline constexpr std::size_t restore_shards_max = 16;
+inline constexpr std::size_t restore_shard_bytes = 96 * 1024 * 1024;
 /// How much data from earlier backups each backup reads back for verification.
 inline constexpr std::size_t backup_read_back_bytes = 4 * 1024 * 1024;
 inline constexpr std::size_t backup_read_back_objects = 64;

@@ -103,6 +103,12 @@ inline constexpr auto not_found_time = 100ms;
 /// clients extends the period to stay within `resync_per_second`.
 inline constexpr auto resync_spread = 2s;
 inline constexpr std::int64_t resync_per_second = 5000;
+/// When a node stops or fails, its clients spread their reconnects. The period
+/// grows by `reconnect_step` for each `reconnects_per_step` clients of one I/O
+/// thread, which is about the rate at which a core can accept them.
+/// The period is at most `command_timeout`.
+inline constexpr auto reconnect_step = 100ms;
+inline constexpr std::size_t reconnects_per_step = 50;
 
 // -- limits per user and IP address (configured values: `client_limits`) ------
 

@@ -18,7 +18,8 @@ using namespace std::chrono_literals;
 /// At the limit, a new connection evicts another one, or receives HTTP 503.
 inline constexpr std::size_t connections_max = 200'000;
 /// File descriptors that client sockets may not use, mainly reserved for
-/// RocksDB.
+/// RocksDB. The reserve grows to an eighth of all descriptors, but at most
+/// fourfold.
 inline constexpr std::size_t files_reserve = 512;
 /// If the process may open fewer files than this, the node does not start.
 inline constexpr std::size_t files_min = 256;

@@ -71,6 +71,8 @@ inline constexpr std::size_t web_push_bytes_max = 3993;
 /// members.
 inline constinit std::size_t push_page = 64;
 /// Maximum pushes in progress or awaiting retry per pusher. More stay on disk.
+/// With this many conversations in progress, a pusher starts only one further
+/// `push_page` of them per shard and `push_delay`.
 inline constexpr std::size_t push_jobs_max = 4096;
 /// Maximum pushes awaiting retry, so that a failing push service cannot block
 /// the others. Above this limit, failed pushes are not retried.
@@ -80,8 +82,12 @@ inline constexpr std::size_t push_waiting_max = push_jobs_max / 2;
 /// half as much.
 inline constexpr std::size_t push_vendor_jobs_min = 512;
 /// Maximum in-flight push requests, each using one or two sockets. More are
-/// queued.
-inline constexpr std::size_t push_requests_max = 64;
+/// queued. A node with few file descriptors uses a limit between these two.
+inline constexpr std::size_t push_requests_max = 256;
+inline constexpr std::size_t push_requests_min = 64;
+/// While push requests are in flight, libcurl handles their sockets at most
+/// this often. Each round costs CPU time for every request in flight.
+inline constexpr auto push_poll_interval = 20ms;
 /// Well-known push services get this many in-flight requests even if other
 /// endpoints hold all of `push_requests_max`.
 inline constexpr std::size_t push_vendor_requests_min = 16;

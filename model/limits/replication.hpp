@@ -32,6 +32,14 @@ inline constinit auto log_keep_time = 10min;
 /// A follower whose Raft log has not grown for this long no longer counts as
 /// catching up, so no extra entries are retained for it.
 inline constinit auto log_keep_timeout = 30s;
+/// While a member's node is down, the other replicas retain the Raft log and
+/// postpone scheduled purges. They wait for the `replace-after` setting, but at
+/// most this long, so that deleted text still leaves the disk within a day.
+inline constexpr auto log_absence_time_max = 6h;
+/// Maximum Raft log entries and bytes that a replica retains for such a member.
+/// Above either limit, the member receives a snapshot when it returns.
+inline constinit std::uint64_t log_absence_entries = 512 * 1024;
+inline constexpr std::uint64_t log_absence_bytes = 256 * 1024 * 1024;
 /// A replica takes a snapshot after this many Raft log entries, or after this
 /// many bytes.
 inline constinit std::uint64_t snapshot_every_entries = 8192;

@@ -35,7 +35,7 @@ inline constexpr std::uint32_t user_in_flight_max = 2048;
 /// `push_waiting_max`. More stay on disk.
 inline constexpr std::size_t push_user_jobs_max = 128;
 /// The per-caller quota for in-flight push requests. Further requests are
-/// queued.
+/// queued. The pool shrinks with the pusher's limit on such requests.
 inline constexpr fair_share push_request_share{push_requests_max, 8};
 
 /// The per-user quota for a conversation's request queue. It applies only once

@@ -20,6 +20,7 @@
 #include "model/version.hpp"
 
 #include <compare>
+#include <optional>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -48,8 +49,26 @@ struct log_segment {
 
 using erasure_list = std::vector<remove_user>;
 
+/// A full backup of a shard that is being written in the background.
+struct pending_full {
+  static constexpr version_number added_in = 5;
+
+  /// The backup that requested it. Its objects have this number, and pruning
+  /// keeps them. It replaces the `log_lists` up to this number.
+  std::uint64_t number = 0;
+  log_index after{};       // the shard's last entry at that time
+  std::uint64_t bytes = 0; // the part of `shard_index::bytes` that it replaces
+  log_index purge_through{}; // the later log segments may hold purged text
+  /// If not 0, the log lacks some entries up to this one. The shard can be
+  /// restored only up to that gap, until a full backup includes this entry.
+  log_index gap_end{};
+
+  [[nodiscard]] bool has_gap() const { return gap_end != log_index{}; }
+};
+
 /// One shard in one backup: a full copy of its rows at the Raft log index
-/// `base`, plus the Raft log entries since then.
+/// `base`, plus the Raft log entries since then. The log may begin before
+/// `base`.
 struct shard_index {
   static constexpr version_number added_in = 3;
 
@@ -69,10 +88,12 @@ struct shard_index {
   object_list log_lists{};
   /// When the next full backup is due. 0 means after the next purge.
   unix_ms full_due_ms = 0;
+  std::optional<pending_full> pending{};
 
   static constexpr std::tuple added_fields{
     added_field{&shard_index::log_lists, 4},
-    added_field{&shard_index::full_due_ms, 4}};
+    added_field{&shard_index::full_due_ms, 4},
+    added_field{&shard_index::pending, 5}};
 };
 
 struct kept_backup {
@@ -94,8 +115,9 @@ struct manifest {
   /// The highest timestamp that any node's message id generator had reserved
   /// (its high-water mark).
   unix_ms high_water_mark_ms = 0;
-  object_list shards{};           // a shard_index for each Raft group
-  std::vector<shard_id> behind{}; // shards backed up without their leader
+  object_list shards{}; // a shard_index for each Raft group
+  /// Shards that were backed up without their leader, or whose log has a gap.
+  std::vector<shard_id> behind{};
   std::uint64_t missing_files = 0;
   std::uint64_t lost_files = 0; // missing files that the file store has lost
   std::uint64_t bytes = 0;      // total size of rows and log entries

@@ -8,7 +8,8 @@
 // is at least N, so its parent's is at least N - 1. Pruning therefore keeps
 // everything numbered N or higher, and everything that manifests N - 1 and N
 // retain. A slower writer leaves an unreferenced manifest, which the next
-// pruning deletes.
+// pruning deletes. A full backup in the background outlasts many backups, so
+// pruning also keeps the objects whose number a `pending_full` names.
 #include "storage/backup/pruning.hpp"
 
 #include "model/limits.hpp"
@@ -24,7 +25,8 @@
 namespace caucus::backups {
 
 path_set find_used(repository& target, shard_id shard,
-                   const object_list& indexes) {
+                   const object_list& indexes,
+                   std::set<std::uint64_t>* pending) {
   path_set used;
   const auto use = [&](const object_list& objects) {
     for (const auto& object : objects)
@@ -41,6 +43,8 @@ path_set find_used(repository& target, shard_id shard,
     if (!is_new(object))
       continue;
     const auto index = target.load<shard_index>(shard, object);
+    if (index.pending && pending != nullptr)
+      pending->insert(index.pending->number);
     use(index.log);
     for (const auto& list : index.log_lists)
       if (is_new(list))
@@ -80,15 +84,17 @@ struct pruning {
     }
   }
 
-  /// Deletes older objects that are not in `used`. Returns the paths in `used`
-  /// that do not exist.
-  path_set remove_unused(const std::string& directory, path_set used) const {
+  /// Deletes older objects that are not in `used`, and whose number is not in
+  /// `pending`. Returns the paths in `used` that do not exist.
+  path_set remove_unused(const std::string& directory, path_set used,
+                         const std::set<std::uint64_t>& pending = {}) const {
     for (const auto& place :
          {directory, directory + files::unfinished_directory + '/'})
       for (const auto& name : target.list(place)) {
         on_progress();
         const auto sender = leading_number(name);
-        if (used.erase(place + name) == 0 && sender != 0 && sender < number)
+        if (used.erase(place + name) == 0 && sender != 0 && sender < number
+            && !pending.contains(sender))
           target.remove(place + name);
       }
     return used;
@@ -108,8 +114,10 @@ struct pruning {
         for (const auto& shards : kept)
           if (!shards.empty())
             indexes.push_back(shards.at(i));
-        for (const auto& lost : remove_unused(
-               directory_of(shard), find_used(target, shard, indexes)))
+        std::set<std::uint64_t> pending;
+        auto used = find_used(target, shard, indexes, &pending);
+        for (const auto& lost :
+             remove_unused(directory_of(shard), std::move(used), pending))
           note({lost, true});
       } catch (const damage& found) {
         note(found);

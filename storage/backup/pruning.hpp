@@ -33,9 +33,11 @@ private:
 };
 
 /// Returns the paths of all objects that these backups of one shard consist of.
-/// Each of `indexes` refers to a `shard_index`. Throws `damage`.
+/// Each of `indexes` refers to a `shard_index`. Adds the numbers of their
+/// pending full backups to `pending`. Throws `damage`.
 [[nodiscard]] path_set find_used(repository& target, shard_id shard,
-                                 const object_list& indexes);
+                                 const object_list& indexes,
+                                 std::set<std::uint64_t>* pending = nullptr);
 
 /// Throws `damage` if an object of this shard's backup is missing. `index`
 /// refers to the `shard_index` that lists the objects.

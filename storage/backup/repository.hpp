@@ -48,7 +48,7 @@ template <class Item>
 [[nodiscard]] std::string encode_list(const std::vector<Item>& list);
 
 /// Accesses only one cluster's directory in the backup store. All paths are
-/// relative to that directory.
+/// relative to that directory. Only `read` and `load` are thread safe.
 class repository {
 public:
   repository(files::object_store_ptr store, cluster_id cluster, cipher key);

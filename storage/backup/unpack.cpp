@@ -3,10 +3,12 @@
 #include "storage/backup/unpack.hpp"
 
 #include "model/limits.hpp"
+#include "model/limits/backups.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/stop_on_error.hpp"
+#include "support/resources.hpp"
 #include "support/stop_with.hpp"
 #include "support/text.hpp"
 #include "support/utc_time.hpp"
@@ -14,13 +16,16 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <future>
+#include <mutex>
 #include <ranges>
 
 namespace caucus::backups {
 
 namespace {
 
-/// Restores as much of one Raft group as its intact objects allow.
+/// Restores as much of one Raft group as its intact objects allow. Several
+/// groups are restored concurrently, but only their downloads overlap.
 struct group_unpacker {
   repository& from;
   const manifest& backup;
@@ -28,9 +33,29 @@ struct group_unpacker {
   const std::string& uploads;
   const damage_handlers& on_damage;
   shard_id shard;
+  std::unique_lock<std::mutex>& lock; // held except during downloads
   /// What is restored includes everything from the backups below this number.
   std::uint64_t restored_below = 0;
   std::set<object_ref> tried{}; // indexes and chunk lists
+
+  /// Returns the result of `read`, and lets other groups proceed meanwhile.
+  auto unlocked(const auto& read) {
+    lock.unlock();
+    struct relock {
+      std::unique_lock<std::mutex>& lock;
+      ~relock() { lock.lock(); }
+    } const guard{lock};
+    return read();
+  }
+
+  template <class T>
+  T load(const object_ref& object) {
+    return unlocked([&] { return from.load<T>(shard, object); });
+  }
+
+  std::string download(const object_ref& object) {
+    return unlocked([&] { return from.read(path_of(shard, object)); });
+  }
 
   void run() {
     if (unpack_from(backup))
@@ -56,7 +81,7 @@ struct group_unpacker {
     try {
       if (!tried.insert(object).second)
         return false;
-      index = from.load<shard_index>(shard, object);
+      index = load<shard_index>(object);
       // No reachable node had the control group at backup time.
       if (index.applied == log_index{})
         return !is_fallback;
@@ -84,12 +109,11 @@ struct group_unpacker {
                            .create = make_replica_id(backup.writer, 1)};
     stop_on_error(db.log().write({&create, 1}));
     db.snapshots().begin(shard, index.base);
-    for (const auto& chunk : from.load<object_list>(shard, index.rows)) {
-      const auto path = path_of(shard, chunk);
+    for (const auto& chunk : load<object_list>(index.rows)) {
       staging how{};
-      stop_on_error(db.snapshots().stage(shard, from.read(path), how));
+      stop_on_error(db.snapshots().stage(shard, download(chunk), how));
       if (how != staging::good)
-        throw damage{path, false};
+        throw damage{path_of(shard, chunk), false};
     }
     stop_on_error(db.snapshots().complete(shard));
     const log_write install{.shard = shard,
@@ -99,13 +123,14 @@ struct group_unpacker {
     restored_below = index.rows.number;
   }
 
-  /// Returns false if damage ends the log early.
+  /// Returns false if damage or a gap (see `pending_full`) ends the log early.
   bool replay_log(const shard_index& index) {
     try {
       for (const auto& list : index.log_lists)
-        replay_segments(from.load<object_list>(shard, list));
-      replay_segments(index.log);
-      return true;
+        if (!replay_segments(load<object_list>(list)))
+          return false;
+      return replay_segments(index.log)
+             && db.state().applied(shard) >= index.applied;
     } catch (const damage& found) {
       on_damage.object(found);
       return false;
@@ -113,17 +138,26 @@ struct group_unpacker {
   }
 
   /// Does not store the entries, because a restore copies only the tables.
-  void replay_segments(const object_list& segments) {
+  /// Returns false at a gap.
+  bool replay_segments(const object_list& segments) {
     for (const auto& segment : segments) {
       restored_below = segment.number;
-      const storage::apply_request request{
-        shard, from.load<log_segment>(shard, segment).entries};
+      storage::apply_request request{shard, load<log_segment>(segment).entries};
+      const auto next = db.state().applied(shard).value() + 1;
+      std::erase_if(request.entries, [next](const log_entry& entry) {
+        return entry.index.value() < next; // the full backup contains it
+      });
+      if (request.entries.empty())
+        continue;
+      if (request.entries.front().index.value() != next)
+        return false;
       for (const auto& entry : request.entries)
         if (!entry.payload)
           throw damage{path_of(shard, segment), false};
       std::vector<std::vector<storage::applied_entry>> applied;
       stop_on_error(db.writer().apply({&request, 1}, applied));
     }
+    return true;
   }
 
   void unpack_files(const shard_index& index) {
@@ -153,7 +187,7 @@ struct group_unpacker {
     std::ofstream out{path, std::ios::binary};
     try {
       for (const auto& piece : file.pieces)
-        out << from.read(path_of(shard, piece));
+        out << download(piece);
     } catch (const damage& found) {
       std::filesystem::remove(path);
       on_damage.object(found);
@@ -200,8 +234,27 @@ void unpack(repository& from, const manifest& backup, storage::database& db,
             const std::string& uploads, const damage_handlers& on_damage) {
   stop_on_error(storage::save_format(db.node(), backup.format));
   std::filesystem::create_directory(uploads);
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-    group_unpacker{from, backup, db, uploads, on_damage, shard_id{i}}.run();
+  std::mutex mutex;
+  std::uint16_t next = 0;
+  const auto unpack_groups = [&] {
+    std::unique_lock lock{mutex};
+    try {
+      while (next < limits::raft_group_count)
+        group_unpacker{from,      backup,           db,  uploads,
+                       on_damage, shard_id{next++}, lock}
+          .run();
+    } catch (...) {
+      next = limits::raft_group_count; // stops the other threads
+      throw;
+    }
+  };
+  std::vector<std::future<void>> threads(std::clamp<std::size_t>(
+    read_available_memory("/") / limits::restore_shard_bytes, 1,
+    limits::restore_shards_max));
+  for (auto& thread : threads)
+    thread = std::async(std::launch::async, unpack_groups);
+  for (auto& thread : threads)
+    thread.get();
   mark_uploads(db.state(), uploads);
 }
 

@@ -11,7 +11,8 @@ class database;
 
 namespace caucus::backups {
 
-/// A restore continues after damage, unless a handler throws.
+/// A restore continues after damage, unless a handler throws. The handlers
+/// run on any thread, but never concurrently.
 struct damage_handlers {
   /// Called for each missing or corrupt object.
   std::function<void(const damage&)> object;

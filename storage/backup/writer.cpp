@@ -68,6 +68,9 @@ struct backup_run {
   unix_ms files_left_ms = in_ms(limits::backup_files_time);
   std::string file_problem{};
   std::vector<log_index> applied{};
+  std::optional<background_fulls> background{};
+  std::map<shard_id, object_ref> pending{};
+  std::vector<shard_id> gaps{};
 };
 
 /// Takes the snapshots for the shards from `next` onwards.
@@ -109,6 +112,22 @@ public:
     new_manifest.lost_files += lost_files_;
     new_manifest.bytes += index_.bytes;
     run_.applied.push_back(index_.applied);
+    if (index_.pending)
+      run_.pending[shard_] = new_manifest.shards.back();
+    if (index_.pending && index_.pending->has_gap())
+      run_.gaps.push_back(shard_);
+  }
+
+  /// Writes only the full backup that `index` awaits.
+  full_backup write_pending(const shard_index& index) {
+    index_.rows = index.rows;
+    reuse({index.rows});
+    if (read({shard_, index.applied}).state.index < index.applied)
+      throw std::runtime_error{
+        "no reachable replica of the shard is up to date"};
+    write_base();
+    return {*index.pending, index.rows, index_, std::move(wanted_),
+            std::move(run_.erasures)};
   }
 
 private:
@@ -128,25 +147,89 @@ private:
   }
 
   void update(bool may_be_behind, bool needs_all_rows) {
-    const auto jobs = find_row(key_in(data_table::job_queue));
-    const auto purge_through
-      = jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
+    const auto purge_through = read_purge_through();
     if (may_be_behind && state_.index < index_.applied)
       return;
-    if (purge_through < index_.purge_through)
-      run_.has_rolled_back = true;
+    const bool has_rolled_back
+      = purge_through < index_.purge_through
+        || (shard_ != control_shard && is_log_replaced());
+    run_.has_rolled_back |= has_rolled_back;
     // The control group (the Raft group for cluster metadata) always gets a
     // full backup, because its Raft log contains the file store's S3
     // credentials.
     const bool needs_base = shard_ == control_shard || needs_all_rows
-                            || is_full_due(purge_through) || !append_log();
-    if (needs_base)
-      write_base();
-    index_.full_due_ms = next_full_due(needs_base);
+                            || has_rolled_back || index_.applied == log_index{};
+    const auto adopted = needs_base ? std::nullopt : adopt_full(purge_through);
+    const bool wrote_base = needs_base ? write_base() : extend(purge_through);
+    index_.full_due_ms = next_full_due(wrote_base);
     index_.purge_through = purge_through;
     index_.applied = state_.index;
     index_.applied_hash = hash_entry(state_.index);
-    write_files(needs_base);
+    write_files(wrote_base ? run_.number : adopted);
+  }
+
+  /// Adds the new log entries, or writes a full backup if one is needed and
+  /// there is time for it. Returns whether it wrote a full backup.
+  bool extend(log_index purge_through) {
+    const bool is_due
+      = index_.pending ? !run_.background : is_full_due(purge_through);
+    if (is_due && write_base_if_quick())
+      return true;
+    const bool has_gap = !append_log();
+    if (has_gap && write_base_if_quick())
+      return true;
+    if (!index_.pending && (is_due || has_gap))
+      request_full(purge_through);
+    if (has_gap) // a full backup that is in progress may still close the gap
+      index_.pending->gap_end = state_.index;
+    return false;
+  }
+
+  void request_full(log_index purge_through) {
+    close_segment_list();
+    index_.pending = {run_.number, state_.index, index_.bytes, purge_through};
+  }
+
+  /// Returns false, and changes nothing, if the backup's time budget runs out.
+  bool write_base_if_quick() {
+    if (!run_.background)
+      return write_base();
+    auto& left = run_.background->time_budget;
+    const auto began = run_.from.now();
+    const bool is_written
+      = left.count() > 0 && write_base(began + left.count());
+    left -= std::chrono::milliseconds{run_.from.now() - began};
+    return is_written;
+  }
+
+  /// Replaces the full backup by the one from the background, if that is done.
+  /// Returns the number of the backup that requested it.
+  std::optional<std::uint64_t> adopt_full(log_index purge_through) {
+    if (!run_.background || !run_.background->finished.contains(shard_))
+      return std::nullopt;
+    const auto& full = *run_.background->finished.at(shard_);
+    if (!index_.pending || index_.pending->number != full.request.number
+        || index_.pending->after != full.request.after
+        || index_.rows != full.replaced_rows
+        || state_.index < full.index.base.index)
+      return std::nullopt;
+    const auto gap_end = std::exchange(index_.pending, {})->gap_end;
+    index_.base = full.index.base;
+    index_.rows = full.index.rows;
+    index_.purge_through = full.request.purge_through;
+    index_.bytes += full.index.bytes - full.request.bytes;
+    index_.full_due_ms = next_full_due(true);
+    std::erase_if(index_.log_lists, [&full](const object_ref& list) {
+      return list.number <= full.request.number;
+    });
+    if (gap_end > index_.base.index) {
+      request_full(purge_through);
+      index_.pending->gap_end = gap_end;
+    }
+    wanted_ = full.files;
+    for (const auto& erasure : full.erasures)
+      push_checked(run_.erasures, erasure);
+    return full.request.number;
   }
 
   // -- scheduling full backups ------------------------------------------------
@@ -157,10 +240,11 @@ private:
   }
 
   [[nodiscard]] bool is_full_due(log_index purge_through) const {
+    if (index_.log_lists.size() >= limits::backup_segment_lists_max)
+      return true;
     if (!has_schedule())
       return purge_through != index_.purge_through || index_.full_due_ms != 0;
-    return purge_through < index_.purge_through // a rollback
-           || run_.rules.is_full_due(next_full_due(false), run_.began_ms);
+    return run_.rules.is_full_due(next_full_due(false), run_.began_ms);
   }
 
   [[nodiscard]] unix_ms next_full_due(bool wrote_base) const {
@@ -189,6 +273,20 @@ private:
     if (row.bytes() != key)
       return std::nullopt;
     return std::string{row.bytes()};
+  }
+
+  log_index read_purge_through() {
+    const auto jobs = find_row(key_in(data_table::job_queue));
+    return jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
+  }
+
+  /// Whether the Raft log contradicts the previous backup, because the data
+  /// directory was rolled back.
+  bool is_log_replaced() {
+    if (state_.index < index_.applied)
+      return true;
+    const auto hash = index_.applied_hash == 0 ? 0 : hash_entry(index_.applied);
+    return hash != 0 && hash != index_.applied_hash;
   }
 
   std::uint64_t hash_entry(log_index index) {
@@ -231,25 +329,18 @@ private:
 
   // -- backing up table rows and Raft log entries -----------------------------
 
-  /// Writes an incremental backup. Returns false if a full backup is needed,
-  /// for example because the Raft log was compacted or the data directory was
-  /// rolled back.
+  /// Writes an incremental backup. Returns false if the Raft log no longer
+  /// reaches back to the previous backup.
   bool append_log() {
-    if (index_.applied == log_index{})
-      return false;
-    const auto hash = hash_entry(index_.applied);
-    const bool differs
-      = index_.applied_hash != 0 && index_.applied_hash != hash;
-    const bool is_older = state_.index < index_.applied;
-    if (is_older || (differs && hash != 0))
-      run_.has_rolled_back = true;
-    if (is_older || differs)
-      return false;
+    if (index_.applied_hash != 0 && hash_entry(index_.applied) == 0)
+      return false; // a rollback could go unnoticed
     while (index_.applied < state_.index) {
       const auto entries
         = read({shard_, log_index{index_.applied.value() + 1}}).entries;
-      if (entries.empty() || !reserve_segment())
+      if (entries.empty())
         return false;
+      if (index_.log.size() >= limits::backup_inline_segments_max)
+        close_segment_list();
       for (const auto& entry : entries)
         inspect_entry(entry);
       const auto bytes = to_bytes(log_segment{entries});
@@ -262,30 +353,33 @@ private:
     return true;
   }
 
-  /// Returns whether another log segment may be added. Every backup uploads the
-  /// shard's index, so older segments move to lists that are uploaded once.
-  bool reserve_segment() {
-    if (index_.log.size() >= limits::backup_inline_segments_max)
+  /// Every backup uploads the shard's index, so older segments move to lists
+  /// that are uploaded once.
+  void close_segment_list() {
+    if (!index_.log.empty())
       index_.log_lists.push_back(put_list(std::exchange(index_.log, {})));
-    return index_.log_lists.size() < limits::backup_segment_lists_max;
   }
 
   /// Writes a full backup with content-defined chunking: a row's key hash and
   /// size decide whether it ends a chunk. A new row therefore changes only its
   /// own chunk, and all replicas produce the same chunks.
-  void write_base() {
+  ///
+  /// Returns false, and changes nothing, if it is not done by `deadline`.
+  bool write_base(unix_ms deadline = INT64_MAX) {
     reuse(run_.target.load<object_list>(shard_, index_.rows));
-    index_.base = state_;
-    index_.log.clear();
-    index_.log_lists.clear();
-    index_.bytes = 0;
+    auto wanted_before = std::exchange(wanted_, {});
+    std::uint64_t bytes = 0;
     const auto layout_key = key_in(data_table::setting, setting_files);
     object_list chunks;
     std::string chunk;
     byte_writer out{chunk};
     for (storage::chunk_rows page; !page.complete;) {
+      if (run_.from.now() > deadline) {
+        wanted_ = std::move(wanted_before);
+        return false;
+      }
       page = read({shard_, {}, page.last + '\0'}).rows;
-      index_.bytes += page.rows.size();
+      bytes += page.rows.size();
       for (byte_reader rows{page.rows}; !rows.done();) {
         const auto key = rows.bytes();
         const auto value = rows.bytes();
@@ -304,19 +398,27 @@ private:
     if (!chunk.empty())
       chunks.push_back(put(chunk));
     index_.rows = put_list(std::move(chunks));
+    index_.base = state_;
+    index_.bytes = bytes;
+    index_.log.clear();
+    index_.log_lists.clear();
+    index_.pending.reset();
+    return true;
   }
 
   // -- backing up uploaded files ----------------------------------------------
 
-  /// Backs up uploaded files. If `wants_all`, `wanted_` lists all of the
-  /// shard's files, and any others are dropped from the backup.
-  void write_files(bool wants_all) {
+  /// Backs up uploaded files. After a full backup, `listed_through` is set: a
+  /// file that was copied by that backup number or earlier is dropped unless
+  /// `wanted_` lists it. Newer files are kept.
+  void write_files(std::optional<std::uint64_t> listed_through) {
     auto known = std::exchange(index_.new_files, {});
     const bool rewrites_list
-      = wants_all
+      = listed_through
         || known.size() + wanted_.size() > limits::backup_new_files_max;
     const auto keep_if_wanted = [&](stored_file file) {
-      if (wanted_.erase(file.name) > 0 || !wants_all)
+      if (wanted_.erase(file.name) > 0 || !listed_through
+          || file.pieces.at(0).number > *listed_through)
         push_checked(index_.new_files, std::move(file));
     };
     if (rewrites_list)
@@ -502,7 +604,8 @@ bool began_before(const std::string& name, unix_ms time) {
 }
 
 written_backup write_backup(repository& target, const source& from,
-                            manifest new_manifest, const policy& rules) {
+                            manifest new_manifest, const policy& rules,
+                            const std::optional<background_fulls>& background) {
   const auto began = from.now();
   // List the damage before the manifests: a record is deleted only after the
   // manifests that make it unnecessary have been written.
@@ -525,7 +628,11 @@ written_backup write_backup(repository& target, const source& from,
   // those of any other.
   if (names.empty() || parent.name() != names.back())
     parent.shards.assign(limits::raft_group_count, {});
+  run.background = background;
   write_shards(run, parent.shards, new_manifest);
+  for (const auto shard : run.gaps)
+    if (std::ranges::count(new_manifest.behind, shard) == 0)
+      new_manifest.behind.push_back(shard);
   if (run.has_rolled_back)
     parent.kept.at(0).precedes_rollback = true;
   new_manifest.kept = {{make_name(run.number, began, new_manifest.writer),
@@ -545,8 +652,25 @@ written_backup write_backup(repository& target, const source& from,
   // backup that has missed the record may become the next one's parent.
   for (const auto& path : run.replaced_damage)
     target.forget_damage(path);
-  return {std::move(new_manifest), std::move(run.file_problem),
-          std::move(run.found_damage), std::move(run.applied)};
+  return {std::move(new_manifest),     std::move(run.file_problem),
+          std::move(run.found_damage), std::move(run.applied),
+          std::move(run.pending),      run.gaps.size()};
+}
+
+full_backup write_full(repository& target, const source& from, shard_id shard,
+                       const object_ref& index) {
+  const auto waiting = target.load<shard_index>(shard, index);
+  const policy unused;
+  for (unsigned attempt = 1;; ++attempt)
+    try {
+      backup_run run{target, from, unused, waiting.pending.value().number};
+      if (manifest draft; from.freeze(draft).contains(shard))
+        throw std::runtime_error{"no reachable node has the shard"};
+      return shard_writer{run, shard}.write_pending(waiting);
+    } catch (const snapshot_lost&) {
+      if (attempt == limits::backup_shard_attempts)
+        throw;
+    }
 }
 
 } // namespace caucus::backups

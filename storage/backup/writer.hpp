@@ -6,6 +6,7 @@
 #include "storage/rocks/frozen_store.hpp"
 
 #include <functional>
+#include <map>
 #include <set>
 
 namespace caucus::backups {
@@ -33,12 +34,33 @@ struct source {
     = [](manifest&) { return std::set<shard_id>{}; };
 };
 
+/// The result of `write_full`.
+struct full_backup {
+  pending_full request;
+  object_ref replaced_rows; // the chunks that it may have reused
+  /// Only `base`, `rows` and `bytes` are set.
+  shard_index index;
+  std::map<std::string, file_id> files; // in use, by object name
+  erasure_list erasures;
+};
+
+/// Lets a backup leave slow full backups to `write_full`, so that the age of
+/// the newest backup does not depend on the size of the store.
+struct background_fulls {
+  /// The time that the backup may spend on full backups itself.
+  std::chrono::milliseconds time_budget{};
+  std::map<shard_id, std::shared_ptr<const full_backup>> finished{};
+};
+
 struct written_backup {
   manifest written;
   std::string file_problem{}; // why a file is missing
   /// Corruption found in earlier backups, which does not affect this backup.
   std::string found_damage{};
   std::vector<log_index> applied{}; // the last entry of each Raft group
+  /// The shards that await `write_full`, with their new indexes.
+  std::map<shard_id, object_ref> pending{};
+  std::size_t gaps = 0; // how many of them have a gap in their log
 };
 
 /// Returns the nodes that wrote the manifests `names`, without duplicates.
@@ -56,9 +78,18 @@ writers_of(const std::vector<std::string>& names);
 /// carried over from that backup. A shard whose previous backup is damaged is
 /// uploaded from scratch. After a failure, earlier backups remain
 /// intact, and the next call reuses the objects that were already uploaded.
-[[nodiscard]] written_backup write_backup(repository& target,
-                                          const source& from,
-                                          manifest new_manifest,
-                                          const policy& rules);
+///
+/// Without `background`, all full backups that are due are written now. Pass it
+/// only from cluster version 5, because pruning in 1.1 ignores `pending_full`.
+[[nodiscard]] written_backup
+write_backup(repository& target, const source& from, manifest new_manifest,
+             const policy& rules,
+             const std::optional<background_fulls>& background = {});
+
+/// Writes the full backup that the shard's `index` awaits. Backups and pruning
+/// may run meanwhile, but `target` and the snapshots of `from` must be this
+/// call's own. Reuses the chunks that earlier attempts have uploaded.
+[[nodiscard]] full_backup write_full(repository& target, const source& from,
+                                     shard_id shard, const object_ref& index);
 
 } // namespace caucus::backups

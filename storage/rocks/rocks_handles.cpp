@@ -254,9 +254,12 @@ io_status read_value(const rocks_handles& handles,
                      std::optional<std::string>& value) {
   const bool is_cacheable
     = family == handles.data && row_cache::caches_row(key);
-  const auto cached
-    = is_cacheable ? handles.cached_rows.find(key) : row_cache::lookup{};
-  if (cached.value) { // an empty value stands for a missing row
+  const auto list = family == handles.data ? row_cache::find_list(key) : "";
+  const auto cached = is_cacheable || !list.empty()
+                        ? handles.cached_rows.find(is_cacheable ? key : list)
+                        : row_cache::lookup{};
+  // An empty value stands for a missing row, or for a list without rows.
+  if (cached.value && (is_cacheable || cached.value->empty())) {
     ++handles.counts.cache_hits;
     value = cached.value->empty() ? std::nullopt : std::optional{*cached.value};
     return {};

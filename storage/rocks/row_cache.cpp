@@ -33,6 +33,7 @@ cache_unit cache_unit_of(std::string_view key) {
     case data_table::blocker:
     case data_table::reach: return cache_unit::rows_of_owner;
     // Background work polls these tables, which are nearly always empty.
+    case data_table::push:
     case data_table::stream:
     case data_table::sweep:
     case data_table::released_file: return cache_unit::whole_table;

@@ -170,6 +170,10 @@ bool node_index::verify(shard_id shard, std::int64_t& block) {
   return file.status().has_value();
 }
 
+bool node_index::is_behind(shard_id shard) const {
+  return slots_.at(shard.value())->is_behind && options_.is_on();
+}
+
 std::size_t node_index::shards_behind() const {
   return static_cast<std::size_t>(std::ranges::count_if(
     slots_, [](const auto& each) { return each->is_behind.load(); }));

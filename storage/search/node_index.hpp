@@ -82,6 +82,8 @@ public:
 
   // -- non-blocking, and callable from any thread -----------------------------
 
+  /// Whether the shard's index lacks changes that the indexer has taken.
+  [[nodiscard]] bool is_behind(shard_id shard) const;
   /// Counts the shards whose index is not up to date.
   [[nodiscard]] std::size_t shards_behind() const;
   /// How many indexes were deleted because they failed.

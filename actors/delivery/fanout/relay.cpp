@@ -99,9 +99,18 @@ private:
 
   void on_open(const connection_actor& conn) {
     clients_.emplace(conn.id(), client{conn, {}, {}});
+    services_->status.reconnect_spread_ms = reconnect_delay_ms(clients_.size());
     self_->monitor(conn);
     if (leaving_)
       self_->send(conn, *leaving_);
+  }
+
+  /// The time that other nodes need to accept this many of a relay's clients.
+  static std::uint32_t reconnect_delay_ms(std::size_t clients) {
+    const auto steps
+      = static_cast<mono_ms>(clients / limits::reconnects_per_step);
+    return static_cast<std::uint32_t>(std::min(
+      steps * in_ms(limits::reconnect_step), in_ms(limits::command_timeout)));
   }
 
   void on_connection(const connection_up& connection,
@@ -374,15 +383,15 @@ private:
   void on_go_away(const go_away& request) {
     if (request.clients == 0)
       leaving_ = request;
-    auto left
-      = request.clients == 0 ? clients_.size() : std::size_t{request.clients};
+    std::size_t told = 0;
     for (auto& [id, client] : clients_) {
-      if (left == 0)
-        return;
       if (request.clients != 0 && std::exchange(client.told_to_go, true))
         continue;
-      self_->send(client.handle, request);
-      --left;
+      auto own = request;
+      own.delay_ms += reconnect_delay_ms(told);
+      self_->send(client.handle, std::move(own));
+      if (++told == request.clients)
+        return;
     }
   }
 

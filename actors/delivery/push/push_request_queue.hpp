@@ -18,6 +18,11 @@ namespace caucus {
 /// limits the queue's length.
 class push_request_queue {
 public:
+  explicit push_request_queue(std::size_t in_flight_max
+                              = limits::push_requests_max) {
+    share_.size = in_flight_max;
+  }
+
   void push(const user_id& user, bool is_to_vendor, std::uint64_t number) {
     auto& queue = is_to_vendor ? to_vendors_ : to_others_;
     ++queue.size;
@@ -30,11 +35,12 @@ public:
   /// Returns the number of a request that may start now. The request counts as
   /// in flight until `finish`.
   std::optional<std::uint64_t> pop() {
-    if (const auto number = to_others_.pop(to_vendors_.in_flight))
+    if (const auto number = to_others_.pop(to_vendors_.in_flight, share_))
       return number;
     return to_vendors_.pop(
       std::min(to_others_.in_flight,
-               limits::push_requests_max - limits::push_vendor_requests_min));
+               share_.size - limits::push_vendor_requests_min),
+      share_);
   }
 
   /// Call this once for each request that `pop` has returned.
@@ -77,14 +83,15 @@ private:
     /// `taken` is the number of slots that the other lane occupies. The cost
     /// does not depend on the queue length, because the loop skips only users
     /// with requests in flight.
-    std::optional<std::uint64_t> pop(std::size_t taken) {
+    std::optional<std::uint64_t> pop(std::size_t taken,
+                                     const fair_share& share) {
       const auto used = taken + in_flight;
-      if (used >= limits::push_requests_max)
+      if (used >= share.size)
         return std::nullopt;
       for (auto user = waiting_users.begin(); user != waiting_users.end();
            ++user) {
         auto& own = by_user.at(*user);
-        if (!limits::push_request_share.allows(own.in_flight, used))
+        if (!share.allows(own.in_flight, used))
           continue;
         const auto number = own.waiting.front();
         own.waiting.pop_front();
@@ -98,6 +105,7 @@ private:
     }
   };
 
+  fair_share share_ = limits::push_request_share;
   lane to_vendors_;
   lane to_others_;
 };

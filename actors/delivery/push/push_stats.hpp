@@ -1,6 +1,7 @@
 // Push notification counters and a dead-letter list, for operators.
 #pragma once
 
+#include "actors/services/backlog_age.hpp"
 #include "model/conversations/message.hpp"
 #include "model/limits.hpp"
 #include "model/time.hpp"
@@ -27,6 +28,7 @@ public:
   std::atomic<std::uint64_t> failed{0}; // failed attempts
   std::atomic<std::uint64_t> gone{0};   // devices that were unregistered
   std::atomic<std::size_t> waiting{0};  // in flight or awaiting a retry
+  backlog_age backlog; // due notifications that wait for capacity
 
   void give_up(dead_push push) {
     const std::lock_guard lock{mutex_};

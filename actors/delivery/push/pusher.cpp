@@ -40,8 +40,8 @@ public:
   pusher_actor::behavior_type make_behavior() {
     return {
       [this](const outbox_ready& ready) {
-        schedule_check(ready.shard,
-                       mono_now(self_) + in_ms(limits::push_delay));
+        const auto due = mono_now(self_) + in_ms(limits::push_delay);
+        schedule_check(ready.shard, due - due % scan_tick_ms);
       },
       [this](const leadership& leadership) { follow(leadership); },
       [this](const read_receipts& query) -> caf::result<receipt_page> {
@@ -72,6 +72,9 @@ public:
   }
 
 private:
+  /// Scans start at multiples of this, so that the shards share their wake-ups.
+  static constexpr mono_ms scan_tick_ms = in_ms(limits::push_delay) / 4;
+
   struct job_key {
     shard_id shard;
     user_id user;
@@ -125,6 +128,7 @@ private:
       return;
     if (!leadership.leading) {
       led_.erase(leadership.shard);
+      deps_.stats->backlog.update(leadership.shard, false, deps_.now());
       std::erase_if(jobs_, [&](const auto& entry) {
         return entry.first.shard == leadership.shard;
       });
@@ -158,27 +162,55 @@ private:
         led.check_at.reset();
         due.push_back(shard);
       }
+    std::ranges::shuffle(due, rng_); // the first shards may use up the capacity
     for (const auto shard : due) {
+      blocked_.erase(shard);
       check_unpushed(shard);
       check_pushes(shard);
+      deps_.stats->backlog.update(shard, blocked_.contains(shard), deps_.now());
     }
     for (const auto& [shard, led] : led_)
       if (led.check_at)
         schedule_check(shard, *led.check_at);
   }
 
+  /// Repeats the shard's scan as soon as there is capacity. The timer covers
+  /// users with a reserve, who may get their turn earlier.
+  void wait_for_capacity(shard_id shard) {
+    blocked_.insert(shard);
+    schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
+  }
+
+  /// Call this when work has ended. It waits until a scan can start many
+  /// notifications, because each scan first skips those in progress.
+  void resume_blocked_scans() {
+    if (requests_.size() > limits::push_backlog_max / 2
+        || std::max(jobs_.size(), unpushed_.size())
+             > limits::push_jobs_max * 3 / 4)
+      return;
+    for (const auto shard : std::exchange(blocked_, {}))
+      schedule_check(shard, mono_now(self_));
+  }
+
   // -- messages that may still need a push notification -----------------------
 
+  /// Always starts one page, so that conversations which wait for an
+  /// unavailable shard cannot stop all others.
   void check_unpushed(shard_id shard) {
     auto& after = led_.at(shard).unpushed_after;
-    const auto found = deps_.state->unpushed(shard, after, limits::push_page);
-    const bool last = found.size() < limits::push_page;
-    if (!last || !after.value().empty())
-      schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
-    after = last ? conv_id{} : found.back().conv;
-    for (const auto& item : found)
-      if (unpushed_.insert(item.conv).second) // skip if already in progress
-        notify_members(item.conv).detach();
+    const bool is_resumed = !after.value().empty();
+    do {
+      const auto found = deps_.state->unpushed(shard, after, limits::push_page);
+      after = found.size() < limits::push_page ? conv_id{} : found.back().conv;
+      for (const auto& item : found)
+        if (unpushed_.insert(item.conv).second) // skip if already in progress
+          notify_members(item.conv).detach();
+    } while (!after.value().empty()
+             && unpushed_.size() < limits::push_jobs_max);
+    if (is_resumed || !after.value().empty()) // some rows were not scanned
+      wait_for_capacity(shard);
+    if (is_resumed && after.value().empty())
+      schedule_check(shard, mono_now(self_));
   }
 
   /// Notifies a conversation's members, and then waits for a cooldown that is
@@ -192,6 +224,7 @@ private:
     if (rest.count() > 0)
       AWAIT(delay(self_, rest));
     unpushed_.erase(conv);
+    resume_blocked_scans();
     if (deps_.state->unpushed_of(conv))
       schedule_check(shard_of(conv),
                      mono_now(self_) + in_ms(limits::push_delay));
@@ -269,7 +302,7 @@ private:
     job->first_attempt = first_attempt;
     job->begin(mono_now(self_));
     job->cover(notice.cause);
-    if (!shows_text(key.user))
+    if (!shows_text(user))
       notice.preview = {};
     result.has_notification = has_clearing_device(key.user);
     send_all(key, job, notice);
@@ -350,10 +383,8 @@ private:
         if (item.user != after.user)
           held = jobs_of(shard, item.user);
         after = item;
-        if (!consider({shard, item.user, item.conv}, item.row, held)) {
-          schedule_check(shard, mono_now(self_) + in_ms(limits::push_delay));
-          return;
-        }
+        if (!consider({shard, item.user, item.conv}, item.row, held))
+          return wait_for_capacity(shard);
       }
       if (found.size() < limits::push_page)
         return drop_jobs_without_devices(shard);
@@ -406,7 +437,7 @@ private:
       return false;
     if (is_backlogged(key.user)
         || (at == jobs_.end() && !is_below_jobs_max(jobs_.size(), key.user))) {
-      schedule_check(key.shard, now + in_ms(limits::push_delay));
+      wait_for_capacity(key.shard);
       // Scan past this user only if custom endpoints have stalled the backlog.
       return queue_.count_to_vendors() < limits::push_backlog_max
              && !requests_.empty()
@@ -530,7 +561,8 @@ private:
       co_return;
     if (rows.empty() || !rows[0].news)
       co_return clear_notification(key, job, 0);
-    auto notice = make_notice(key.user, rows[0], shows_text(key.user));
+    auto notice
+      = make_notice(key.user, rows[0], shows_text(deps_.state->user(key.user)));
     notice.is_quiet = current_level(key, rows[0]) != notify_level::all;
     const auto cause = rows[0].news->cause;
     if (const auto pushed = std::max(job->pushed.seq, rows[0].news->pushed);
@@ -557,9 +589,8 @@ private:
       deps_.state->user(key.user).value_or(user_row{}).groups, deps_.now());
   }
 
-  [[nodiscard]] bool shows_text(const user_id& user) const {
-    const auto row = deps_.state->user(user);
-    return deps_.settings.get().has_push_text && row && !hides_text(*row);
+  [[nodiscard]] bool shows_text(const std::optional<user_row>& user) const {
+    return deps_.settings.get().has_push_text && user && !hides_text(*user);
   }
 
   [[nodiscard]] bool has_clearing_device(const user_id& user) const {
@@ -847,6 +878,7 @@ private:
     if (is_current(row.key, row.job))
       settle(row.key, row.job);
     send_waiting();
+    resume_blocked_scans();
   }
 
   void record_response(const request_row& row,
@@ -876,7 +908,8 @@ private:
   void report_outcome(const request_row& row, push_outcome outcome,
                       const outbound::response& response) {
     if (outcome == push_outcome::sent) {
-      deps_.failures->clear(push_service_of(row.device));
+      if (!deps_.failures->is_empty()) // naming the service parses its URL
+        deps_.failures->clear(push_service_of(row.device));
       if (row.test)
         row.test->succeed();
       return;
@@ -974,6 +1007,7 @@ private:
   void erase_job(const job_key& key) {
     jobs_.erase(key);
     count_jobs();
+    resume_blocked_scans();
   }
 
   /// Whether the push job is still valid. False if this node has lost the
@@ -1033,7 +1067,8 @@ private:
   std::size_t counted_jobs_ = 0; // included in `push_stats::waiting`
   std::map<std::uint64_t, request_row> requests_; // by request number
   std::uint64_t last_request_ = 0;
-  push_request_queue queue_;
+  push_request_queue queue_{deps_.requests_max};
+  std::set<shard_id> blocked_; // their last scan ran out of capacity
 };
 
 } // namespace

@@ -22,8 +22,9 @@ struct pusher_deps {
   std::function<std::shared_ptr<const outbound::request_maker>()> maker;
   std::shared_ptr<push_stats> stats;
   std::shared_ptr<const auth::token_authority> tokens;
-  std::uint32_t seed = 0; // for retry jitter
-  std::size_t index = 0;  // in `actors.pushers`
+  std::uint32_t seed = 0;                               // for retry jitter
+  std::size_t index = 0;                                // in `actors.pushers`
+  std::size_t requests_max = limits::push_requests_max; // in flight
 };
 
 /// Creates the failure monitor that a node's pushers share.

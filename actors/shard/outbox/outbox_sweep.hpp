@@ -82,15 +82,20 @@ public:
 
   /// Call this when the retry timer fires.
   [[nodiscard]] sweep_step retry_due() {
-    if (state_ != state::waiting)
-      return {}; // newer outbox rows are in progress; retry after them
-    failed_ = false;
-    cursor_ = 0;
-    return read();
+    is_retry_due_ = failed_;
+    // While newer outbox rows are in progress, the retry follows them.
+    return state_ == state::waiting ? end_of_window() : sweep_step{};
   }
+
+  /// Whether rows await a retry. The caller must then call `retry_due` later,
+  /// even if new rows keep the sweep busy.
+  [[nodiscard]] bool has_failed() const noexcept { return failed_; }
 
   /// Whether a page of outbox rows is being read or processed.
   [[nodiscard]] bool is_busy() const noexcept { return state_ == state::busy; }
+
+  /// Whether the last page left rows to do: it was full, or a row has failed.
+  [[nodiscard]] bool is_behind() const noexcept { return is_behind_; }
 
 private:
   enum class state : std::uint8_t { resting, busy, waiting };
@@ -102,6 +107,12 @@ private:
   }
 
   sweep_step end_of_window() {
+    is_behind_ = failed_ || window_full_;
+    if (!window_full_ && std::exchange(is_retry_due_, false)) {
+      failed_ = false;
+      cursor_ = 0;
+      return read();
+    }
     if (again_ || window_full_)
       return read();
     state_ = failed_ ? state::waiting : state::resting;
@@ -115,6 +126,8 @@ private:
   /// Some rows up to the cursor have failed, and are still in the outbox.
   bool failed_ = false;
   bool window_full_ = false;
+  bool is_behind_ = false;
+  bool is_retry_due_ = false;
   std::size_t open_ = 0; // rows of this page that are still in flight
   std::vector<std::uint64_t> done_;
 };

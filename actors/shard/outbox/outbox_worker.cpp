@@ -82,6 +82,7 @@ private:
       self_->send(services_->actors.webhooks, leadership);
     if (!leadership.leading) {
       led_.erase(leadership.shard);
+      note_backlog(leadership.shard, false);
     } else if (leadership.applied_all) {
       led_.try_emplace(leadership.shard, led_shard{++last_epoch_});
       // Process the outbox rows left over from a crash or a previous leader.
@@ -186,14 +187,22 @@ private:
     auto* shard = find(at);
     if (shard == nullptr)
       return;
+    note_backlog(at.shard, shard->sweep.is_behind());
+    if (shard->sweep.has_failed())
+      retry_later(*shard);
     switch (step.action) {
       case sweep_step::kind::wait: break;
+      case sweep_step::kind::retry: break; // scheduled above
       case sweep_step::kind::rest: shard->delay.reset(); break;
       case sweep_step::kind::read: read_rows(at, step.after); break;
       case sweep_step::kind::work: work_on_all(at, step.rows); break;
       case sweep_step::kind::finish: finish(at, std::move(step.done)); break;
-      case sweep_step::kind::retry: retry_later(*shard); break;
     }
+  }
+
+  void note_backlog(shard_id shard, bool is_behind) {
+    services_->metrics.backlogs.outbox.update(shard, is_behind,
+                                              services_->now());
   }
 
   /// Returns how many outbox rows each busy shard may have in flight.

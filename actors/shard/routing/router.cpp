@@ -315,20 +315,35 @@ private:
 
   /// The peer node may have crashed with unsent receipts or presence changes.
   /// Clients therefore resync when it returns, or after limits::resync_absence.
-  void note_missing(node_id peer) {
-    if (missed_.insert(peer).second)
+  void note_missing(node_id peer, boot_id boot) {
+    if (missed_.emplace(peer, missed_peer{boot}).second)
       self_->run_delayed(limits::resync_absence, [this, peer] {
-        if (missed_.contains(peer))
+        if (const auto missed = missed_.find(peer); missed != missed_.end()) {
+          missed->second.is_resynced = true;
           require_resync();
+        }
         count_served();
       });
+  }
+
+  /// A peer that returns after a partition needs another resync, because it
+  /// kept publishing events. A restarted peer is like a new one.
+  void note_return(node_id peer, boot_id boot) {
+    const auto missed = missed_.find(peer);
+    if (missed == missed_.end() || !missed->second.is_resynced
+        || missed->second.boot == boot)
+      return;
+    missed_.erase(missed);
+    known_.erase(peer);
   }
 
   void on_link(const link_changed& change) {
     leaders_.forget(change.peer); // until its next `leader_report`
     count_served();
-    if (!change.up && known_.contains(change.peer))
-      note_missing(change.peer);
+    if (change.up)
+      note_return(change.peer, change.boot);
+    else if (known_.contains(change.peer))
+      note_missing(change.peer, change.boot);
     for (const auto& shard : services_->actors.shards)
       self_->send(shard, change);
     self_->send(services_->actors.controller, change);
@@ -393,8 +408,12 @@ private:
   };
   std::map<shard_id, connection_round> connection_rounds_;
   std::set<node_id> known_; // peers that have reported which shards they lead
+  struct missed_peer {
+    boot_id boot;
+    bool is_resynced = false; // clients have resynced during its absence
+  };
   /// Peer nodes whose events for our clients may have been lost.
-  std::set<node_id> missed_;
+  std::map<node_id, missed_peer> missed_;
   /// Shards without a known leader, and the time at which each lost its leader.
   std::map<shard_id, mono_ms> unserved_;
   /// Set if a shard or peer was unreachable long enough to require a client

@@ -170,8 +170,10 @@ bool unpack_and_report(backups::repository& from,
                        const backups::manifest& backup,
                        const std::filesystem::path& to) {
   bool has_loss = false;
+  bool has_damage = false;
   std::optional<std::string> write_error;
   const auto on_object = [&](const backups::damage& found) {
+    has_damage = true;
     print_progress(found.what());
     try {
       if (!write_error)
@@ -190,7 +192,7 @@ bool unpack_and_report(backups::repository& from,
                    + "), so new backups may still depend on the damaged "
                      "objects. Run `backup verify` with write access, or set "
                      "--backup-to to a new location");
-  else if (has_loss)
+  else if (has_loss && has_damage)
     print_progress("the damage is recorded in this location, so the next "
                    "backup to it will be intact. If the cluster is running, "
                    "run `caucus admin backup`");
@@ -270,7 +272,8 @@ fetched_backup::fetched_backup(const admin_options& options,
     has_loss = unpack_and_report(*from, backup, directories.front());
     if (has_loss && !options.gives_up_shards)
       throw std::runtime_error{
-        "the backup is damaged. Try another --backup, or restore with "
+        "the backup is damaged or incomplete. Try another --backup, or restore "
+        "with "
         "--give-up-shards to accept the losses that are listed above"};
   }
 }

@@ -258,6 +258,20 @@ void append_webhook_metrics(std::string& out, const webhook_counts& counts,
            static_cast<std::uint64_t>(lag_ms / 1000)}});
 }
 
+void append_backlog_metrics(std::string& out, const backlog_ages& backlogs,
+                            const push_stats& pushes, unix_ms now) {
+  const auto age = [now](std::string_view name, const backlog_age& backlog) {
+    return metric{"caucus_backlog_age_seconds",
+                  "Time since a background worker had last caught up.",
+                  static_cast<std::uint64_t>(backlog.age_ms(now) / 1000),
+                  fmt::format("{{backlog=\"{}\"}}", name)};
+  };
+  append_numbers(out,
+                 {age("apply", backlogs.apply), age("outbox", backlogs.outbox),
+                  age("push", pushes.backlog), age("search", backlogs.search),
+                  age("jobs", backlogs.jobs), age("purge", backlogs.purge)});
+}
+
 void append_check_metrics(std::string& out, const check_counts& counts) {
   constexpr std::string_view name = "caucus_checks_total";
   constexpr std::string_view help

@@ -41,6 +41,9 @@ void append_push_metrics(std::string& out, const push_stats& stats);
 void append_webhook_metrics(std::string& out, const webhook_counts& counts,
                             unix_ms now);
 
+void append_backlog_metrics(std::string& out, const backlog_ages& backlogs,
+                            const push_stats& pushes, unix_ms now);
+
 void append_check_metrics(std::string& out, const check_counts& counts);
 
 void append_job_metrics(std::string& out, const maintenance_counts& counts);

@@ -70,8 +70,13 @@ sizing choose_sizing(sizing given, const resources& allowed, bool has_tls) {
   // The sockets for push requests come out of the reserved descriptors.
   given.pusher_threads = std::clamp<std::size_t>(
     allowed.files / limits::files_per_scale, 1, scale);
+  const auto reserve = limits::files_reserve * given.pusher_threads;
   given.files = share_files(
-    allowed, limits::files_reserve * given.pusher_threads, has_tls);
+    allowed, std::clamp(allowed.files / 8, reserve, 4 * reserve), has_tls);
+  // Pushers get a quarter of the other descriptors, two for each request.
+  given.push_requests = std::clamp(
+    (allowed.files - given.files.connections) / 8 / given.pusher_threads,
+    limits::push_requests_min, limits::push_requests_max);
   return given;
 }
 
@@ -87,6 +92,7 @@ std::string describe_sizing(const sizing& sizes, const resources& allowed) {
     {"cache_percent", sizes.cache_percent},
     {"background_jobs", sizes.background_jobs},
     {"pusher_threads", sizes.pusher_threads},
+    {"push_requests", sizes.push_requests},
     {"snapshot_mib_per_second", sizes.snapshot_bytes_per_second >> 20},
     {"connections_max", sizes.files.connections},
     {"store_files", sizes.files.store}};

@@ -39,6 +39,7 @@ struct sizing {
   std::size_t pusher_threads = 0;
   std::size_t snapshot_bytes_per_second = 0;
   file_shares files{};
+  std::size_t push_requests = 0; // in flight, for each pusher
 };
 
 /// Keeps the explicit values in `given`, and derives the others from `allowed`.

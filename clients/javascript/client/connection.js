@@ -22,6 +22,8 @@ const NO_RESPONSE = { code: "no_answer", text: "The server did not respond.", re
 const OPEN_TIMEOUT_MS = 10_000;
 
 export class Connection {
+  /** Whether this side has closed the connection. */
+  isAbandoned = false;
   /** A CaucusError that explains why the socket failed, if the platform reports a cause. */
   error = null;
   #socket = null;
@@ -130,6 +132,7 @@ export class Connection {
   /** Closes at once, without waiting for the other side, which may be gone. */
   end(code = 1006) {
     if (this.#ended) return;
+    this.isAbandoned = true;
     this.#finish(code);
     this.#socket.close();
   }

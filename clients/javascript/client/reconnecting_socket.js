@@ -51,6 +51,7 @@ export class ReconnectingSocket {
    * - `url`: one URL, or a list for failover.
    * - `roams`: whether to follow the redirect URL in a `goaway` event.
    * - `handshake(connection)`: authenticates and syncs.
+   * - `spreadMs()`: the period over which the node's clients should spread their reconnects if it fails.
    * - `onFresh()`: called when the client cannot resume and needs a full sync.
    * - `prepare()`: returns a promise if the connection attempt must wait for a token.
    * - `canRenew(error)`: whether a new token can be obtained after the server rejected the current one.
@@ -230,14 +231,15 @@ export class ReconnectingSocket {
     if (verdict === "fresh") this.#options.onFresh();
     // Browsers do not expose the cause of a failed attempt. The message omits credentials in the URL.
     const unreachable = !this.online && offlineError(`Cannot reach ${this.#url.replace(/[^/]*@|\?.*/g, "")}.`);
-    this.#onLoss(connection.error || unreachable || null, goaway, code);
+    const hasNodeFailed = this.online && code === ABNORMAL_CLOSURE && !connection.isAbandoned;
+    this.#onLoss(connection.error || unreachable || null, goaway, code, hasNodeFailed ? this.#options.spreadMs() : 0);
   }
 
   /**
    * Picks the next URL and schedules a reconnect. After one successful connection, even permanent errors are retried:
    * an invalid certificate, for example, may come from a captive portal.
    */
-  #onLoss(error, goaway = null, code = null) {
+  #onLoss(error, goaway = null, code = null, spreadMs = 0) {
     const { roams } = this.#options;
     const urls = [...new Set(this.#candidates.flat())];
     const isNewlyUseless = error?.retry === false && !this.#hasWorked && !this.#useless.has(this.#url);
@@ -249,7 +251,7 @@ export class ReconnectingSocket {
     if (goaway?.url && roams) [this.#url] = socketUrlsOf(goaway.url);
     else if (goaway || !this.online || code === ABNORMAL_CLOSURE)
       this.#url = urls[(urls.indexOf(this.#url) + 1) % urls.length];
-    this.#retryLater(goaway?.delayMs ?? 0, error);
+    this.#retryLater(goaway?.delayMs ?? (spreadMs && Math.round(spreadMs * this.#options.random())), error);
     if (isNewlyUseless) this.wake(); // try the next URL without a delay
   }
 

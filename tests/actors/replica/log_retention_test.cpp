@@ -139,6 +139,40 @@ TEST_CASE(
   CHECK(first(log, 1000, 0) == 901);
 }
 
+TEST_CASE(
+  "entries are kept for an absent member, within the time and the size limit") {
+  auto bounds = small();
+  bounds.absence_entries = 5000;
+  constexpr mono_ms wait_max = 600'000;
+  for (mono_ms away = 1000; away < 3 * wait_max; away *= 2) {
+    CAPTURE(away);
+    log_retention log{bounds};
+    for (mono_ms now = 0; now <= away; now += 1000)
+      log.absent(replica_id{2}, now, wait_max);
+    const bool is_awaited = away < wait_max;
+    const auto returned = away + 500; // it has made no progress yet
+    CHECK(log.is_awaited(log_index{3000}, returned) == is_awaited);
+    CHECK(first(log, 3000, returned) == (is_awaited ? 2 : 2901));
+    CHECK(first(log, 9000, returned) == (is_awaited ? 4001 : 8901));
+    CHECK(first(log, 9000, 2 * away + 1) == 8901);
+    log.absent(replica_id{2}, 2 * away + 60'000, wait_max); // another absence
+    CHECK(log.is_awaited(log_index{9000}, 2 * away + 60'000));
+  }
+}
+
+TEST_CASE("a member that has returned is awaited while it catches up") {
+  log_retention log{small()};
+  log.follower(replica_id{2}, log_index{500}, 0);
+  for (mono_ms now = 0; now < 590'000; now += 5000) {
+    log.absent(replica_id{2}, now, 600'000);
+    CHECK(first(log, 3000, now) <= 501);
+  }
+  log.follower(replica_id{2}, log_index{900}, 690'000);
+  CHECK(first(log, 3000, 700'000) == 901);
+  CHECK(log.is_awaited(log_index{901}, 700'000));
+  CHECK_FALSE(log.is_awaited(log_index{900}, 700'000));
+}
+
 TEST_CASE("entries stay until they are backed up, within the limits") {
   auto bounds = small();
   bounds.backup_entries = 1000;

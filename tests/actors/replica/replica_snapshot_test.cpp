@@ -18,6 +18,7 @@ log_bounds short_log() {
   out.trailing_entries = 20;
   out.trailing_entries_alone = 5;
   out.every_entries = 50;
+  out.absence_entries = 40;
   return out;
 }
 
@@ -77,6 +78,26 @@ TEST_CASE("a replica can restart from a received snapshot") {
   cluster.advance(2s);
   CHECK(has_all(cluster, 1, 110));
   CHECK(cluster.status(1).applied == cluster.status(0).applied);
+}
+
+TEST_CASE("a follower that returns in time gets only what it has missed, even "
+          "from a new leader") {
+  auto bounds = short_log();
+  bounds.absence_entries = 1000;
+  replica_cluster cluster{3, 3, bounds};
+  const auto leader = cluster.leader().value();
+  const auto away = (leader + 1) % 3;
+  fill(cluster, 0, 10);
+  cluster.stop(away);
+  fill(cluster, 10, 300);
+  SUBCASE("the same leader") {}
+  SUBCASE("a new leader") {
+    cluster.stop(leader);
+  }
+  cluster.start(away);
+  cluster.advance(10s);
+  CHECK(has_all(cluster, away, 300));
+  CHECK(cluster.chunks() == 0);
 }
 
 TEST_CASE("a follower that was away too long gets exactly one snapshot, even "

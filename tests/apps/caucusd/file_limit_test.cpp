@@ -19,9 +19,11 @@ file_shares shares_of(std::size_t files, std::uint64_t memory_gib = 8) {
 
 TEST_CASE("sockets get all file descriptors except the reserve, and the store "
           "gets half of the reserve") {
-  const auto got = shares_of(20'000);
-  CHECK(got.connections == 20'000 - limits::files_reserve);
+  const auto got = shares_of(4000);
+  CHECK(got.connections == 4000 - limits::files_reserve);
   CHECK(got.store == limits::files_reserve / 2);
+  CHECK(shares_of(8000).connections == 7000);
+  CHECK(shares_of(20'000).connections == 20'000 - 4 * limits::files_reserve);
 }
 
 TEST_CASE("with few file descriptors, the reserve is a quarter of them") {

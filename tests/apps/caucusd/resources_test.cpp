@@ -148,8 +148,10 @@ TEST_CASE("a large node reserves two sockets for each push request") {
   for (std::size_t files = 1024; files < 2'000'000; files += files / 3) {
     const auto got = choose_sizing({}, {32, 65536 * mib, files});
     CHECK(got.files.connections + got.files.store + got.files.search
-            + 2 * caucus::limits::push_requests_max * got.pusher_threads
+            + 2 * got.push_requests * got.pusher_threads
           <= files);
+    if (files > 300'000)
+      CHECK(got.push_requests == caucus::limits::push_requests_max);
   }
 }
 

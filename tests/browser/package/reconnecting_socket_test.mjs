@@ -21,6 +21,7 @@ describe("a socket", () => {
     const greeted = new Promise(resolve => (respond = resolve));
     let ready = 0;
     const socket = new ReconnectingSocket({
+      spreadMs: () => 0,
       onError: () => {},
       hasNewToken: () => false,
       WebSocket: OpenSocket,

@@ -180,6 +180,23 @@ describe("a client that reconnects", () => {
   });
 });
 
+describe("the time of the next connection attempt", () => {
+  for (const [code, isSpread] of [
+    [1006, true],
+    [1001, false],
+  ])
+    it(`after close code ${code} is ${isSpread ? "" : "not "}spread as the node asks`, async () => {
+      const node = oneConversation();
+      const { client, timers } = await connected(node, { random: () => 0.5 });
+      client.hello.reconnect_spread_ms = 8000;
+      node.drop(code);
+      await timers.advance(4000);
+      assert.equal(node.opened.length, isSpread ? 1 : 2);
+      await timers.advance(400);
+      assert.equal(node.opened.length, 2);
+    });
+});
+
 describe("the URL of the next connection attempt", () => {
   const urlsOf = node => node.opened.map(url => new URL(url).host);
 

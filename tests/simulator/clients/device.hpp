@@ -47,6 +47,7 @@ public:
   void mark_read(const std::string& conv, seq_number seq);
   /// Fetches the entries up to `seq`, unless their events have arrived.
   void note_head(const std::string& conv, seq_number seq);
+  void load_presence();
 
 private:
   void take_event(const json& event);
@@ -57,7 +58,6 @@ private:
   void take_read(const std::string& conv, seq_number seq);
   void request_sync_page(const json& after);
   void load_row(const std::string& conv);
-  void load_presence();
   void invalidate(const std::string& conv);
   void drop(const std::string& conv);
 

@@ -44,6 +44,7 @@ void draw_small_limits(event_loop& loop) {
   LOWER(snapshot_every_entries, 4, 32);
   LOWER(log_trailing_entries, 2, 16);
   LOWER(log_trailing_entries_alone, 2, 2);
+  LOWER(log_absence_entries, 2, 32);
   LOWER(log_keep_time, 0, 1);
   LOWER(log_keep_timeout, 1, 3);
 #undef LOWER

@@ -17,8 +17,10 @@
 
 #include <doctest/doctest.h>
 
+#include <condition_variable>
 #include <map>
 #include <random>
+#include <ranges>
 
 namespace caucus::backups::writer_test {
 
@@ -40,6 +42,8 @@ struct memory_store final : files::object_store {
   }
   files::result read(const std::string& name, std::uint64_t offset,
                      std::size_t length) override {
+    before_read();
+    const std::lock_guard lock{reading};
     step(name);
     if (!objects.contains(name))
       return {files::outcome::missing};
@@ -85,6 +89,8 @@ struct memory_store final : files::object_store {
   std::map<std::string, std::string> objects;
   int steps_left = 0;
   std::function<void()> interrupt;
+  std::function<void()> before_read = [] {};
+  std::recursive_mutex reading; // a restore reads from several threads
 };
 
 struct memory_uploads final : files::file_store {
@@ -179,10 +185,8 @@ struct rig {
     REQUIRE(db->log().write({&job, 1}));
   }
 
-  /// Takes a backup. Returns the number of bytes uploaded.
-  std::uint64_t back_up(std::uint16_t node = 0) {
-    const auto before = target.sent_bytes();
-    std::optional<storage::frozen_store> frozen;
+  /// `frozen` receives the source's snapshots.
+  source make_source(std::optional<storage::frozen_store>& frozen) {
     const auto freeze = [&](manifest& next) {
       next.token_key += "signs tokens";
       frozen.emplace(*db);
@@ -196,15 +200,18 @@ struct rig {
         FAIL("cannot read");
       return page;
     };
+    return {read, uploads, [this] { return backup_ms; }, [] {}, freeze};
+  }
+
+  /// Takes a backup. Returns the number of bytes uploaded.
+  std::uint64_t back_up(std::uint16_t node = 0) {
+    const auto before = target.sent_bytes();
+    std::optional<storage::frozen_store> frozen;
     const manifest new_manifest{.writer = node_id{node},
                                 .format = {version, limits::shard_count}};
-    prune(
-      target,
-      write_backup(target,
-                   {read, uploads, [this] { return backup_ms; }, [] {}, freeze},
-                   new_manifest, rules)
-        .written,
-      rules, [] {});
+    const auto backup = write_backup(target, make_source(frozen), new_manifest,
+                                     rules, background);
+    prune(target, backup.written, rules, [] {});
     return target.sent_bytes() - before;
   }
 
@@ -230,6 +237,8 @@ struct rig {
   struct restored {
     std::string rows{};
     std::vector<std::string> losses{};
+    std::set<std::string> uploads{};
+    log_index applied{};
   };
 
   restored restore(const std::function<void(const damage&)>& on_damage
@@ -240,6 +249,10 @@ struct rig {
     unpack(target, newest(), *copy, dir.path(),
            {on_damage, [&](auto& line) { result.losses.push_back(line); }});
     result.rows = rows_of(*copy);
+    result.applied = copy->state().applied(shard_of(group));
+    for (const auto& file : std::filesystem::directory_iterator{dir.path()})
+      if (files::parse_object_name(file.path().filename().string()))
+        result.uploads.insert(file.path().filename().string());
     return result;
   }
 
@@ -257,6 +270,7 @@ struct rig {
   repository target{store, cluster_id{1}, {}};
   memory_uploads uploads;
   policy rules{.keep = 1};
+  std::optional<background_fulls> background;
   unix_ms now = snowflake::epoch_ms;
   unix_ms backup_ms = 0;
   version_number version = newest_version;
@@ -319,6 +333,167 @@ TEST_CASE_FIXTURE(
   back_up();
   CHECK(target.list_manifests().size() == 2);
   CHECK(target.list(directory_of(shard_of(group))).size() == 3); // one chunk
+}
+
+/// Every full backup after the first runs in the background.
+struct impatient_rig : rig {
+  impatient_rig() {
+    for (int i = 0; i < 120; ++i) // two pages
+      say_noise();
+    back_up();
+    background.emplace();
+  }
+
+  /// Writes the pending full backup, and calls `meanwhile` before each read.
+  void write_pending(const std::function<void()>& meanwhile = [] {}) {
+    const auto shard = shard_of(group);
+    std::optional<storage::frozen_store> frozen;
+    auto from = make_source(frozen);
+    from.read = [&, read = from.read](const storage::frozen_query& query) {
+      meanwhile();
+      return read(query);
+    };
+    repository own{store, cluster_id{1}, {}};
+    background->finished[shard] = std::make_shared<full_backup>(
+      write_full(own, from, shard, newest().shards[shard.value()]));
+  }
+
+  /// Takes a backup, which must restore everything unless it announces a gap.
+  void back_up_and_restore() {
+    back_up();
+    check_kept();
+    const auto result = restore();
+    if (std::ranges::count(newest().behind, shard_of(group)) > 0) {
+      CHECK(result.losses.size() == 1);
+      CHECK(result.applied >= complete_through);
+      return;
+    }
+    complete_through = result.applied;
+    CHECK(result.losses.empty());
+    CHECK(bool{result.rows == rows_of(*db)});
+    CHECK(
+      std::ranges::equal(result.uploads, uploads.objects | std::views::keys));
+  }
+
+  log_index complete_through; // the end of the last complete backup
+};
+
+TEST_CASE_FIXTURE(
+  impatient_rig,
+  "backups finish during a slow full backup, which then drops deleted text") {
+  upload("a deleted file");
+  say("an old message");
+  back_up();
+  delete_upload();
+  backup_ms += rules.full_interval_ms();
+  back_up_and_restore();
+  REQUIRE(newest_index().pending);
+  int finished = 0;
+  write_pending([&] {
+    upload("file " + std::to_string(++finished));
+    for (int i = 0; i < 2; ++i) { // enough for pruning to reach the new chunks
+      say("a new message");
+      back_up_and_restore();
+      CHECK(newest().is_complete());
+    }
+  });
+  CHECK(finished >= 3);
+  CHECK(store->has_text("a deleted file"));
+  back_up_and_restore();
+  CHECK_FALSE(newest_index().pending);
+  rules.keep_daily = 0;
+  back_up();
+  back_up();
+  CHECK_FALSE(store->has_text("a deleted file"));
+}
+
+TEST_CASE_FIXTURE(
+  impatient_rig, "text that is purged during a full backup needs another one") {
+  rules.keep_daily = 0;
+  back_up();
+  say("a secret");
+  back_up();
+  delete_group_and_purge();
+  for (back_up(); newest_index().pending; back_up())
+    write_pending();
+  back_up();
+  CHECK_FALSE(store->has_text("a secret"));
+}
+
+TEST_CASE_FIXTURE(impatient_rig,
+                  "a shard that keeps losing its log still makes progress") {
+  const auto lose_log = [this] {
+    say("text");
+    cut_log();
+    back_up_and_restore();
+  };
+  lose_log();
+  const auto first_gap = db->state().applied(shard_of(group));
+  write_pending();
+  const auto finished = std::exchange(background->finished, {});
+  lose_log();
+  background->finished = finished;
+  back_up_and_restore();
+  CHECK(restore().applied == first_gap);
+  write_pending();
+  back_up_and_restore();
+  CHECK(newest().is_complete());
+}
+
+TEST_CASE("every backup restores, whatever happens around full backups in the "
+          "background") {
+  for (unsigned seed = 1; seed <= 6; ++seed) {
+    CAPTURE(seed);
+    impatient_rig at;
+    at.rules.keep_daily = seed % 2;
+    std::minstd_rand random{seed};
+    const auto act = [&] {
+      at.say("text");
+      switch (random() % 8) {
+        case 0: at.upload(std::to_string(random())); break;
+        case 1:
+          if (!at.uploads.objects.empty())
+            at.delete_upload();
+          break;
+        case 2: at.cut_log(); break;
+        case 3: at.backup_ms += at.rules.full_interval_ms(); break;
+        case 4: at.background->finished.clear(); break; // a crash
+        default: break;
+      }
+      if (random() % 2 == 0)
+        at.back_up_and_restore();
+    };
+    for (int step = 0; step < 10; ++step) {
+      act();
+      if (at.newest_index().pending && random() % 2 == 0)
+        at.write_pending(act);
+    }
+    at.back_up();
+    if (at.newest_index().pending)
+      at.write_pending();
+    at.back_up_and_restore();
+    CHECK(at.newest().is_complete());
+  }
+}
+
+TEST_CASE_FIXTURE(rig, "a restore downloads several shards at once") {
+  back_up();
+  const auto backup = newest();
+  std::mutex mutex;
+  std::condition_variable has_arrived;
+  std::size_t arrived = 0;
+  bool is_concurrent = true;
+  store->before_read = [&] { // the first reads return only together
+    std::unique_lock lock{mutex};
+    ++arrived;
+    has_arrived.notify_all();
+    is_concurrent = is_concurrent
+                    && has_arrived.wait_for(lock, std::chrono::minutes{1},
+                                            [&] { return arrived >= 4; });
+  };
+  const test::temp_dir dir;
+  unpack(target, backup, *test::open_in_memory(), dir.path(), {});
+  CHECK(is_concurrent);
 }
 
 TEST_CASE_FIXTURE(rig,

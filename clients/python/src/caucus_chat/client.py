@@ -117,7 +117,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._urls = url_list(url)
         self._url = self._urls[0]  # the URL of the latest connection
         self._useless: set[str] = set()  # URLs that failed with a permanent error
-        self._goaway_s = 0.0  # the reconnect delay from a `goaway` event
+        self._reconnect_delay_s = 0.0  # from a `goaway` event, or from the node's reconnect spread
         self._rejections = 0  # tokens rejected since the last successful `hello`
         self._problem = CaucusError("disconnected", "not connected yet", retry=True)  # why there is no connection
         self._retrying: dict[object, CaucusError] = {}  # the latest error of each command that is being retried
@@ -352,8 +352,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 self._problem = error
                 report_retry(error)
             tries = 0 if time.monotonic() - begin > _STEADY_S else tries + 1
-            await asyncio.sleep(self._goaway_s + backoff(tries))
-            self._goaway_s = 0.0
+            await asyncio.sleep(self._reconnect_delay_s + backoff(tries))
+            self._reconnect_delay_s = 0.0
 
     def _may_pass(self, error: CaucusError, url: str) -> bool:
         """Whether another connection may succeed after this error."""
@@ -384,6 +384,8 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
                 if self._online and self._online.done():
                     self._online = asyncio.get_running_loop().create_future()
                 await socket.close()  # otherwise cancellation would close the socket with an error code
+            if socket.close_code == 1006 and not self._reconnect_delay_s:  # no close frame, so the node may have failed
+                self._reconnect_delay_s = random.random() * self.hello.get("reconnect_spread_ms", 0) / 1000
             if socket.close_code in range(4200, 4300):
                 raise CaucusError("closed", f"the server closed the connection permanently (code {socket.close_code})")
 
@@ -393,7 +395,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         elif event["ev"] == "notifications.changed":
             self.hello["group_level"] = event["group_level"]
         elif event["ev"] == "goaway":
-            self._goaway_s = event.get("delay_ms", 0) / 1000
+            self._reconnect_delay_s = event.get("delay_ms", 0) / 1000
         elif event["ev"] == "resync":
             self._lost_watches.put_nowait(random.random() * event.get("within_ms", 0) / 1000)
         elif "target" in event:

@@ -1164,6 +1164,7 @@ Hello = TypedDict("Hello", {
     "operator": NotRequired[Literal[True]],
     "password_reset": NotRequired[PasswordReset],
     "cluster_version": NotRequired[int],
+    "reconnect_spread_ms": NotRequired[int],
     "commands": NotRequired[list[str]],
 })
 """The response to `hello`.
@@ -1198,6 +1199,9 @@ webhooks and the cluster.
 last 30 days. Inform the user.
 `cluster_version`: The cluster version, which determines the accepted commands and
 fields. If omitted, the version is 3 or lower.
+`reconnect_spread_ms`: If the connection breaks without a close frame, wait a random
+time of up to this many milliseconds before reconnecting. It grows with the node's
+number of clients.
 `commands`: The commands that this server supports. If omitted, it supports all
 commands."""
 

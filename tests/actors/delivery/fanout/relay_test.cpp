@@ -249,4 +249,25 @@ TEST_CASE_FIXTURE(connection_fixture,
   CHECK(late->closed == net::close_code::going_away);
 }
 
+TEST_CASE_FIXTURE(
+  connection_fixture,
+  "the more clients a node has, the longer they spread their reconnects") {
+  std::vector<std::shared_ptr<fake_sink>> sinks;
+  std::vector<connection_actor> connections;
+  while (sinks.size() < 2 * limits::reconnects_per_step) {
+    connections.push_back(
+      connect(sinks.emplace_back(std::make_shared<fake_sink>())));
+    CHECK(services->status.reconnect_spread_ms.load()
+          == sinks.size() / limits::reconnects_per_step * 100);
+  }
+  tell(relay, go_away{250, {}});
+  run();
+  for (const auto* delay : {"250", "350"})
+    CHECK(std::ranges::count_if(sinks,
+                                [delay](const auto& sink) {
+                                  return has(sink->frames.at(0), delay);
+                                })
+          == limits::reconnects_per_step);
+}
+
 } // namespace relay_test

@@ -17,7 +17,7 @@ std::size_t start_all(push_request_queue& queue) {
 TEST_CASE("push request queue: a user at the quota does not delay others") {
   const user_id ann{"ann"};
   const user_id eve{"eve"};
-  push_request_queue queue;
+  push_request_queue queue{limits::push_requests_min};
   for (std::uint64_t number = 1; number <= 20; ++number)
     queue.push(eve, false, number);
   CHECK(start_all(queue) == 8);
@@ -32,13 +32,13 @@ TEST_CASE("push request queue: a user at the quota does not delay others") {
 }
 
 TEST_CASE("push request queue: well-known push services have reserved slots") {
-  push_request_queue queue;
+  push_request_queue queue{limits::push_requests_min};
   std::uint64_t number = 0;
   for (const bool is_to_vendor : {false, true})
     for (int i = 0; i < 100; ++i)
       queue.push(user_id{"u" + std::to_string(i)}, is_to_vendor, ++number);
   CHECK(start_all(queue)
-        == limits::push_requests_max + limits::push_vendor_requests_min);
+        == limits::push_requests_min + limits::push_vendor_requests_min);
   queue.finish(user_id{"u0"}, true);
   CHECK(queue.count_to_vendors() == 99);
   CHECK(queue.pop().value_or(0) == 101 + limits::push_vendor_requests_min);

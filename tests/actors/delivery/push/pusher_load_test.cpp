@@ -82,6 +82,41 @@ TEST_CASE_FIXTURE(pusher_fixture, "pushes wait on disk behind a backlog") {
   CHECK(disk.db->state().pushes(shard_of(bob), {}, 999).size() == rows);
 }
 
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "one scan starts all conversations of a shard, whatever the page size") {
+  std::vector<conv_id> pairs;
+  for (const auto& user : make_users(3 * limits::push_page + 1, 1)) {
+    conv_id conv;
+    for (int i = 0; conv.value().empty() || shard_of(conv) != home; ++i)
+      conv = conv_id{"g:" + user.value() + '-' + std::to_string(i)};
+    run_at(home, create_conversation{
+                   conv, conv_kind::group, ann, "", {ann, user}, 1});
+    pairs.push_back(conv);
+  }
+  settle();
+  for (const auto& conv : pairs)
+    say(conv);
+  advance(limits::push_delay);
+  CHECK(sender->requests.size() == pairs.size());
+}
+
+TEST_CASE_FIXTURE(
+  pusher_fixture,
+  "a backlog has an age, and resumes as soon as there is capacity") {
+  say(make_hub(limits::push_backlog_max / 8, 8));
+  settle();
+  settle();
+  note(bob, 1);
+  settle();
+  wall_ms += 7000;
+  CHECK(stats->backlog.age_ms(wall_ms) == 7000);
+  while (!sender->requests.empty())
+    respond(200);
+  advance(std::chrono::milliseconds{1});
+  CHECK(stats->backlog.age_ms(wall_ms) == 0);
+}
+
 TEST_CASE_FIXTURE(pusher_fixture, "busy conversations do not block others") {
   const auto rooms = make_rooms(limits::push_page + 1);
   say(rooms.back());
@@ -163,7 +198,7 @@ TEST_CASE_FIXTURE(
   run_at(shard_of(bob), caucus::register_device{
                           bob, {"phone", push_kind::fcm, "token", "", ""}});
   SUBCASE("a backlog of requests") {
-    say(make_hub(limits::push_backlog_max / 16, 16));
+    say(make_hub(limits::push_backlog_max / 4, 4));
   }
   SUBCASE("a full queue") {
     // One scan starts all stored notifications before a backlog can form.

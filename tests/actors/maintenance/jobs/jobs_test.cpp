@@ -154,23 +154,39 @@ TEST_CASE_FIXTURE(three_nodes, "the purge status reports a full disk") {
   CHECK(ask<node_jobs>(runners[0], read_jobs{})->problem == "the disk is full");
 }
 
-TEST_CASE_FIXTURE(
-  three_nodes,
-  "a follower that was down during log compaction gets a snapshot") {
+TEST_CASE_FIXTURE(three_nodes,
+                  "a purge waits for a follower that is down, unless that "
+                  "takes too long or an operator waits") {
   const auto at = leader().value();
   const auto away = (at + 1) % 3;
+  const std::array others{at, (at + 2) % 3};
   stop(away);
   fill(2);
   const auto through = status(at).applied;
   commit(start_purge{});
-  for (const auto one : {at, (at + 2) % 3}) {
+  bool waits = false;
+  SUBCASE("a scheduled purge") {
+    waits = true;
+  }
+  SUBCASE("the follower is overdue") {
+    advance(limits::replace_after_default);
+  }
+  SUBCASE("an operator waits") {
+    for (const auto one : others)
+      node(one).services->status.purge_awaited_until = INT64_MAX;
+  }
+  for (const auto one : others) {
     cut_for(1s, one, through);
-    CHECK(first_entry(one).value() == through.value() + 1);
+    CHECK(first_entry(one).value() == (waits ? 1 : through.value() + 1));
   }
   start(away);
   fill(3);
   advance(10s);
-  CHECK(chunks() > 0);
+  CHECK((chunks() == 0) == waits);
+  for (const auto one : others) {
+    cut_for(1s, one, through);
+    CHECK(first_entry(one).value() == through.value() + 1);
+  }
   CHECK(node(away).disk.db->state().conversation(group)->head
         == message_seq{150});
 }

@@ -114,7 +114,15 @@ TEST_CASE("a due retry waits while new rows are being processed") {
   CHECK(sweep.read_failed().action == kind::retry);
   CHECK(sweep.wake().action == kind::read);
   CHECK(sweep.retry_due().action == kind::wait);
-  CHECK(sweep.found({}).action == kind::retry);
+  CHECK(sweep.wake().action == kind::wait); // new rows never stop coming
+  (void)sweep.found(rows(5, 5));
+  (void)sweep.row_done(5, true);
+  const auto step = sweep.finished(true);
+  CHECK(step.action == kind::read);
+  CHECK(step.after == 0);
+  CHECK(sweep.is_behind());
+  CHECK(sweep.found({}).action == kind::rest);
+  CHECK_FALSE(sweep.is_behind());
 }
 
 } // namespace outbox_sweep_test

@@ -19,8 +19,8 @@ public:
   ~router_and_peer() { here.services->actors.clear(); }
 
   /// Breaks or restores the cluster link to node 5.
-  void link(bool up) {
-    tell(router, link_changed{peer, boot_id{1}, up});
+  void link(bool up, boot_id boot = boot_id{1}) {
+    tell(router, link_changed{peer, boot, up});
     run();
   }
 
@@ -146,6 +146,30 @@ TEST_CASE_FIXTURE(router_and_peer,
   advance(3 * limits::resync_absence);
   // Both relay actors are asked to send `resync` to their clients.
   CHECK(here.got->all<resync_clients>().size() == 2);
+}
+
+TEST_CASE_FIXTURE(router_and_peer, "clients resync once for each restart of a "
+                                   "peer, and again after a partition") {
+  for (std::uint16_t i = 0; i < limits::shard_count; ++i)
+    tell(router, leadership{shard_id{i}, true, true, log_term{1}});
+  tell(router, leader_report{peer, {}});
+  boot_id boot{1};
+  for (const bool restarts : {true, false})
+    for (std::chrono::milliseconds away{100}; away < std::chrono::minutes{2};
+         away += away / 2) {
+      CAPTURE(away.count());
+      const auto before = here.got->all<resync_clients>().size();
+      link(false, boot);
+      advance(away);
+      boot = boot_id{boot.value() + (restarts ? 1U : 0U)};
+      link(true, boot);
+      tell(router, leader_report{peer, {}});
+      for (int i = 0; i < 3; ++i)
+        advance(limits::resync_absence);
+      const auto per_relay
+        = (here.got->all<resync_clients>().size() - before) / 2;
+      CHECK(per_relay == (restarts || away < limits::resync_absence ? 1 : 2));
+    }
 }
 
 TEST_CASE_FIXTURE(router_and_peer,

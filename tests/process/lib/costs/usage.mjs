@@ -7,7 +7,7 @@ const POOLED_THREADS = /^(io-|caf\.worker|reader|applier|pusher|http-sender|hash
 const NUMEROUS_ACTORS = ["shard", "replica", "conversation", "presence", "link"];
 
 /// Returns [name, CPU seconds] for each of the process's threads.
-function readThreads(pid) {
+export function readThreads(pid) {
   return readdirSync(`/proc/${pid}/task`).flatMap(id => {
     const read = file => readFileSync(`/proc/${pid}/task/${id}/${file}`, "utf8").trim();
     try {
