@@ -4,21 +4,25 @@ import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { measureCapacity } from "./day/capacity.mjs";
+import { measureCapacity, measureCosts } from "./day/capacity.mjs";
 import { compareBuilds, measureCounts } from "./day/counts.mjs";
 import { printRows } from "./day/rows.mjs";
 
 const {
   positionals: [results, ...chosen],
-  values: { nodes = "1,3", baseline, ...numbers },
+  values: { nodes = "1,3", baseline, lenient, ...numbers },
 } = parseArgs({
   allowPositionals: true,
-  options: Object.fromEntries(
-    ["nodes", "baseline", "users", "seconds", "runs", "probes", "history"].map(name => [name, { type: "string" }]),
-  ),
+  options: {
+    ...Object.fromEntries(
+      ["nodes", "baseline", "users", "seconds", "runs", "probes", "history"].map(name => [name, { type: "string" }]),
+    ),
+    lenient: { type: "boolean" },
+  },
 });
 const options = Object.fromEntries(Object.entries(numbers).map(([name, text]) => [name, Number(text)]));
 for (const [name, value] of Object.entries(options)) assert(value >= 0, `--${name} must be a number`);
+options.isLenient = lenient;
 const sizes = nodes.split(",").map(Number);
 
 function save(name, result) {
@@ -34,6 +38,10 @@ const PARTS = {
   async compare() {
     assert(baseline, "compare needs --baseline");
     for (const size of sizes) save(`day-compare-${size}`, await compareBuilds(size, baseline, options));
+  },
+  async costs() {
+    const against = baseline === "none" ? null : baseline;
+    for (const size of sizes) save(`day-costs-${size}`, await measureCosts(size, against, options));
   },
   async capacity() {
     for (const size of sizes) save(`day-${size}`, await measureCapacity(size, options));

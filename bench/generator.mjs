@@ -18,6 +18,9 @@ export const UNLIMITED = [
 ];
 
 export class Generator {
+  /// If set, the generator comes from the directory of this binary, and not from that of the nodes' binary.
+  program = null;
+
   /// `wrap`: a command that starts the generator, such as `taskset`. `measured`: the
   /// nodes whose CPU and memory it reports. They must stay alive.
   static async of(nodes, { wrap = [], measured = nodes } = {}) {
@@ -35,7 +38,7 @@ export class Generator {
     rmSync(file, { force: true });
     const [program, ...args] = [
       ...this.wrap,
-      join(dirname(this.nodes[0].program), "caucus"),
+      join(dirname(this.program ?? this.nodes[0].program), "caucus"),
       "load",
       "--key",
       this.key,

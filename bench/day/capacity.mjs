@@ -2,17 +2,14 @@
 // long history and backups. Short probes choose a user count, and one long run confirms it.
 import assert from "node:assert/strict";
 import { execFileSync, spawnSync } from "node:child_process";
-import { rmSync } from "node:fs";
-import { globalAgent } from "node:https";
-import { join } from "node:path";
+import { resolve } from "node:path";
 import { adminAt } from "../../tests/process/lib/caucus.mjs";
 import { Usage } from "../../tests/process/lib/costs/usage.mjs";
-import { tempDir } from "../../tests/process/lib/node.mjs";
-import { makeCertificate } from "../../tests/process/lib/tls.mjs";
 import { linkBytes } from "../../tests/process/lib/traffic/link_bytes.mjs";
 import { rest, until } from "../../tests/process/lib/wait.mjs";
 import { isSmokeTest, sized } from "../smoke.mjs";
 import { withAllCores, withNodes } from "./nodes.mjs";
+import { BACKUP_INTERVAL_S, production } from "./production.mjs";
 import { PushProbe } from "./push_probe.mjs";
 import { printRows, say, serialShareRow } from "./rows.mjs";
 
@@ -23,9 +20,10 @@ const RESPONSE_P99_MAX_MS = 1000;
 const PUSH_DELAY_MAX_S = 10;
 /// A message has about eight offline recipients. A short run without messages to large groups has only 2.4.
 const PUSHES_PER_MESSAGE_MIN = 2;
-/// Shorter than the node's default, so that the measurement contains several backups.
-const BACKUP_INTERVAL_S = sized(60, 1);
 const PROBE_S = sized(30, 1);
+const IDLE_SAMPLES = sized(7, 1);
+/// The CPU time that this build may use, as a multiple of the previous release's.
+const CPU_RATIOS_MAX = { "per push: CPU of the push threads": 0.75, "per user and minute: CPU": 0.9 };
 const WARM_UP_SHARE = 0.2;
 /// The search aims at this CPU utilisation, above which latency rises quickly.
 const CPU_SHARE_TARGET = 0.75;
@@ -63,7 +61,7 @@ class Deployment {
   }
 
   /// Creates the missing users, and waits for the background work that the import causes.
-  async #populate(users) {
+  async populate(users) {
     if (users > this.#users) {
       say(`creating ${users - this.#users} more online users, their offline colleagues and their history`);
       const load = this.#startLoad(users, "--scripted");
@@ -95,9 +93,21 @@ class Deployment {
     return longest;
   }
 
-  /// Returns the generator's report with additional `rows`, or null if the run failed.
-  async run(users, seconds) {
-    await withAllCores(this.nodes, () => this.#populate(users));
+  /// Returns the CPU utilisation without clients, as a fraction of a core. The median excludes backups and compactions.
+  async measureIdle() {
+    const shares = [];
+    for (let before = await Usage.of(this.nodes); shares.length < IDLE_SAMPLES; ) {
+      await rest(2000);
+      const now = await Usage.of(this.nodes);
+      const { cpuSeconds, seconds } = now.since(before);
+      shares.push(cpuSeconds / seconds);
+      before = now;
+    }
+    return shares.sort((a, b) => a - b)[IDLE_SAMPLES >> 1];
+  }
+
+  /// Runs the workload for users who already exist.
+  async measure(users, seconds) {
     say(`${users} users on ${this.nodes.length} node(s) for ${seconds} s, after a warm-up`);
     const load = this.#startLoad(users, "--seconds", seconds, "--warm-up", WARM_UP_SHARE * seconds);
     const ended = load.prints(/the measurement ends/).then(() => this.#sample());
@@ -108,7 +118,7 @@ class Deployment {
       ended,
       load.report,
     ]);
-    const run = {
+    return {
       report,
       pushDelay,
       total: after.usage,
@@ -118,6 +128,13 @@ class Deployment {
       // The write-ahead log does not grow with the data.
       diskBytes: sizeOf("--exclude=*.log", ...this.nodes.map(({ data }) => data)) / this.nodes.length,
     };
+  }
+
+  /// Returns the generator's report with additional `rows`, or null if the run failed.
+  async run(users, seconds) {
+    await withAllCores(this.nodes, () => this.populate(users));
+    const run = await this.measure(users, seconds);
+    const { report, pushDelay } = run;
     const problem = findProblem(run);
     say(`${users} users: ${problem ?? "passed"}; ${run.pushes} pushes, delayed by up to ${pushDelay.toFixed(1)} s`);
     if (problem && report && seconds > PROBE_S) printRows(sizingRows(run));
@@ -145,6 +162,7 @@ function sizingRows({ report, usage, total, pushes, pushDelay, linkBytes, diskBy
   const stored = total.get("caucus_messages_stored_total");
   const minutes = (report.users * usage.seconds) / 60;
   const memory = Math.max(...[report.server, ...(report.timeline ?? [])].map(({ rss_bytes }) => rss_bytes));
+  const threadSeconds = name => usage.get(`thread_seconds{name="${name}"}`);
   return [
     ["concurrent users", report.users],
     ["delivery p99", report.delivery.p99_us / 1000, "ms"],
@@ -156,6 +174,11 @@ function sizingRows({ report, usage, total, pushes, pushDelay, linkBytes, diskBy
     ["per message: rows written or overwritten", usage.get("caucus_row_bytes_written_total") / messages, "bytes"],
     ["per message: disk writes", usage.get("disk_written_bytes") / messages, "bytes"],
     ["per message: backup upload", usage.get("caucus_backup_sent_bytes_total") / messages, "bytes"],
+    [
+      "per push: CPU of the push threads",
+      (1e6 * (threadSeconds("pusher") + threadSeconds("http-sender"))) / pushes,
+      "µs",
+    ],
     ["per user and minute: CPU", (1000 * usage.cpuSeconds) / minutes, "ms"],
     ["per user and minute: from clients", usage.get("caucus_client_bytes_in_total") / minutes, "bytes"],
     ["per user and minute: to clients", usage.get("caucus_client_bytes_out_total") / minutes, "bytes"],
@@ -179,22 +202,52 @@ async function search(deployment, first, probes) {
   return passed || users;
 }
 
-export async function measureCapacity(
-  nodes,
-  { users = 1800 / nodes, seconds = 300, probes = 3, runs = 3, history = 500 },
-) {
-  const dir = tempDir();
-  const { args, ca } = makeCertificate(dir, "node");
-  globalAgent.options.ca = ca;
-  process.env.SSL_CERT_FILE = join(dir, "ca.pem");
-  args.push("--backup-to", join(dir, "backups"), "--backup-interval", `${BACKUP_INTERVAL_S}s`);
-  return withNodes(nodes, { args, ca }, async (generator, cluster) => {
-    const deployment = new Deployment({ generator, cluster, history, pushes: await PushProbe.start(generator) });
+function withDeployment(nodes, { program, history = 500, isLenient }, work) {
+  const { cluster: options, pushService } = production({ isLenient });
+  return withNodes(nodes, { ...options, program }, async (generator, cluster) =>
+    work(new Deployment({ generator, cluster, history, pushes: await PushProbe.start(generator, pushService) })),
+  );
+}
+
+export function measureCapacity(nodes, { users = 1800 / nodes, seconds = 300, probes = 3, runs = 3, ...options }) {
+  return withDeployment(nodes, options, async deployment => {
     let size = await search(deployment, inCompanies(users), probes);
     for (let run = 0; run < runs && size > 0; ++run, size = inCompanies(SHRINK_FACTOR * size)) {
       const report = await deployment.run(size, seconds);
       if (report) return report;
     }
     assert.fail("no run passed; try fewer --users");
-  }).finally(() => rmSync(dir, { recursive: true, force: true }));
+  });
+}
+
+/// Measures the costs at a fixed number of users. A baseline runs at the same time on the same core, because a
+/// machine's speed drifts.
+export function measureCosts(nodes, baselineDir, { users = nodes === 1 ? 1050 : 450, seconds = 120, ...options }) {
+  const measure = async deployments => {
+    for (const { generator } of deployments) generator.program = deployments[0].nodes[0].program; // one workload
+    const allNodes = deployments.flatMap(({ nodes }) => nodes);
+    await withAllCores(allNodes, () => Promise.all(deployments.map(one => one.populate(users))));
+    const idle = await Promise.all(deployments.map(one => one.measureIdle()));
+    const runs = await Promise.all(deployments.map(one => one.measure(users, seconds)));
+    const [own, baseline] = runs.map((run, i) => {
+      assert(run.report?.good, "the run had errors or losses");
+      for (const name of ["caucus_pushes_failed_total", "caucus_backup_failures_total"])
+        assert.equal(run.usage.get(name), 0, name);
+      assert(isSmokeTest || run.pushes >= PUSHES_PER_MESSAGE_MIN * run.report.ack.count, "pushes fell behind");
+      const busySeconds = run.usage.cpuSeconds / run.usage.seconds - idle[i];
+      const value = (60_000 * busySeconds) / users;
+      return [...sizingRows(run), { name: "per user and minute: CPU, without idle work", value, unit: "ms" }];
+    });
+    const rows = own.map((row, i) => {
+      const before = baseline?.[i].value;
+      const max = CPU_RATIOS_MAX[row.name] * before || undefined;
+      return { ...row, baseline: before, max, isRequired: max !== undefined };
+    });
+    return { users, rows };
+  };
+  return withDeployment(nodes, options, own =>
+    baselineDir
+      ? withDeployment(nodes, { ...options, program: resolve(baselineDir, "caucusd") }, other => measure([own, other]))
+      : measure([own]),
+  );
 }

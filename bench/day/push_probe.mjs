@@ -1,9 +1,8 @@
 // Measures push notifications to offline users. The nodes need --push-private.
-import { once } from "node:events";
-import { createServer } from "node:http";
 import { Client } from "../../tests/process/lib/client.mjs";
 import { until } from "../../tests/process/lib/wait.mjs";
 import { settledEntries } from "../../tests/process/lib/costs/marks.mjs";
+import { startPushService } from "./push_service.mjs";
 
 const MEMBERS = Array.from({ length: 10 }, (_, i) => `offline-${i}`);
 const GROUP = "a:offline";
@@ -14,15 +13,12 @@ export class PushProbe {
   received = 0;
   #notified = new Set(); // the members who received a push since the last `notify`
   #client;
-  #server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
-    if (request.url.startsWith("/probe/")) this.#notified.add(request.url);
-    else ++this.received;
-    request.resume().on("end", () => response.writeHead(201, { "content-length": 0 }).end());
-  });
 
-  static async start({ nodes: [node], key }) {
+  /// See `startPushService` for `options`.
+  static async start({ nodes: [node], key }, options) {
     const probe = new PushProbe();
-    await once(probe.#server.listen(0, "127.0.0.1").unref(), "listening");
+    const count = path => (path.startsWith("/probe/") ? probe.#notified.add(path) : ++probe.received);
+    probe.url = await startPushService(count, options);
     const client = (probe.#client = await Client.open(node, { user: "load", token: key }));
     for (const user of MEMBERS) {
       await client.ask("user.put", { user });
@@ -31,10 +27,6 @@ export class PushProbe {
     }
     await client.ask("conv.put", { conv: GROUP, members: MEMBERS });
     return probe;
-  }
-
-  get url() {
-    return `http://127.0.0.1:${this.#server.address().port}`;
   }
 
   /// Sends a message to the group. Returns the seconds until every member has received a push.

@@ -21,7 +21,7 @@ smoke_test() {
     choose) env -u CAUCUS_BENCH_RESULTS python3 "$root/bench/choose.py" "$build" ;;
     report) python3 "$root/bench/report" write "$results" "$results/page.html" "$results/figures" ;;
     load | cluster) "$script" "$build" full ;;
-    day) "$script" "$build" counts compare capacity --baseline "$build" --nodes 1 --users 90 --seconds 3 \
+    day) "$script" "$build" counts compare capacity costs --baseline "$build" --nodes 1 --users 90 --seconds 3 \
       --runs 1 --probes 1 --history 10 ;;
     growth) "$script" "$build" 1000 ;;
     large_group) "$script" "$build" 1200 60 ;;

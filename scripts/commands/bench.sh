@@ -5,7 +5,7 @@ bench="$root/build/release/caucus_bench"
 # shellcheck disable=SC2034 # build_preset reads `targets`
 case "${1:-}" in
   "" | --benchmark_*) targets=(caucus_bench) ;;
-  --sockets | --day | --maintenance | --operations) targets=(caucusd caucus) ;;
+  --sockets | --day | --shard | --maintenance | --operations) targets=(caucusd caucus) ;;
   --full | --goals | --choose | --readme)
     targets=(caucusd caucus caucus-redis caucus_bench caucus_rooms caucus_fill)
     ;;
@@ -14,7 +14,7 @@ case "${1:-}" in
     exec python3 "$root/bench/report" compare "$2" "$3"
     ;;
   -h | --help)
-    echo "Usage: ./dev bench [--sockets | --goals | --full | --day | --maintenance | --operations | --choose | --readme | --compare A.json B.json]"
+    echo "Usage: ./dev bench [--sockets | --goals | --full | --day | --shard | --maintenance | --operations | --choose | --readme | --compare A.json B.json]"
     echo "With Google Benchmark's options, such as --benchmark_filter=REGEX, it prints that library's output."
     exit 0
     ;;
@@ -31,7 +31,7 @@ if [ "${1:-}" = --choose ]; then
 fi
 
 case "$1" in
-  --day | --maintenance | --operations) exec "$root/scripts/bench/${1#--}.sh" "$root/build/release" "${@:2}" ;;
+  --day | --shard | --maintenance | --operations) exec "$root/scripts/bench/${1#--}.sh" "$root/build/release" "${@:2}" ;;
 esac
 [ "${1:-}" != --readme ] || exec "$root/scripts/bench/readme.sh"
 

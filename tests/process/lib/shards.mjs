@@ -1,4 +1,4 @@
-// Computes the shard of a user, like model/ids.cpp.
+// Computes the shard of a user or conversation, like model/ids.cpp.
 
 const shards = 64;
 const mask = (1n << 64n) - 1n;
@@ -13,6 +13,11 @@ function hash(text) {
 }
 
 export const shardOf = user => Number(hash(user) % BigInt(shards));
+
+/// Yields the ids `prefix` + number that belong to `shard`, without end.
+export function* idsInShard(prefix, shard) {
+  for (let i = 0; ; ++i) if (shardOf(`${prefix}${i}`) === shard) yield `${prefix}${i}`;
+}
 
 /// Returns one username for each shard.
 export function oneOfEachShard(prefix) {

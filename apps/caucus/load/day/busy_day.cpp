@@ -67,7 +67,7 @@ void busy_day::start() {
     return_at(loop::clock::now() + reconnect_pause, connection.number);
   };
   for (const auto& habit : habits::rates)
-    schedule(habit, loop::clock::now());
+    schedule(habit, loop::clock::now(), std::ranlux24{random_()});
 }
 
 void busy_day::stop() {
@@ -96,14 +96,20 @@ busy_day::time_point busy_day::add_seconds(time_point start,
   return start + span_of(seconds / run_.options.speed);
 }
 
-void busy_day::schedule(habits::habit habit, time_point previous) {
+/// Each habit has its own random numbers, and seeds each action's. All runs
+/// thus do nearly the same, which matters because a few messages cause most
+/// pushes.
+void busy_day::schedule(habits::habit habit, time_point previous,
+                        std::ranlux24 numbers) {
   std::exponential_distribution<> pause{
     habit.per_hour * static_cast<double>(pages_.size()) / 3600};
-  const auto due = add_seconds(previous, pause(random_));
-  run_.loop.at(due, [this, habit, due] {
+  const auto due = add_seconds(previous, pause(numbers));
+  const auto seed = numbers();
+  run_.loop.at(due, [this, habit, due, numbers, seed] {
     if (!is_running_)
       return;
-    schedule(habit, due);
+    schedule(habit, due, numbers);
+    random_.seed(seed);
     // If the chosen user is busy, pick the next one, to maintain the rate.
     const std::size_t first = random_();
     for (std::size_t i = 0; i < pages_.size(); ++i)

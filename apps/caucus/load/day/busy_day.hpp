@@ -41,7 +41,8 @@ public:
 private:
   using time_point = loop::clock::time_point;
 
-  void schedule(habits::habit habit, time_point previous);
+  void schedule(habits::habit habit, time_point previous,
+                std::ranlux24 numbers);
   void perform(habits::action action, std::size_t user, time_point due);
   void perform_line(const std::string& line);
   void write(std::size_t user, time_point due);
@@ -55,7 +56,7 @@ private:
   std::deque<web_page> pages_; // one per online user, across all companies
   std::set<std::size_t> typing_;
   std::set<std::size_t> away_;
-  std::mt19937 random_{std::random_device{}()};
+  std::mt19937 random_{1};
   bool is_running_ = false;
 };
 
