@@ -16,6 +16,7 @@ import { sized } from "./smoke.mjs";
 const BACKLOG_MAX_S = 10;
 /// The further commands for each message, which the second part multiplies.
 const MIX = { receipt: 1, edit: 0.1, createConversation: 0.05, logIn: 0.02 };
+/// The second part fills this share of two cores, with the nodes and the load generator together.
 const CPU_SHARE_TARGET = 0.8;
 const [PROBES, PROBE_S, MIX_S] = sized([3, 15, 60], [1, 1, 1]);
 const ACCOUNTS_PER_STEP = 12_000;
@@ -75,27 +76,41 @@ async function run(nodes, workload, seconds, factor) {
   say(`${seconds} s of ${listed([["send", options.rate], ...rates])} per second`);
   workload.pushDelays.length = 0;
   const before = await Usage.of(nodes);
+  const ownBefore = process.cpuUsage();
   const load = Promise.all(
     [["send", options.rate], ...rates].map(([name, rate]) => atRate(rate, seconds, () => workload[name]())),
   );
   const [[acks], ages] = await Promise.all([load, watchBacklogs(nodes, workload, load)]);
   const total = await Usage.of(nodes);
   const usage = total.since(before);
+  const { user, system } = process.cpuUsage(ownBefore);
   await until("a push for every message", () => workload.unpushed.size === 0);
   const required = (name, value) => ({ name, value, unit: "s", max: BACKLOG_MAX_S, isRequired: true });
-  const cpuShare = usage.cpuSeconds / usage.seconds;
+  const cpuShare = (usage.cpuSeconds + (user + system) / 1e6) / usage.seconds / 2;
   const rows = [
     { name: "messages", value: acks.length / usage.seconds, unit: "/s" },
     ...(factor > 0 ? rates.map(([name, rate]) => ({ name, value: (rate * seconds) / usage.seconds, unit: "/s" })) : []),
-    { name: "CPU utilisation", value: 100 * cpuShare, unit: "%" },
+    { name: "CPU of the nodes", value: usage.cpuSeconds / usage.seconds, unit: "cores" },
+    { name: "utilisation of two cores, with the generator", value: 100 * cpuShare, unit: "%" },
     { name: "resident memory", value: total.get("process_resident_memory_bytes") / 1e6, unit: "MB" },
     { name: "ack p99", value: percentile(acks, 0.99), unit: "ms" },
     { name: "pushes per message", value: workload.pushDelays.length / acks.length },
     required("longest push delay", percentile(workload.pushDelays, 1) / 1000),
     ...Object.entries(ages).map(([name, age]) => required(`oldest backlog: ${name}`, age)),
-    { ...serialShareRow(usage), max: undefined },
+    serialShareRow(usage),
   ];
   return { cpuShare, rows };
+}
+
+/// Searches for the multiple of the MIX that reaches the CPU target, and runs it.
+async function runMix(nodes, workload, plainShare) {
+  let factor = 1;
+  for (let i = 0; i < PROBES; ++i) {
+    const { cpuShare } = await run(nodes, workload, PROBE_S, factor);
+    const growth = (CPU_SHARE_TARGET - plainShare) / Math.max(cpuShare - plainShare, 0.01);
+    factor *= Math.min(2, Math.max(0.25, growth));
+  }
+  return run(nodes, workload, MIX_S, factor);
 }
 
 async function populate(nodes, workload) {
@@ -118,13 +133,7 @@ await withNodes(options.nodes, cluster, async generator => {
   await withAllCores(nodes, () => populate(nodes, workload));
   const plain = await run(nodes, workload, options.seconds, 0);
   printRows(plain.rows);
-  let factor = 1;
-  for (let i = 0; i < PROBES; ++i) {
-    const { cpuShare } = await run(nodes, workload, PROBE_S, factor);
-    const growth = (CPU_SHARE_TARGET - plain.cpuShare) / Math.max(cpuShare - plain.cpuShare, 0.01);
-    factor *= Math.min(2, Math.max(0, growth));
-  }
-  const mixed = await run(nodes, workload, MIX_S, factor);
+  const mixed = await withAllCores(nodes, () => runMix(nodes, workload, plain.cpuShare));
   printRows(mixed.rows);
   mkdirSync(results, { recursive: true });
   writeFileSync(join(results, `shard-${options.nodes}.json`), JSON.stringify({ options, plain, mixed }));

@@ -76,7 +76,9 @@ class Deployment {
       await rest(2000);
       const now = await Usage.of(this.nodes);
       const { cpuSeconds, seconds } = now.since(before);
-      return cpuSeconds < 0.2 * seconds * Math.max(1, this.nodes.length / 3) && now.get("caucus_search_shards_behind") === 0;
+      return (
+        cpuSeconds < 0.2 * seconds * Math.max(1, this.nodes.length / 3) && now.get("caucus_search_shards_behind") === 0
+      );
     };
     if (!isSmokeTest) await until("idle nodes", isIdle, { ms: 600_000 });
   }

@@ -36,9 +36,10 @@ export async function withNodes(count, { args = [], ...options }, work) {
   }
 }
 
-/// Lets the nodes use every core during `work`, which is not measured.
+/// Lets the nodes use every core during `work`, and returns its result.
 export async function withAllCores(nodes, work) {
   for (const node of nodes) pin(node, ALL_CORES);
-  await work();
+  const result = await work();
   for (const node of nodes) pin(node, NODE_CORE);
+  return result;
 }

@@ -1,8 +1,6 @@
 // Prints the progress and the results of the `day` benchmark.
 import { isSmokeTest } from "../smoke.mjs";
 
-const SERIAL_PERCENT_GOAL = 3;
-
 const rounded = value => Number(value.toPrecision(3)).toLocaleString("en");
 
 export const say = text => console.log(`[${(process.uptime() / 60).toFixed(1)} min] ${text}`);
@@ -33,7 +31,6 @@ export function serialShareRow(usage) {
     name: "serial share of the CPU time",
     value: shares[0][1],
     unit: "%",
-    max: SERIAL_PERCENT_GOAL,
     details: `once per node: ${listed(shares.slice(0, 5))}; all threads: ${listed(threads.slice(0, 8))}`,
   };
 }

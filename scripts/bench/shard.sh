@@ -2,7 +2,7 @@
 # Runs one shard at its share of ten million users, of whom a million are online: 156,000 accounts and
 # 260 messages per second in direct conversations, with one push each, search indexing and backups. All
 # nodes share one core. The run fails if a backlog grows. It then adds receipts, edits, new conversations
-# and logins until the core is 80 % busy.
+# and logins until the nodes and the load generator keep two cores 80 % busy.
 #
 # Usage: shard.sh [BUILD_DIR [OPTION]...]
 #   --nodes 1           the cluster's size
