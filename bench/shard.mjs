@@ -131,7 +131,8 @@ await withNodes(options.nodes, cluster, async generator => {
   const { nodes } = generator;
   const workload = await Workload.start(generator, pushService);
   await withAllCores(nodes, () => populate(nodes, workload));
-  const plain = await run(nodes, workload, options.seconds, 0);
+  const runPlain = () => run(nodes, workload, options.seconds, 0);
+  const plain = await (nodes.length === 1 ? runPlain() : withAllCores(nodes, runPlain));
   printRows(plain.rows);
   const mixed = await withAllCores(nodes, () => runMix(nodes, workload, plain.cpuShare));
   printRows(mixed.rows);
