@@ -37,6 +37,7 @@ export CAUCUSD CAUCUS_TEST_LOGS
 . "$root/scripts/deps/node.sh"
 use_node
 install_npm_packages "$root/tests/process"
+install_npm_packages "$root/web" # the soak test imports modules of the web client
 code=0
 (cd "$root/tests/process" && exec node faults/soak.mjs "$minutes" ${seed:+"$seed"}) || code=$?
 if [ "$code" = 0 ]; then
