@@ -52,6 +52,7 @@ caucus_library(outbound PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
                        nlohmann_json::nlohmann_json PkgConfig::libxml
                        PkgConfig::sodium)
+caucus_add_mail_texts(caucus_outbound)
 caucus_library(search PUBLIC caucus_storage
                PRIVATE PkgConfig::sqlite unistring)
 caucus_library(backup PUBLIC caucus_storage caucus_files

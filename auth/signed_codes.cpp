@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "model/limits/files.hpp"
+#include "model/limits/mail.hpp"
 #include "model/limits/transfers.hpp"
 #include "support/codec.hpp"
 
@@ -14,12 +15,22 @@ namespace {
 constexpr std::string_view reset_purpose = "reset";
 constexpr std::string_view file_purpose = "file";
 constexpr std::string_view preview_purpose = "link preview";
+constexpr std::string_view unsubscribe_purpose = "unsubscribe";
+
+std::string email_purpose(const std::string& address) {
+  return "email <" + address + '>';
+}
 
 std::string_view purpose_of(setup_source source) {
   return source == setup_source::log ? "setup" : "setup on demand";
 }
 
 struct setup_claims {
+  unix_ms expires_ms = 0;
+};
+
+struct unsubscribe_claims {
+  user_id user{};
   unix_ms expires_ms = 0;
 };
 
@@ -64,6 +75,34 @@ std::string make_reset_code(const token_authority& tokens,
 errc verify_reset_code(const token_authority& tokens, std::string_view code,
                        unix_ms now, reset_link& out) {
   return verify_sealed(tokens, reset_purpose, code, now, out);
+}
+
+std::string make_email_code(const token_authority& tokens,
+                            const std::string& address,
+                            const email_claims& claims) {
+  return tokens.seal(email_purpose(address), to_bytes(claims));
+}
+
+errc verify_email_code(const token_authority& tokens,
+                       const std::string& address, std::string_view code,
+                       unix_ms now, email_claims& out) {
+  return verify_sealed(tokens, email_purpose(address), code, now, out);
+}
+
+std::string make_unsubscribe_code(const token_authority& tokens,
+                                  const user_id& user, unix_ms now) {
+  const unsubscribe_claims content{
+    user, now + in_ms(limits::unsubscribe_link_lifetime)};
+  return tokens.seal(unsubscribe_purpose, to_bytes(content));
+}
+
+errc verify_unsubscribe_code(const token_authority& tokens,
+                             std::string_view code, unix_ms now, user_id& out) {
+  unsubscribe_claims content;
+  const auto error
+    = verify_sealed(tokens, unsubscribe_purpose, code, now, content);
+  out = std::move(content.user);
+  return error;
 }
 
 file_address sign_file_address(const token_authority& tokens,

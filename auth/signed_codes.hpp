@@ -1,6 +1,7 @@
-// Signed codes for setup links, password reset links, file downloads and link
-// previews. The signature proves only that this cluster issued the code.
-// Whether a setup or reset link has been used is stored separately.
+// Signed codes for setup links, password reset links, links in email, file
+// downloads and link previews. The signature proves only that this cluster
+// issued the code. Whether a setup or reset link has been used is stored
+// separately.
 #pragma once
 
 #include "auth/token.hpp"
@@ -29,6 +30,35 @@ make_setup_code(const token_authority& tokens, unix_ms now,
 [[nodiscard]] errc verify_reset_code(const token_authority& tokens,
                                      std::string_view code, unix_ms now,
                                      reset_link& out);
+
+/// The payload of a link that confirms an email address. The link was mailed to
+/// that address.
+struct email_claims {
+  user_id user{};          // empty: whoever registers through an invite link
+  std::uint64_t epoch = 0; // of the user's tokens; unused for an invitation
+  bool is_invitation = false;
+  unix_ms expires_ms = 0;
+};
+
+/// The code is valid only together with `address`.
+[[nodiscard]] std::string make_email_code(const token_authority& tokens,
+                                          const std::string& address,
+                                          const email_claims& claims);
+
+/// Returns errc::none and fills `out`, or returns bad_token or token_expired.
+[[nodiscard]] errc verify_email_code(const token_authority& tokens,
+                                     const std::string& address,
+                                     std::string_view code, unix_ms now,
+                                     email_claims& out);
+
+[[nodiscard]] std::string make_unsubscribe_code(const token_authority& tokens,
+                                                const user_id& user,
+                                                unix_ms now);
+
+/// Returns errc::none and fills `out`, or returns bad_token or token_expired.
+[[nodiscard]] errc verify_unsubscribe_code(const token_authority& tokens,
+                                           std::string_view code, unix_ms now,
+                                           user_id& out);
 
 /// The file metadata embedded in a signed URL, so that any node can serve the
 /// download without a database lookup.

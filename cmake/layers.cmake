@@ -86,3 +86,20 @@ function(caucus_add_emoji_codes target)
     "${PROJECT_SOURCE_DIR}/net/slack/emoji_codes.cpp" PROPERTIES
     INCLUDE_DIRECTORIES "${PROJECT_BINARY_DIR}/emoji")
 endfunction()
+
+# Generates the translations that net/outbound/mail/mail_writer.cpp includes.
+function(caucus_add_mail_texts target)
+  set(web "${PROJECT_SOURCE_DIR}/web")
+  set(source "${PROJECT_SOURCE_DIR}/net/outbound/mail/mail_writer.cpp")
+  set(table "${PROJECT_BINARY_DIR}/mail/mail_texts.inc")
+  file(GLOB catalogues CONFIGURE_DEPENDS "${web}/locales/*.po")
+  file(MAKE_DIRECTORY "${PROJECT_BINARY_DIR}/mail")
+  add_custom_command(
+    OUTPUT "${table}"
+    COMMAND "${PROJECT_SOURCE_DIR}/scripts/bundle_web.sh" "${table}" mail_texts.js
+    DEPENDS "${web}/bundler/mail_texts.js" "${source}" ${catalogues}
+    COMMENT "Reading the translations of emails")
+  target_sources(${target} PRIVATE "${table}")
+  set_source_files_properties(
+    "${source}" PROPERTIES INCLUDE_DIRECTORIES "${PROJECT_BINARY_DIR}/mail")
+endfunction()

@@ -41,6 +41,7 @@ import { hashOf } from "./ui/names.js";
 import { showPasswordDialog } from "./views/password.js";
 import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
+import { reloadOffer } from "./views/reload_offer.js";
 
 const SETTINGS = "#/settings";
 const unsentText = () => t("Drafts and messages that are only on this device will be deleted.");
@@ -135,6 +136,7 @@ function accountActions(store, session, notifications, written) {
           onNewToken: () => renewDevice(store.client, notifications),
         }),
       ),
+    emailSection: () => import("./email/settings.js").then(({ emailSettings }) => emailSettings(store, session)),
     onExport: () => store.attempt(async () => (await import("./users/export.js")).showExport(store, session)),
     onSessions: () => store.attempt(async () => (await import("./sessions/sessions.js")).showSessions(store, session)),
     onLogoutEverywhere: async () => {
@@ -214,6 +216,7 @@ function showConversations(remembered) {
     },
   });
   show(
+    reloadOffer(client),
     ...shellView(store, {
       title: "Caucus",
       written,

@@ -8,7 +8,7 @@ function wordsOf({ type, kind, title, from: id, from_name: from = id, unread, te
   if (type === "login_required")
     return { title: "Caucus", body: t("Your session has expired. Log in to receive notifications.") };
   const count = tn("{count} new message", "{count} new messages", unread || 1);
-  if (kind !== "group") return { title: from, body: text || count };
+  if (kind !== "group" || (!title && from)) return { title: from, body: text || count };
   return {
     title: title || t("Group"),
     body: !from

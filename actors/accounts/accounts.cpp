@@ -1,6 +1,7 @@
 // Registers users and logs them in, and issues and revokes their tokens.
 #include "actors/accounts/accounts.hpp"
 
+#include "actors/accounts/email/account_mail.hpp"
 #include "actors/accounts/invite_link.hpp"
 #include "actors/accounts/reset_link.hpp"
 #include "actors/accounts/sessions.hpp"
@@ -89,7 +90,8 @@ public:
             handler<open_reset_link>(),   handler<identify_operator>(),
             handler<change_password>(),   handler<list_sessions>(),
             handler<end_sessions>(),      handler<read_two_factor>(),
-            handler<change_two_factor>(), handler<remove_users_two_factor>()};
+            handler<change_two_factor>(), handler<remove_users_two_factor>(),
+            handler<net::email_request>()};
   }
 
 private:
@@ -266,6 +268,23 @@ private:
     co_return AWAIT(describe_two_factor(steps_, who.credentials));
   }
 
+  account_task on(net::email_request request) {
+    using kind = net::email_request::kind;
+    if (request.action == kind::forgot_password)
+      co_return mail_.forgot_password(request);
+    if (request.action == kind::unsubscribe)
+      co_return AWAIT(mail_.unsubscribe(request.code));
+    const auto holder = AWAIT(authenticate(request.token));
+    const account_mail::sender who{holder.credentials, holder.login_ms};
+    if (request.action == kind::set)
+      co_return AWAIT(mail_.set_address(who, request));
+    if (request.action == kind::confirm)
+      co_return AWAIT(mail_.confirm_address(who, request));
+    if (request.action == kind::invite)
+      co_return AWAIT(mail_.send_invite(who, request));
+    co_return account_mail::describe(who.credentials);
+  }
+
   /// Logout is safe to retry: it revokes whichever tokens exist at that time.
   account_task on(logout_account request) {
     const auto who = AWAIT(authenticate(request.token));
@@ -359,6 +378,7 @@ private:
   accounts_actor::pointer self_;
   services_ptr services_;
   account_steps steps_;
+  account_mail mail_{self_, steps_};
 };
 
 } // namespace

@@ -70,6 +70,7 @@ account_task preview_invite_link(account_steps& steps, std::string code) {
     preview.may_register
       = steps.services().settings.get().invites.may_register(info.creator.role);
     preview.title = info.title;
+    preview.for_guests = info.invite.for_guests;
     if (info.invite.has_group())
       preview.members = info.members;
   }
@@ -95,6 +96,7 @@ account_task register_by_invite(account_steps& steps, net::credentials who) {
     row.provenance = info.invite.provenance;
     row.restricted = passes_on_restriction(info.creator);
   }
+  row.is_guest = info.invite.for_guests && !row.restricted;
   // Fail early on a taken username; the state machine makes the final check.
   const auto owner = AWAIT(steps.find_credentials(user));
   if (owner)

@@ -34,6 +34,8 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
                              storage::credentials_row credentials) {
   if (!credentials.reset || credentials.reset->link != link)
     co_return reset_is_gone();
+  if (credentials.reset->is_self_service)
+    co_return false;
   if (link.by.value().empty())
     co_return true;
   if (has_key(credentials.reset->provenance, link.by.value())) {
@@ -84,7 +86,7 @@ account_task follow_reset_link(account_steps& steps,
   const auto credentials = AWAIT(steps.require_credentials(link.user));
   const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));
-  if (!storage::check_may_reset(row, credentials, by_operator))
+  if (!storage::check_pending_reset(row, credentials, by_operator))
     co_return reset_is_gone();
   if (!request.password) {
     auto response = account_success(link.user);

@@ -229,9 +229,13 @@ void client_authenticator::apply_user_row(const frame::reply& reply) {
     auto as_member = own->row;
     as_member.role = user_role::member;
     client_.member_rights = rights_of_user(as_member, *denied_);
-    const auto level = own->row.group_level();
-    if (std::exchange(group_level_, level) != level && !hello_)
-      client_.push(net::encode_event(frame::group_level_event{level}));
+    server_level_ = client_.node().settings.get().group_level;
+    const auto groups
+      = client_.node().settings.default_level_of(own->row).value_or(
+        default_level{});
+    if (std::exchange(groups_, groups) != groups && !hello_)
+      client_.push(net::encode_event(
+        frame::group_level_event{groups.level, groups.is_team_only}));
     if (!client_.has_key)
       client_.provenance = client_.role == user_role::member
                              ? key_list{}
@@ -346,7 +350,8 @@ client_authenticator::make_hello_response(const pending_hello& hello) {
     static_cast<std::uint32_t>(settings.stream_silence.count())};
   const auto rights = own_rights(client_.rights);
   welcome.rights = rights;
-  welcome.group_level = group_level_;
+  welcome.group_level = groups_.level;
+  welcome.is_team_only = groups_.is_team_only;
   welcome.cluster_version = client_.node().settings.cluster_version();
   welcome.reconnect_spread_ms = client_.node().status.reconnect_spread_ms;
   welcome.may_invite &= rights.has(right::invite);
@@ -542,8 +547,11 @@ void client_authenticator::on_revoke(const revoke_connections& revocation) {
 }
 
 void client_authenticator::reload_rights_if_stale() {
-  if (!denied_ || hello_ || awaits_rights_ || has_privileged_key(client_)
-      || denied_ == client_.node().settings.get().denied_rights)
+  if (!denied_ || hello_ || awaits_rights_ || has_privileged_key(client_))
+    return;
+  if (const auto settings = client_.node().settings.get();
+      denied_ == settings.denied_rights
+      && server_level_ == settings.group_level)
     return;
   awaits_rights_ = true;
   recheck_token();

@@ -103,7 +103,8 @@ private:
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_quorum_ = false; // in `recheck_token_with_quorum`
   bool awaits_rights_ = false;
-  notify_level group_level_{};      // as last sent to the client
+  default_level groups_{};              // as last sent to the client
+  server_default_level server_level_{}; // when `groups_` was last loaded
   std::optional<right_set> denied_; // `deny` when permissions were last loaded
 };
 

@@ -163,6 +163,10 @@ void write_details(const audit_fields& put, const frame::user_put& command) {
   put("disabled", command.disabled);
   put("operator", command.is_operator);
   put("restricted", command.restricted);
+  put("guest", command.is_guest);
+  if (command.email)
+    put("email", std::string_view{command.email->empty() ? "removed" : "set"});
+  put("email_digests", command.wants_digests);
   if (command.rights)
     write_patch(put, *command.rights);
   if (const auto& hash = command.password_hash)
@@ -303,7 +307,8 @@ bool grants_access(const frame::op& op) {
          || holds_alternative<frame::conv_unban>(op)
          || holds_alternative<frame::invite_create>(op)
          || holds_alternative<frame::invite_accept>(op)
-         || holds_alternative<frame::hook_create>(op);
+         || holds_alternative<frame::hook_create>(op)
+         || holds_alternative<frame::hook_adopt>(op);
 }
 
 audit_step audit_of(user_role role, const frame::command& command) {

@@ -33,10 +33,15 @@ void conversation_creation::on(const conv_call& call,
     .adder = call.privileged ? user_id{} : call.user,
     .is_public = request.is_public,
     .policy = request.policy,
-    .topic = request.topic};
+    .topic = request.topic,
+    .is_group_dm = request.is_group_dm,
+    .by_backend
+    = call.privileged && !direct && !request.is_team && !request.is_group_dm
+      && context_.services->settings.cluster_version() >= version_1_2};
   if (direct && members != participants_of(context_.conv))
     return context_.reject(promise, errc::bad_request);
-  if (members.size() > limits::users_per_command_max)
+  if (members.size() > (request.is_group_dm ? limits::group_dm_members_max
+                                            : limits::users_per_command_max))
     return context_.reject(promise, errc::too_many_members);
   if (context_.cached && (named || context_.cached->member(creator) != nullptr))
     return finish_create(command, false, promise);

@@ -434,6 +434,7 @@ struct sso_account {
   net::caller from{};
   std::string identity{};            // set by the accounts actor
   std::optional<unix_ms> login_ms{}; // at the provider; empty: unknown
+  std::string email{};               // only if the provider has verified it
 };
 
 /// Ends the token's session, or with `everywhere` revokes all the user's

@@ -56,10 +56,12 @@ struct receipt_page {
   user_id next{}; // empty: the last page
   std::optional<user_id> hook_creator{};
   std::vector<member_attention> attentions{}; // one for each of `members`
+  bool by_backend = false; // see `conversation_row::by_backend`
 
   static constexpr std::tuple added_fields{
     added_field{&receipt_page::hook_creator, 3},
-    added_field{&receipt_page::attentions, 3}};
+    added_field{&receipt_page::attentions, 3},
+    added_field{&receipt_page::by_backend, 5}};
 };
 
 // -- queries to the members' shards -------------------------------------------

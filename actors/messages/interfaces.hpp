@@ -53,6 +53,9 @@
 // PUSHER sends push notifications. WEBHOOKS sends events to backends.
 #include "actors/messages/interfaces/push.hpp"
 
+// MAILER sends email.
+#include "actors/messages/interfaces/mailer.hpp"
+
 // CHECKER calls a moderation webhook before a message is stored.
 #include "actors/messages/interfaces/checker.hpp"
 

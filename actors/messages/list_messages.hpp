@@ -97,6 +97,10 @@ struct hooks_query {
   // created.
   user_id viewer{};
   std::string token{};
+  user_id creator{}; // if set, lists this user's webhooks in all groups
+
+  static constexpr std::tuple added_fields{
+    added_field{&hooks_query::creator, 5}};
 };
 
 /// The users who are banned from `conv` at `now_ms`, ordered by id.

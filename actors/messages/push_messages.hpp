@@ -22,6 +22,10 @@ struct push_offer {
   /// default is `all`. This is the `alert::cause` if the default is `mentions`,
   /// or 0 if nothing is due at that level.
   std::optional<message_seq> quiet_cause{};
+  bool by_backend = false; // see `conversation_row::by_backend`
+
+  static constexpr std::tuple added_fields{
+    added_field{&push_offer::by_backend, 5}};
 };
 
 /// Asks the leader of the recipients' shards to send, queue or skip each

@@ -4,6 +4,7 @@
 #include "actors/messages/interfaces/checker.hpp"
 #include "actors/messages/interfaces/jwks_fetcher.hpp"
 #include "actors/messages/interfaces/link.hpp"
+#include "actors/messages/interfaces/mailer.hpp"
 #include "actors/messages/interfaces/previewer.hpp"
 #include "actors/messages/interfaces/relay.hpp"
 #include "actors/messages/interfaces/replica.hpp"
@@ -114,6 +115,8 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::read_two_factor))
   CAF_ADD_TYPE_ID(caucus, (caucus::change_two_factor))
   CAF_ADD_TYPE_ID(caucus, (caucus::remove_users_two_factor))
+  CAF_ADD_TYPE_ID(caucus, (caucus::net::email_request))
+  CAF_ADD_TYPE_ID(caucus, (caucus::send_mail))
   CAF_ADD_TYPE_ID(caucus, (caucus::open_reset_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::open_invite_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::identify_operator))

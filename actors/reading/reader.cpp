@@ -11,6 +11,7 @@
 #include "actors/runtime/blocking.hpp"
 #include "actors/runtime/fair_queue.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "model/conversations/conv_rules.hpp"
 #include "model/limits.hpp"
 #include "storage/apply/access_rules.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -28,11 +29,29 @@ conv_id conv_of(const read_history& query) {
   return std::visit([](const auto& x) { return x.conv; }, query.request);
 }
 
+/// Returns the group if the query is a preview, and joining would show the user
+/// the same messages.
+std::optional<conversation_row> find_previewed(storage::state_store& store,
+                                               const read_history& query) {
+  const auto* request = std::get_if<frame::msg_history>(&query.request);
+  if (request == nullptr || !request->is_preview)
+    return std::nullopt;
+  auto row = store.conversation(request->conv);
+  if (!row || !may_be_joined(*row)
+      || policy_of(*row).history != history_mode::shared)
+    return std::nullopt;
+  const auto sanctions = store.mute(request->conv, query.user);
+  return sanctions && sanctions->was_removed ? std::nullopt : row;
+}
+
 caf::expected<frame::reply> respond_to_history(storage::state_store& store,
                                                const read_history& query) {
-  const auto row = query.privileged
-                     ? store.conversation(conv_of(query))
-                     : store.conversation_for(conv_of(query), query.user);
+  auto row = query.privileged
+               ? store.conversation(conv_of(query))
+               : store.conversation_for(conv_of(query), query.user);
+  const bool is_previewed = !row;
+  if (is_previewed)
+    row = find_previewed(store, query);
   // Non-members must not learn that the conversation exists.
   if (!row)
     return caf::make_error(errc::conv_not_found);
@@ -44,6 +63,8 @@ caf::expected<frame::reply> respond_to_history(storage::state_store& store,
   auto page = std::visit(
     [&reader](const auto& request) { return reader.read(request); },
     query.request);
+  if (is_previewed)
+    page.title = row->title;
   return frame::with_units(std::move(page), reader.work().units());
 }
 

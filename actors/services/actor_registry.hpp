@@ -6,6 +6,7 @@
 #include "actors/messages/interfaces/control.hpp"
 #include "actors/messages/interfaces/conversation.hpp"
 #include "actors/messages/interfaces/jwks_fetcher.hpp"
+#include "actors/messages/interfaces/mailer.hpp"
 #include "actors/messages/interfaces/maintenance.hpp"
 #include "actors/messages/interfaces/outbox.hpp"
 #include "actors/messages/interfaces/previewer.hpp"
@@ -38,6 +39,7 @@ struct actor_handles {
   webhooks_actor webhooks;
   checker_actor checker;
   previewer_actor previewer;
+  mailer_actor mailer;
   jwks_fetcher_actor jwks_fetcher;
   snapshot_source_actor snapshot_source;
   snapshot_fetch_actor snapshot_fetch;

@@ -9,8 +9,9 @@
 namespace caucus {
 
 std::optional<alert> alert_finder::find(const member_row& member) {
-  const auto level = effective_level(conv_.conv, member.notify, filter_.groups,
-                                     filter_.now_ms);
+  const auto level
+    = std::max(lowest_level_, effective_level(conv_.conv, member.notify,
+                                              groups_, filter_.now_ms));
   if (conv_.blocked || level == notify_level::nothing)
     return std::nullopt;
   alert newest{.cause = after_,
@@ -125,12 +126,13 @@ attention alert_finder::alert_reason(message_seq cause,
     return attention::none;
   const auto& entry = *read_entry(cause);
   const auto at_ms = snowflake::display_time(entry.id, entry.ts);
-  if (at_ms < filter_.since_ms)
+  if (at_ms < filter_.since_ms
+      || (filter_.until_ms != 0 && at_ms > filter_.until_ms))
     return attention::none;
-  auto level = push_level(member, cause, at_ms, filter_.now_ms);
-  if (filter_.groups
-      && is_under_default(conv_.conv, member, cause, filter_.now_ms))
-    level = std::max(level, filter_.groups->strictest_since(at_ms));
+  auto level
+    = std::max(lowest_level_, push_level(member, cause, at_ms, filter_.now_ms));
+  if (groups_ && is_under_default(conv_.conv, member, cause, filter_.now_ms))
+    level = std::max(level, groups_->strictest_since(at_ms));
   const auto* edit = entry.as<edit_entry>();
   const bool needs_mention
     = level != notify_level::all || (edit != nullptr && !edit->stream);

@@ -17,7 +17,10 @@ public:
   /// outlive the finder.
   alert_finder(storage::state_store& store, const conversation_row& conv,
                const alert_filter& filter, message_seq after = {})
-    : store_(store), conv_(conv), filter_(filter), after_(after) {}
+    : store_(store), conv_(conv), filter_(filter), after_(after),
+      groups_(default_in_group(filter.groups, conv.by_backend)),
+      lowest_level_(filter.only_addressed ? addressed_level(conv)
+                                          : notify_level::all) {}
 
   [[nodiscard]] std::optional<alert> find(const member_row& member);
 
@@ -39,6 +42,8 @@ private:
   const conversation_row& conv_;
   const alert_filter& filter_;
   message_seq after_;
+  std::optional<default_level> groups_;
+  notify_level lowest_level_; // a member's level can only be stricter
   std::map<message_seq, std::optional<conv_entry>> entries_;
   std::map<user_id, std::vector<std::string>> mention_positions_;
 };

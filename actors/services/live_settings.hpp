@@ -46,6 +46,7 @@ struct live_settings : synchronized<server_settings> {
   version_number directory_version = UINT8_MAX;
   synchronized<welcome_settings> welcome;
   synchronized<issuer_settings> issuers;
+  synchronized<mail_settings> mail;
   published_map map;
   /// When the cluster map becomes stale (see limits::map_lease). 0 if the node
   /// has had no contact with the leading controller since startup.
@@ -73,9 +74,26 @@ struct live_settings : synchronized<server_settings> {
     return get().session_lifetime;
   }
 
-  /// The default notification level for a new user's groups.
+  /// The default notification level that a new account copies. Since cluster
+  /// version 5, accounts follow the setting instead: see `default_level_of`.
   [[nodiscard]] notify_level group_level() const noexcept {
-    return get().group_level;
+    return cluster_version() < version_1_2
+               && get().group_level == server_default_level::mentions
+             ? notify_level::mentions
+             : notify_level::all;
+  }
+
+  /// The default notification level for the user's groups: the user's own
+  /// choice, or else the server's default. Nothing stands for `all`.
+  [[nodiscard]] std::optional<default_level>
+  default_level_of(const user_row& user) const {
+    if (user.groups || cluster_version() < version_1_2)
+      return user.groups;
+    const auto level = get().group_level;
+    if (level == server_default_level::all)
+      return std::nullopt;
+    return default_level{.level = notify_level::mentions,
+                         .is_team_only = level == server_default_level::team};
   }
 
   [[nodiscard]] bool has_search() const noexcept { return get().has_search; }

@@ -37,6 +37,15 @@ frame::conv_summary summarize(storage::state_store& store,
   out.conv.head = std::max({out.conv.head, self.read, self.delivered});
   out.delivered = self.delivered;
   out.read = self.read;
+  // Imported messages are never unread, so a client must not open among them.
+  if (self.read_ordinal >= out.conv.imported_ordinal) {
+    out.read = std::max(out.read, out.conv.imported_through);
+    out.delivered = std::max(out.delivered, out.read);
+  }
+  if (out.conv.is_group_dm)
+    for (auto& member :
+         store.members(membership.conv, "", limits::group_dm_members_max))
+      out.participants.push_back(std::move(member.user));
   out.role = self.role;
   out.joined_after = self.joined_after;
   out.folder = self.folder;

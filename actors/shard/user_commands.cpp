@@ -196,9 +196,12 @@ task<frame::reply> user_commands::on(caller call,
 task<frame::reply> user_commands::on(caller call, frame::notifications_get) {
   const auto reply = AWAIT(read_row(call.user));
   const auto& row = get<frame::user_reply>(reply).row;
+  const auto groups
+    = services_->settings.default_level_of(row).value_or(default_level{});
   co_return frame::notification_state{
     row.notifications.value_or(notification_settings{}),
-    paused_until(row, services_->now()) != 0, row.group_level()};
+    paused_until(row, services_->now()) != 0, groups.level,
+    groups.is_team_only};
 }
 
 task<frame::reply> user_commands::on(caller call,
@@ -206,9 +209,13 @@ task<frame::reply> user_commands::on(caller call,
   const auto& quiet = request.settings.quiet;
   if (quiet && !is_time_zone(quiet->time_zone))
     co_return error_with(errc::bad_request, "`time_zone` is unknown");
-  const set_notifications change{call.user, request.settings,
-                                 request.group_level,
-                                 request.group_level ? services_->now() : 0};
+  set_notifications change{call.user, request.settings, request.group_level};
+  if (request.group_level) {
+    change.now_ms = services_->now();
+    change.server_level = services_->settings.default_level_of({})
+                            .value_or(default_level{})
+                            .level;
+  }
   const auto result = AWAIT_RESULT(commit_and_confirm(call, change));
   // The user's connections reload the level, and send an event if it changed.
   if (request.group_level && (result || code_of(result) == errc::timeout))
@@ -361,6 +368,9 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   command.restricted = request.restricted;
   command.rights = request.rights;
   command.by_service = request.by_service;
+  command.is_guest = request.is_guest;
+  command.email = request.email;
+  command.wants_digests = request.wants_digests;
   command.group_level = services_->settings.group_level();
   if (command.name && command.name->empty())
     command.name = user.value(); // the same default as in self-registration
@@ -376,7 +386,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   // user's last token revocation, and connections must reload the user's role.
   const bool rights = request.disabled || request.role || request.password_hash
                       || request.is_operator || request.restricted
-                      || request.rights;
+                      || request.is_guest || request.rights;
   // Notify the user's connections even if the command timed out or changed
   // nothing: this attempt or an earlier one may have committed. New users have
   // no connections.

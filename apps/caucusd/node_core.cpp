@@ -12,6 +12,7 @@
 #include "actors/connection/connection.hpp"
 #include "actors/delivery/broker.hpp"
 #include "actors/delivery/fanout/relay.hpp"
+#include "actors/delivery/mail/mailer.hpp"
 #include "actors/delivery/push/pusher.hpp"
 #include "actors/files/transfers.hpp"
 #include "actors/integrations/checks/checker.hpp"
@@ -361,6 +362,11 @@ void node_core::start_webhooks() {
   // Link previews never use the outbound proxy or connect to private addresses.
   services_->actors.previewer = keep(spawn_previewer(
     *system_, outside_.new_http_sender({.allows_plain_http = true})));
+  // libcurl blocks while it ends an SMTP transaction, so mail has its own
+  // client.
+  services_->actors.mailer = keep(spawn_mailer(
+    *system_, services_,
+    outside_.new_http_sender({.private_addresses = [] { return true; }})));
 }
 
 /// Shard actors are registered last, so that they stop before their replicas.
@@ -546,6 +552,9 @@ void node_core::apply_settings(const parsed_settings& values,
   services_->settings.set(values);
   services_->settings.welcome.set(values.welcome);
   services_->settings.issuers.set(values.make_issuer_settings());
+  auto mail = values.mail;
+  mail.page_url = outside_.page_url();
+  services_->settings.mail.set(std::move(mail));
   outside_.on_settings(values);
   user_quotas_->set_limits(user_quota_of(values.clients));
   issuers_->set(values.issuers);
@@ -560,7 +569,8 @@ void node_core::apply_settings(const parsed_settings& values,
     caf::anon_send(services_->actors.outbox_worker, caf::tick_atom_v);
   // Permission changes must also reach idle connections.
   if (find_row(changed, "deny") || find_row(changed, "second-factor")
-      || find_row(changed, "session-max-age"))
+      || find_row(changed, "session-max-age")
+      || find_row(changed, "group-notifications"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});
   if (find_row(changed, "registration") && options_.is_exposed()

@@ -196,6 +196,11 @@ export interface Conversation<B = Body> {
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   readonly keepMessagesS: number;
   readonly public: boolean;
+  /** Whether this is a group direct message. `participants` then lists its members, including the user. */
+  readonly groupDm: boolean;
+  readonly participants: readonly string[];
+  /** Whether a backend created the group for its own product. */
+  readonly byBackend: boolean;
   readonly role: MemberRole;
   /** The user's permissions in this conversation. Call `loadRights` to populate this field and the next three. */
   readonly rights: readonly Right[] | null;
@@ -229,6 +234,10 @@ export interface Conversation<B = Body> {
   readonly notifyAll: boolean;
   /** The user's default notification level for groups. */
   readonly groupLevel: NotifyLevel;
+  /** Whether `groupLevel` does not apply to groups with `byBackend`. */
+  readonly teamOnly: boolean;
+  /** The user's default notification level as it applies to this group. */
+  readonly defaultLevel: NotifyLevel;
   readonly folder: Folder;
   readonly draft: Draft | null;
   /** Whether any message, thread reply or mention is unread, regardless of the notification level. */

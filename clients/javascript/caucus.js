@@ -658,8 +658,8 @@ export class CaucusClient extends BatchCommands {
       case "conv.preferences":
         return this.#inbox.takePreferences(event);
       case "notifications.changed":
-        this.hello = { ...this.hello, group_level: event.group_level };
-        this.#inbox.takeGroupLevel(event.group_level);
+        this.hello = { ...this.hello, group_level: event.group_level, team_only: event.team_only };
+        this.#inbox.takeGroupLevel(event);
         return this.emit(event.ev, event);
       case "conv.added":
         this.emit("_added", event);
@@ -712,7 +712,7 @@ export class CaucusClient extends BatchCommands {
     this.#inbox.me = user;
     this.#status.adopt(status);
     this.#rights.takeOwn(hello);
-    this.#inbox.takeGroupLevel(hello.group_level);
+    this.#inbox.takeGroupLevel(hello);
   }
 }
 

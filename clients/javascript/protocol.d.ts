@@ -531,6 +531,11 @@ export interface ConvAddedEvent {
   open?: boolean;
   /** True if the group was created with `public`. See `conv.put`. */
   public?: true;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: true;
+  /** True if a backend created the group, and did not set `team`. */
+  by_backend?: true;
   members?: string[];
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
@@ -681,6 +686,14 @@ export interface UserChangedEvent {
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
+  /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
+   * `invite` permissions. */
+  guest?: true;
+  email?: string;
+  /** True if the user or their identity provider has confirmed the address. */
+  email_confirmed?: true;
+  /** True if the user receives email about missed messages. */
+  email_digests?: true;
   /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
   /** A label for the system that created the account. If set, `user.put` updates an existing
@@ -834,13 +847,15 @@ export interface ConvJoinedEvent {
   members: string[];
 }
 
-/** The user changed their default notification level for groups. */
+/** The user's default notification level for groups changed. */
 export interface NotificationsChangedEvent {
   ev: "notifications.changed";
   /** A position in the event feed. Only events delivered through the feed have a cursor. */
   cursor?: string;
   /** Which messages trigger a notification for the user. */
   group_level: NotifyLevel;
+  /** If true, `group_level` does not apply to groups with `by_backend`. */
+  team_only?: true;
 }
 
 /** The user called `thread.follow` or `thread.unfollow`. */
@@ -965,6 +980,8 @@ export interface Hello {
   default_groups?: string[];
   /** The user's default notification level for groups. Omitted if `all`. */
   group_level?: NotifyLevel;
+  /** If true, `group_level` does not apply to groups with `by_backend`. */
+  team_only?: true;
   /** The server's upload limits. If uploads are disabled, the `off` field gives the reason. */
   uploads?: UploadTerms;
   /** True if message search (`msg.search`) is enabled. */
@@ -1124,6 +1141,13 @@ export interface SyncRow<B = Body> {
   public?: true;
   /** A member's role in a group. */
   role?: MemberRole;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: true;
+  /** The members of a group direct message, including the caller. */
+  participants?: string[];
+  /** True if a backend created the group, and did not set `team`. */
+  by_backend?: true;
   /** Present if the id was reused after a conversation was deleted. Sequence numbers below this
    * value belonged to the deleted conversation. */
   start?: number;
@@ -1247,6 +1271,8 @@ export interface NotificationSettings {
   hide_text?: true;
   /** The user's default notification level for groups. Omitted if `all`. */
   group_level?: NotifyLevel;
+  /** If true, `group_level` does not apply to groups with `by_backend`. */
+  team_only?: true;
   /** True if notifications are currently paused by quiet hours or the `busy` status. */
   paused?: true;
 }
@@ -1521,6 +1547,8 @@ export interface Page<B = Body> {
   to_seq: number;
   /** The oldest seq that is still available in the conversation. */
   first_seq: number;
+  /** The group's title. Present only for `conv.preview`. */
+  title?: string;
   /** True if more messages exist in the requested direction. */
   more: boolean;
 }
@@ -1576,6 +1604,17 @@ export interface TypingFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   on: boolean;
+}
+
+/** Retrieves a page of a public group's messages, without joining it. */
+export interface ConvPreviewFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  /** Returns only messages before this seq. */
+  before?: number;
+  /** The maximum number of messages per page. Defaults to 50. Values above 100 are treated as
+   * 100. */
+  limit?: number;
 }
 
 /** Appends text to a streamed message. */
@@ -1694,6 +1733,9 @@ export interface ConvCreateFields {
   cid?: string;
   /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
   data?: Record<string, unknown> | null;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: boolean;
 }
 
 /** The response to `conv.create` and `conv.put`. */
@@ -1781,6 +1823,13 @@ export interface ConversationRow<B = Body> {
   public?: true;
   /** A member's role in a group. */
   role?: MemberRole;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: true;
+  /** The members of a group direct message, including the caller. */
+  participants?: string[];
+  /** True if a backend created the group, and did not set `team`. */
+  by_backend?: true;
   /** Present if the id was reused after a conversation was deleted. Sequence numbers below this
    * value belonged to the deleted conversation. */
   start?: number;
@@ -2487,6 +2536,9 @@ export interface InviteCreateFields {
   max_uses?: number;
   /** An idempotency key. A retry with the same key returns the original response. */
   cid?: string;
+  /** If true, a user who registers through the link becomes a guest. Existing users keep their
+   * permissions. */
+  guest?: boolean;
 }
 
 /** The link's state. A link also counts as `revoked` if its group was deleted, or if its
@@ -2511,6 +2563,9 @@ export interface Invite {
   /** Unix time in milliseconds. */
   expires?: number;
   max_uses?: number;
+  /** If true, a user who registers through the link becomes a guest. Existing users keep their
+   * permissions. */
+  guest?: true;
   uses: number;
   /** The link's state. A link also counts as `revoked` if its group was deleted, or if its
    * creator may no longer invite users. */
@@ -2566,6 +2621,8 @@ export interface HookCreateFields {
 export interface Hook {
   id: string;
   name: string;
+  /** The group that the webhook posts to. */
+  conv?: string;
   /** The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server
    * admin may need a recent login. */
   path?: string;
@@ -2588,9 +2645,11 @@ export interface HookListFields {
   conv: string;
 }
 
-/** The response to `hook.list`. */
+/** The response to `hook.list` and `user.hooks`. */
 export interface HookList {
   hooks: Hook[];
+  /** The pagination cursor: the `next` value from the previous page. */
+  next?: string;
 }
 
 /** Revokes an incoming webhook. */
@@ -2598,6 +2657,21 @@ export interface HookRevokeFields {
   /** A conversation id. Clients must treat it as opaque. */
   conv: string;
   id: string;
+}
+
+/** Makes the caller the creator of an inactive incoming webhook. */
+export interface HookAdoptFields {
+  /** A conversation id. Clients must treat it as opaque. */
+  conv: string;
+  id: string;
+}
+
+/** Lists the incoming webhooks that a user has created. */
+export interface UserHooksFields {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  /** The pagination cursor: the `next` value from the previous page. */
+  after?: string;
 }
 
 /** Reports a message to the server admins. */
@@ -2711,6 +2785,14 @@ export interface UserInfo {
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
+  /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
+   * `invite` permissions. */
+  guest?: true;
+  email?: string;
+  /** True if the user or their identity provider has confirmed the address. */
+  email_confirmed?: true;
+  /** True if the user receives email about missed messages. */
+  email_digests?: true;
   /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
   /** A label for the system that created the account. If set, `user.put` updates an existing
@@ -2753,6 +2835,15 @@ export interface UserPutFields {
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: boolean;
+  /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
+   * `invite` permissions. */
+  guest?: boolean;
+  /** The user's email address, which counts as unconfirmed. An empty string removes it. The
+   * caller must be allowed to set or reset the user's password. */
+  email?: string;
+  /** Whether the user receives email about missed messages. The default for a new address is
+   * false if a service sets it without `origin`, and otherwise true. */
+  email_digests?: boolean;
   /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
   rights?: RightsPatch;
   /** Whether the user is an operator, who can manage API keys, webhooks and the cluster. True
@@ -2814,6 +2905,14 @@ export interface User {
   /** If true, the user has only the `send` permission by default, and is hidden from the user
    * directory. */
   restricted?: true;
+  /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
+   * `invite` permissions. */
+  guest?: true;
+  email?: string;
+  /** True if the user or their identity provider has confirmed the address. */
+  email_confirmed?: true;
+  /** True if the user receives email about missed messages. */
+  email_digests?: true;
   /** Permission overrides: the permissions that a backend has granted or denied. */
   right_overrides?: RightsOverrides;
   /** A label for the system that created the account. If set, `user.put` updates an existing
@@ -2899,6 +2998,12 @@ export interface ConvPutFields {
   topic?: string;
   /** If true, any user who knows the group's id may join. */
   open?: boolean;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: boolean;
+  /** If true, a new group belongs to a team, like an imported channel, and is not marked as
+   * `by_backend`. */
+  team?: boolean;
   /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
    * be set per conversation. */
   rights?: RightsPatch;
@@ -3112,6 +3217,8 @@ export interface Registration {
   registration: "open" | "invite" | "closed";
   /** A display name. */
   server_name?: string;
+  /** True if the server sends email. */
+  email?: true;
   /** True if the server's initial setup link has not been used yet. */
   setup?: true;
   /** The single sign-on (SSO) provider, if one is configured. */
@@ -3258,6 +3365,9 @@ export interface InvitePreview {
   creator_name: string;
   title?: string;
   members?: number;
+  /** If true, a user who registers through the link becomes a guest. Existing users keep their
+   * permissions. */
+  guest?: true;
   /** True if the link can be used to register a new account. */
   may_register: boolean;
 }
@@ -3892,7 +4002,7 @@ export interface TracedWebhook {
 export interface TracedAccount {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
-  made: ("claim" | "tokens" | "password" | "role" | "enabled" | "reset")[];
+  made: ("claim" | "tokens" | "password" | "role" | "enabled" | "reset" | "email")[];
   devices: string[];
 }
 
@@ -4199,6 +4309,104 @@ export interface Scrub {
 export interface ScrubStatusFields {
 }
 
+/** Retrieves the caller's email address. */
+export interface EmailInfoFields {
+}
+
+/** The caller's email address, if any. */
+export interface Email {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  email?: string;
+  /** True if the user or their identity provider has confirmed the address. */
+  email_confirmed?: true;
+  /** True if the user receives email about missed messages. */
+  email_digests?: true;
+}
+
+/** Changes the caller's email address, or turns digests on or off. */
+export interface EmailSetFields {
+  /** The new address. An empty string removes the address. */
+  address?: string;
+  /** Whether to receive email about missed messages. */
+  digests?: boolean;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+}
+
+/** Confirms an email address, and makes it the caller's address. */
+export interface EmailConfirmFields {
+  address: string;
+  /** The `email_code` of the link in the email. */
+  code: string;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+}
+
+/** Turns off a user's digests (RFC 8058). */
+export interface EmailUnsubscribeFields {
+  code: string;
+}
+
+/** An empty object. */
+export interface Accepted {
+}
+
+/** Sends a password reset link to a user's confirmed email address. */
+export interface PasswordForgotFields {
+  user: string;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+}
+
+/** Sends one of the caller's invite links by email. */
+export interface InviteSendFields {
+  code: string;
+  address: string;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+}
+
+/** Sends a test email. */
+export interface EmailTestFields {
+  address: string;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+}
+
+/** Creates activation links for the enabled accounts that nobody has claimed, such as
+ * imported ones. */
+export interface InvitationCreateFields {
+  /** If true, sends each link to the account's email address. */
+  email?: boolean;
+  /** The language of the emails, such as `de`. An unknown language selects English. */
+  language?: string;
+  /** The lifetime of the links. Defaults to 7. */
+  days?: number;
+  /** The pagination cursor: the `next` value from the previous page. */
+  after?: string;
+}
+
+/** An account that nobody has claimed. */
+export interface InvitedUser {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
+  /** A display name. */
+  name: string;
+  email?: string;
+  /** The activation link. Omitted if it was sent by email. */
+  link?: string;
+  /** Why the link was not sent by email. */
+  error?: string;
+}
+
+/** One page of invited users, which may be empty. */
+export interface InvitationPage {
+  users: InvitedUser[];
+  /** Pass it as `after` to continue. */
+  next?: string;
+}
+
 /** The events that can appear in the event feed. */
 export type EventOfFeed<B = Body> = MessageEvent<B> | MessageEditedEvent<B> | MessageDeletedEvent | MessageReactionEvent | MessagePinnedEvent | ConvMemberAddedEvent | ConvMemberRemovedEvent | ConvUpdatedEvent | ConvMemberMutedEvent | MessageActedEvent | MessageClosedEvent<B> | MarkEvent | PresenceEvent | TypingEvent | ConvAddedEvent | ConvRemovedEvent | UserChangedEvent | ConvJoinedEvent;
 
@@ -4225,6 +4433,7 @@ export interface Commands<B = Body> {
   "mark.delivered": [MarkDeliveredFields, Empty];
   "mark.read": [MarkReadFields, Empty];
   "typing": [TypingFields, Empty];
+  "conv.preview": [ConvPreviewFields, Page<B>];
   "msg.append": [MsgAppendFields, StreamLength];
   "msg.close": [MsgCloseFields, StreamClosed];
   "msg.act": [MsgActFields, Entered];
@@ -4274,6 +4483,8 @@ export interface Commands<B = Body> {
   "hook.create": [HookCreateFields, Hook];
   "hook.list": [HookListFields, HookList];
   "hook.revoke": [HookRevokeFields, Empty];
+  "hook.adopt": [HookAdoptFields, Hook];
+  "user.hooks": [UserHooksFields, HookList];
   "msg.report": [MsgReportFields, Empty];
   "report.list": [ReportListFields, ReportPage<B>];
   "report.count": [ReportCountFields, ReportCount];
@@ -4590,6 +4801,18 @@ export interface Methods<B = Body> {
    * while the user is typing. A message from the user also ends the indicator.
    * @param conv A conversation id. Clients must treat it as opaque. */
   typing(conv: string, on: boolean): Promise<Empty>;
+  /** Retrieves a page of a public group's messages, without joining it.
+   *
+   * The caller must be allowed to join the group, and the group must share its history with
+   * new members. The caller receives no events from the group.
+   * @param conv A conversation id. Clients must treat it as opaque. */
+  preview(conv: string, options?: {
+    /** Returns only messages before this seq. */
+    before?: number;
+    /** The maximum number of messages per page. Defaults to 50. Values above 100 are treated as
+     * 100. */
+    limit?: number;
+  }): Promise<Page<B>>;
   /** Appends text to a streamed message.
    *
    * `offset` is measured in UTF-8 bytes. Repeating an append has no effect.
@@ -4677,8 +4900,9 @@ export interface Methods<B = Body> {
   /** Creates a conversation.
    *
    * The caller always becomes a member. Each pair of users has only one direct conversation,
-   * whereas each call for a group creates a new group. `title`, `topic`, `open` and `data` are
-   * valid only for groups.
+   * whereas each call for a group creates a new group. With `group_dm`, an existing group
+   * direct message is returned if it has exactly these members. `title`, `topic`, `open` and
+   * `data` are valid only for groups.
    *
    * Fails with `user_not_found`: A user in `members` does not exist.
    * Fails with `too_many_members`: The group would exceed the member limit.
@@ -4698,6 +4922,9 @@ export interface Methods<B = Body> {
     cid?: string;
     /** Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null` to clear it. */
     data?: Record<string, unknown> | null;
+    /** True for a group direct message: a private group that is named by its members, notifies
+     * like a direct conversation, and cannot gain members. */
+    group_dm?: boolean;
   }): Promise<ConvCreated>;
   /** Adds users to a group.
    *
@@ -5033,6 +5260,9 @@ export interface Methods<B = Body> {
     max_uses?: number;
     /** An idempotency key. A retry with the same key returns the original response. */
     cid?: string;
+    /** If true, a user who registers through the link becomes a guest. Existing users keep their
+     * permissions. */
+    guest?: boolean;
   }): Promise<Invite>;
   /** Lists invite links.
    *
@@ -5070,6 +5300,21 @@ export interface Methods<B = Body> {
   /** Revokes an incoming webhook.
    * @param conv A conversation id. Clients must treat it as opaque. */
   revokeHook(conv: string, id: string): Promise<Empty>;
+  /** Makes the caller the creator of an inactive incoming webhook.
+   *
+   * The webhook becomes active again, and keeps its URL, which its former creator still knows.
+   *
+   * Fails with `conflict`: The webhook is still active, or depends on a revoked API key.
+   * @param conv A conversation id. Clients must treat it as opaque. */
+  adoptHook(conv: string, id: string): Promise<Hook>;
+  /** Lists the incoming webhooks that a user has created.
+   *
+   * These webhooks stop working if the user is disabled.
+   * @param user A case-sensitive user id. `.` and `..` are not allowed. */
+  userHooks(user: string, options?: {
+    /** The pagination cursor: the `next` value from the previous page. */
+    after?: string;
+  }): Promise<HookList>;
   /** Reports a message to the server admins.
    *
    * Fails with `message_not_found`: The message does not exist.
@@ -5143,6 +5388,15 @@ export interface Methods<B = Body> {
     /** If true, the user has only the `send` permission by default, and is hidden from the user
      * directory. */
     restricted?: boolean;
+    /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
+     * `invite` permissions. */
+    guest?: boolean;
+    /** The user's email address, which counts as unconfirmed. An empty string removes it. The
+     * caller must be allowed to set or reset the user's password. */
+    email?: string;
+    /** Whether the user receives email about missed messages. The default for a new address is
+     * false if a service sets it without `origin`, and otherwise true. */
+    email_digests?: boolean;
     /** Grants (`true`) or denies (`false`) permissions. `null` restores the default. */
     rights?: RightsPatch;
     /** Whether the user is an operator, who can manage API keys, webhooks and the cluster. True
@@ -5225,6 +5479,12 @@ export interface Methods<B = Body> {
     topic?: string;
     /** If true, any user who knows the group's id may join. */
     open?: boolean;
+    /** True for a group direct message: a private group that is named by its members, notifies
+     * like a direct conversation, and cannot gain members. */
+    group_dm?: boolean;
+    /** If true, a new group belongs to a team, like an imported channel, and is not marked as
+     * `by_backend`. */
+    team?: boolean;
     /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
      * be set per conversation. */
     rights?: RightsPatch;

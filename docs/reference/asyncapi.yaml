@@ -172,6 +172,10 @@ channels:
         $ref: "#/components/messages/command.typing"
       reply.typing:
         $ref: "#/components/messages/reply.typing"
+      command.conv.preview:
+        $ref: "#/components/messages/command.conv.preview"
+      reply.conv.preview:
+        $ref: "#/components/messages/reply.conv.preview"
       command.msg.append:
         $ref: "#/components/messages/command.msg.append"
       reply.msg.append:
@@ -368,6 +372,14 @@ channels:
         $ref: "#/components/messages/command.hook.revoke"
       reply.hook.revoke:
         $ref: "#/components/messages/reply.hook.revoke"
+      command.hook.adopt:
+        $ref: "#/components/messages/command.hook.adopt"
+      reply.hook.adopt:
+        $ref: "#/components/messages/reply.hook.adopt"
+      command.user.hooks:
+        $ref: "#/components/messages/command.user.hooks"
+      reply.user.hooks:
+        $ref: "#/components/messages/reply.user.hooks"
       command.msg.report:
         $ref: "#/components/messages/command.msg.report"
       reply.msg.report:
@@ -970,6 +982,21 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.typing"
         - $ref: "#/channels/client/messages/reply.error"
+  conv.preview:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Retrieves a page of a public group's messages, without joining it.
+    description: The caller must be allowed to join the group, and the group must share its history with new members. The caller receives no events from the group.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.conv.preview"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.conv.preview"
+        - $ref: "#/channels/client/messages/reply.error"
   msg.append:
     action: receive
     channel:
@@ -1060,7 +1087,7 @@ operations:
       $ref: "#/channels/client"
     summary: Creates a conversation.
     description: |-
-      The caller always becomes a member. Each pair of users has only one direct conversation, whereas each call for a group creates a new group. `title`, `topic`, `open` and `data` are valid only for groups.
+      The caller always becomes a member. Each pair of users has only one direct conversation, whereas each call for a group creates a new group. With `group_dm`, an existing group direct message is returned if it has exactly these members. `title`, `topic`, `open` and `data` are valid only for groups.
 
       - `user_not_found`: A user in `members` does not exist.
       - `too_many_members`: The group would exceed the member limit.
@@ -1793,6 +1820,40 @@ operations:
       messages:
         - $ref: "#/channels/client/messages/reply.hook.revoke"
         - $ref: "#/channels/client/messages/reply.error"
+  hook.adopt:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Makes the caller the creator of an inactive incoming webhook.
+    description: |-
+      The webhook becomes active again, and keeps its URL, which its former creator still knows.
+
+      - `conflict`: The webhook is still active, or depends on a revoked API key.
+    x-errors:
+      - conflict
+    messages:
+      - $ref: "#/channels/client/messages/command.hook.adopt"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.hook.adopt"
+        - $ref: "#/channels/client/messages/reply.error"
+  user.hooks:
+    action: receive
+    channel:
+      $ref: "#/channels/client"
+    summary: Lists the incoming webhooks that a user has created.
+    description: These webhooks stop working if the user is disabled.
+    x-errors: []
+    messages:
+      - $ref: "#/channels/client/messages/command.user.hooks"
+    reply:
+      channel:
+        $ref: "#/channels/client"
+      messages:
+        - $ref: "#/channels/client/messages/reply.user.hooks"
+        - $ref: "#/channels/client/messages/reply.error"
   msg.report:
     action: receive
     channel:
@@ -2395,6 +2456,16 @@ components:
         $ref: "#/components/schemas/TypingReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.conv.preview:
+      payload:
+        $ref: "#/components/schemas/ConvPreviewCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.conv.preview:
+      payload:
+        $ref: "#/components/schemas/ConvPreviewReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.msg.append:
       payload:
         $ref: "#/components/schemas/MsgAppendCommand"
@@ -2885,6 +2956,26 @@ components:
         $ref: "#/components/schemas/HookRevokeReply"
       correlationId:
         $ref: "#/components/correlationIds/re"
+    command.hook.adopt:
+      payload:
+        $ref: "#/components/schemas/HookAdoptCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.hook.adopt:
+      payload:
+        $ref: "#/components/schemas/HookAdoptReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
+    command.user.hooks:
+      payload:
+        $ref: "#/components/schemas/UserHooksCommand"
+      correlationId:
+        $ref: "#/components/correlationIds/rid"
+    reply.user.hooks:
+      payload:
+        $ref: "#/components/schemas/UserHooksReply"
+      correlationId:
+        $ref: "#/components/correlationIds/re"
     command.msg.report:
       payload:
         $ref: "#/components/schemas/MsgReportCommand"
@@ -3231,7 +3322,7 @@ components:
       payload:
         $ref: "#/components/schemas/ConvJoinedEvent"
     event.notifications.changed:
-      summary: The user changed their default notification level for groups.
+      summary: The user's default notification level for groups changed.
       payload:
         $ref: "#/components/schemas/NotificationsChangedEvent"
     event.thread.followed:
@@ -3550,6 +3641,7 @@ components:
         - $ref: "#/components/schemas/MarkDeliveredCommand"
         - $ref: "#/components/schemas/MarkReadCommand"
         - $ref: "#/components/schemas/TypingCommand"
+        - $ref: "#/components/schemas/ConvPreviewCommand"
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
         - $ref: "#/components/schemas/MsgActCommand"
@@ -3599,6 +3691,8 @@ components:
         - $ref: "#/components/schemas/HookCreateCommand"
         - $ref: "#/components/schemas/HookListCommand"
         - $ref: "#/components/schemas/HookRevokeCommand"
+        - $ref: "#/components/schemas/HookAdoptCommand"
+        - $ref: "#/components/schemas/UserHooksCommand"
         - $ref: "#/components/schemas/MsgReportCommand"
         - $ref: "#/components/schemas/ReportListCommand"
         - $ref: "#/components/schemas/ReportCountCommand"
@@ -3793,6 +3887,14 @@ components:
           type: boolean
           const: true
           description: True if the group was created with `public`. See `conv.put`.
+        group_dm:
+          type: boolean
+          const: true
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        by_backend:
+          type: boolean
+          const: true
+          description: True if a backend created the group, and did not set `team`.
         members:
           type: array
           minItems: 1
@@ -3884,6 +3986,10 @@ components:
           $ref: "#/components/schemas/RetryCid"
         data:
           $ref: "#/components/schemas/NewData"
+        group_dm:
+          type: boolean
+          default: false
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
     ConvCreateReply:
       type: object
       required:
@@ -4431,6 +4537,39 @@ components:
             $ref: "#/components/schemas/UnreadReply"
         head:
           $ref: "#/components/schemas/Head"
+    ConvPreviewCommand:
+      type: object
+      description: Retrieves a page of a public group's messages, without joining it.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.preview
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        before:
+          $ref: "#/components/schemas/Head"
+          description: Returns only messages before this seq.
+        limit:
+          type: integer
+          minimum: 0
+          description: The maximum number of messages per page. Defaults to 50. Values above 100 are treated as 100.
+    ConvPreviewReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Page"
     ConvPutCommand:
       type: object
       description: Creates a group with the given id, or updates the specified fields of an existing group.
@@ -4470,6 +4609,14 @@ components:
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
+        group_dm:
+          type: boolean
+          default: false
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        team:
+          type: boolean
+          default: false
+          description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.
@@ -4793,6 +4940,19 @@ components:
           description: True if the group was created with `public`. See `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        group_dm:
+          type: boolean
+          const: true
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: The members of a group direct message, including the caller.
+        by_backend:
+          type: boolean
+          const: true
+          description: True if a backend created the group, and did not set `team`.
         start:
           $ref: "#/components/schemas/Seq"
           description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
@@ -5705,6 +5865,10 @@ components:
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
           description: The user's default notification level for groups. Omitted if `all`.
+        team_only:
+          type: boolean
+          const: true
+          description: If true, `group_level` does not apply to groups with `by_backend`.
         uploads:
           $ref: "#/components/schemas/UploadTerms"
         search:
@@ -5792,6 +5956,9 @@ components:
           type: string
         name:
           type: string
+        conv:
+          $ref: "#/components/schemas/ConvId"
+          description: The group that the webhook posts to.
         path:
           type: string
           description: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator. A server admin may need a recent login.
@@ -5807,6 +5974,38 @@ components:
         refusal:
           type: string
           description: The error message from the last time that a post to this webhook was rejected. The `refused` field holds that time.
+    HookAdoptCommand:
+      type: object
+      description: Makes the caller the creator of an inactive incoming webhook.
+      required:
+        - op
+        - conv
+        - id
+      properties:
+        op:
+          type: string
+          const: hook.adopt
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        id:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+    HookAdoptReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/Hook"
     HookCreateCommand:
       type: object
       description: Creates an incoming webhook.
@@ -5841,7 +6040,7 @@ components:
           $ref: "#/components/schemas/Hook"
     HookList:
       type: object
-      description: The response to `hook.list`.
+      description: The response to `hook.list` and `user.hooks`.
       required:
         - hooks
       properties:
@@ -5849,6 +6048,11 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Hook"
+        next:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
     HookListCommand:
       type: object
       description: Lists a group's incoming webhooks.
@@ -6054,6 +6258,10 @@ components:
         max_uses:
           type: integer
           minimum: 0
+        guest:
+          type: boolean
+          const: true
+          description: If true, a user who registers through the link becomes a guest. Existing users keep their permissions.
         uses:
           type: integer
           minimum: 0
@@ -6123,6 +6331,10 @@ components:
           maximum: 1000000
         cid:
           $ref: "#/components/schemas/RetryCid"
+        guest:
+          type: boolean
+          default: false
+          description: If true, a user who registers through the link becomes a guest. Existing users keep their permissions.
       required:
         - op
     InviteCreateReply:
@@ -8358,13 +8570,17 @@ components:
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
           description: The user's default notification level for groups. Omitted if `all`.
+        team_only:
+          type: boolean
+          const: true
+          description: If true, `group_level` does not apply to groups with `by_backend`.
         paused:
           type: boolean
           const: true
           description: True if notifications are currently paused by quiet hours or the `busy` status.
     NotificationsChangedEvent:
       type: object
-      description: The user changed their default notification level for groups.
+      description: The user's default notification level for groups changed.
       required:
         - ev
         - group_level
@@ -8376,6 +8592,10 @@ components:
           $ref: "#/components/schemas/Cursor"
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
+        team_only:
+          type: boolean
+          const: true
+          description: If true, `group_level` does not apply to groups with `by_backend`.
     NotificationsGetCommand:
       type: object
       description: Retrieves the caller's notification settings.
@@ -8493,6 +8713,9 @@ components:
           $ref: "#/components/schemas/Head"
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
+        title:
+          $ref: "#/components/schemas/Title"
+          description: The group's title. Present only for `conv.preview`.
         more:
           type: boolean
           description: True if more messages exist in the requested direction.
@@ -9742,6 +9965,19 @@ components:
           description: True if the group was created with `public`. See `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        group_dm:
+          type: boolean
+          const: true
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: The members of a group direct message, including the caller.
+        by_backend:
+          type: boolean
+          const: true
+          description: True if a backend created the group, and did not set `team`.
         start:
           $ref: "#/components/schemas/Seq"
           description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
@@ -10378,6 +10614,22 @@ components:
           type: boolean
           const: true
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          const: true
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          const: true
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          const: true
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -10444,6 +10696,22 @@ components:
           type: boolean
           const: true
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          const: true
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          const: true
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          const: true
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -10456,6 +10724,37 @@ components:
           $ref: "#/components/schemas/Data"
         removal:
           $ref: "#/components/schemas/Removal"
+    UserHooksCommand:
+      type: object
+      description: Lists the incoming webhooks that a user has created.
+      required:
+        - op
+        - user
+      properties:
+        op:
+          type: string
+          const: user.hooks
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        user:
+          $ref: "#/components/schemas/UserId"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+    UserHooksReply:
+      type: object
+      required:
+        - re
+        - ok
+      properties:
+        re:
+          $ref: "#/components/schemas/Rid"
+        ok:
+          $ref: "#/components/schemas/HookList"
     UserId:
       type: string
       minLength: 1
@@ -10510,6 +10809,22 @@ components:
           type: boolean
           const: true
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          const: true
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          const: true
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          const: true
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -10651,6 +10966,17 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The user's email address, which counts as unconfirmed. An empty string removes it. The caller must be allowed to set or reset the user's password.
+        email_digests:
+          type: boolean
+          description: Whether the user receives email about missed messages. The default for a new address is false if a service sets it without `origin`, and otherwise true.
         rights:
           $ref: "#/components/schemas/RightsPatch"
         operator:

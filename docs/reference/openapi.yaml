@@ -4172,6 +4172,428 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
+  /api/v1/email:
+    get:
+      operationId: email
+      tags:
+        - accounts
+      summary: Retrieves the caller's email address.
+      security:
+        - session: []
+      x-caucus:
+        name: email.info
+        sender: user
+        effect: reads
+        price: request
+        audit: "no"
+      parameters: []
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Email"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: setEmail
+      tags:
+        - accounts
+      summary: Changes the caller's email address, or turns digests on or off.
+      description: |-
+        A new address receives a link, and is stored only after `email.confirm`.
+
+        - `forbidden`: The server sends no email, or `address` needs a login within the last 5 minutes.
+        - `rate_limited`: Too many emails were requested.
+        - `refused`: The SMTP server is unreachable, or rejected the email.
+      security:
+        - session: []
+      x-caucus:
+        name: email.set
+        sender: user
+        effect: signals
+        price: login
+        audit: afterwards
+      parameters: []
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SetEmailRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Email"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/email/confirm:
+    post:
+      operationId: confirmEmail
+      tags:
+        - accounts
+      summary: Confirms an email address, and makes it the caller's address.
+      description: |-
+        The code of an invitation needs a login within the last 5 minutes, and never replaces a confirmed address.
+
+        - `forbidden`: The link has expired, or is for another account.
+      security:
+        - session: []
+      x-caucus:
+        name: email.confirm
+        sender: user
+        effect: signals
+        price: login
+        audit: afterwards
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ConfirmEmailRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Email"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/email/unsubscribe/{code}:
+    post:
+      operationId: unsubscribe
+      tags:
+        - accounts
+      summary: Turns off a user's digests (RFC 8058).
+      description: |-
+        The request body is ignored.
+
+        - `forbidden`: The link has expired.
+      x-caucus:
+        name: email.unsubscribe
+        sender: anybody
+        effect: takes_away
+        price: request
+        audit: "no"
+      parameters:
+        - name: code
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 131072
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Accepted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/resets:
+    post:
+      operationId: forgotPassword
+      tags:
+        - accounts
+      summary: Sends a password reset link to a user's confirmed email address.
+      description: |-
+        The response is the same whether or not an email is sent. Operators and users without a password get none.
+
+        - `forbidden`: The server sends no email.
+        - `rate_limited`: This IP address has requested too many emails.
+      x-caucus:
+        name: password.forgot
+        sender: visitor
+        effect: signals
+        price: login
+        audit: afterwards
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/ForgotPasswordRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Accepted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Problem"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/invites/{code}/email:
+    post:
+      operationId: sendInvite
+      tags:
+        - accounts
+      summary: Sends one of the caller's invite links by email.
+      description: |-
+        - `forbidden`: The server sends no email, the link is not active, or the caller may not invite users to the server.
+        - `rate_limited`: Too many emails were requested.
+        - `refused`: The SMTP server is unreachable, or rejected the email.
+      security:
+        - session: []
+      x-caucus:
+        name: invite.send
+        sender: user
+        effect: signals
+        price: request
+        audit: afterwards
+      parameters:
+        - name: code
+          in: path
+          required: true
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 131072
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/SendInviteRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Accepted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/email/test:
+    post:
+      operationId: testEmail
+      tags:
+        - operators
+      summary: Sends a test email.
+      description: "- `refused`: The SMTP server is unreachable, or rejected the email."
+      security:
+        - operator: []
+      x-caucus:
+        name: email.test
+        sender: operators
+        effect: signals
+        price: request
+        audit: "yes"
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TestEmailRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Accepted"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/invitations:
+    post:
+      operationId: inviteUnclaimed
+      tags:
+        - operators
+      summary: Creates activation links for the enabled accounts that nobody has claimed, such as imported ones.
+      description: Repeat the request until the response has no `next`.
+      security:
+        - operator: []
+      x-caucus:
+        name: invitation.create
+        sender: operators
+        effect: signals
+        price: request
+        audit: "yes"
+      parameters: []
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/InviteUnclaimedRequest"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/InvitationPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     session:
@@ -4258,6 +4680,10 @@ components:
       type: string
       maxLength: 200
       description: A one-line bio in the user's profile.
+    Accepted:
+      type: object
+      description: An empty object.
+      properties: {}
     AccessToken:
       type: string
       minLength: 1
@@ -4750,6 +5176,7 @@ components:
         - $ref: "#/components/schemas/MarkDeliveredCommand"
         - $ref: "#/components/schemas/MarkReadCommand"
         - $ref: "#/components/schemas/TypingCommand"
+        - $ref: "#/components/schemas/ConvPreviewCommand"
         - $ref: "#/components/schemas/MsgAppendCommand"
         - $ref: "#/components/schemas/MsgCloseCommand"
         - $ref: "#/components/schemas/MsgActCommand"
@@ -4797,6 +5224,8 @@ components:
         - $ref: "#/components/schemas/HookCreateCommand"
         - $ref: "#/components/schemas/HookListCommand"
         - $ref: "#/components/schemas/HookRevokeCommand"
+        - $ref: "#/components/schemas/HookAdoptCommand"
+        - $ref: "#/components/schemas/UserHooksCommand"
         - $ref: "#/components/schemas/MsgReportCommand"
         - $ref: "#/components/schemas/ReportListCommand"
         - $ref: "#/components/schemas/ReportCountCommand"
@@ -4839,6 +5268,7 @@ components:
           mark.delivered: "#/components/schemas/MarkDeliveredCommand"
           mark.read: "#/components/schemas/MarkReadCommand"
           typing: "#/components/schemas/TypingCommand"
+          conv.preview: "#/components/schemas/ConvPreviewCommand"
           msg.append: "#/components/schemas/MsgAppendCommand"
           msg.close: "#/components/schemas/MsgCloseCommand"
           msg.act: "#/components/schemas/MsgActCommand"
@@ -4886,6 +5316,8 @@ components:
           hook.create: "#/components/schemas/HookCreateCommand"
           hook.list: "#/components/schemas/HookListCommand"
           hook.revoke: "#/components/schemas/HookRevokeCommand"
+          hook.adopt: "#/components/schemas/HookAdoptCommand"
+          user.hooks: "#/components/schemas/UserHooksCommand"
           msg.report: "#/components/schemas/MsgReportCommand"
           report.list: "#/components/schemas/ReportListCommand"
           report.count: "#/components/schemas/ReportCountCommand"
@@ -4916,6 +5348,26 @@ components:
           maxItems: 64
           items:
             $ref: "#/components/schemas/Command"
+    ConfirmEmailRequest:
+      type: object
+      required:
+        - address
+        - code
+      properties:
+        address:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        code:
+          type: string
+          minLength: 1
+          maxLength: 131072
+          description: The `email_code` of the link in the email.
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
     ContactAddCommand:
       type: object
       description: Adds a contact.
@@ -5035,6 +5487,12 @@ components:
         public:
           type: boolean
           description: True if the group was created with `public`. See `conv.put`.
+        group_dm:
+          type: boolean
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        by_backend:
+          type: boolean
+          description: True if a backend created the group, and did not set `team`.
         members:
           type: array
           minItems: 1
@@ -5103,6 +5561,10 @@ components:
           $ref: "#/components/schemas/RetryCid"
         data:
           $ref: "#/components/schemas/NewData"
+        group_dm:
+          type: boolean
+          default: false
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
     ConvCreated:
       type: object
       description: The response to `conv.create` and `conv.put`.
@@ -5535,6 +5997,30 @@ components:
             $ref: "#/components/schemas/UnreadReply"
         head:
           $ref: "#/components/schemas/Head"
+    ConvPreviewCommand:
+      type: object
+      description: Retrieves a page of a public group's messages, without joining it.
+      required:
+        - op
+        - conv
+      properties:
+        op:
+          type: string
+          const: conv.preview
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        before:
+          $ref: "#/components/schemas/Head"
+          description: Returns only messages before this seq.
+        limit:
+          type: integer
+          minimum: 0
+          description: The maximum number of messages per page. Defaults to 50. Values above 100 are treated as 100.
+          format: int64
     ConvPutCommand:
       type: object
       description: Creates a group with the given id, or updates the specified fields of an existing group.
@@ -5577,6 +6063,14 @@ components:
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
+        group_dm:
+          type: boolean
+          default: false
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        team:
+          type: boolean
+          default: false
+          description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.
@@ -5774,6 +6268,17 @@ components:
           description: True if the group was created with `public`. See `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        group_dm:
+          type: boolean
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: The members of a group direct message, including the caller.
+        by_backend:
+          type: boolean
+          description: True if a backend created the group, and did not set `team`.
         start:
           $ref: "#/components/schemas/Seq"
           description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
@@ -6015,6 +6520,24 @@ components:
       type: object
       additionalProperties: true
       description: "The user's unsent draft: any JSON object of at most 8 KiB."
+    Email:
+      type: object
+      description: The caller's email address, if any.
+      required:
+        - user
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          description: True if the user receives email about missed messages.
     Empty:
       type: object
       description: An empty response, which indicates success.
@@ -6754,6 +7277,20 @@ components:
         - favourites
         - archive
       description: The folder that contains the conversation in the user's conversation list. Defaults to `main`.
+    ForgotPasswordRequest:
+      type: object
+      required:
+        - user
+      properties:
+        user:
+          type: string
+          minLength: 1
+          maxLength: 131072
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
     GoawayEvent:
       type: object
       description: The node is shutting down.
@@ -6856,6 +7393,28 @@ components:
         - shared
         - joined
       description: Whether new members can read messages sent before they joined.
+    HookAdoptCommand:
+      type: object
+      description: Makes the caller the creator of an inactive incoming webhook.
+      required:
+        - op
+        - conv
+        - id
+      properties:
+        op:
+          type: string
+          const: hook.adopt
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        conv:
+          $ref: "#/components/schemas/ConvId"
+        id:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
     HookCreateCommand:
       type: object
       description: Creates an incoming webhook.
@@ -7057,6 +7616,21 @@ components:
           maxItems: 500
           items:
             $ref: "#/components/schemas/UserId"
+    InvitationPage:
+      type: object
+      description: One page of invited users, which may be empty.
+      required:
+        - users
+      properties:
+        users:
+          type: array
+          items:
+            $ref: "#/components/schemas/InvitedUser"
+        next:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Pass it as `after` to continue.
     InviteAcceptCommand:
       type: object
       description: Accepts an invite link and joins its group.
@@ -7103,6 +7677,10 @@ components:
           format: int64
         cid:
           $ref: "#/components/schemas/RetryCid"
+        guest:
+          type: boolean
+          default: false
+          description: If true, a user who registers through the link becomes a guest. Existing users keep their permissions.
       required:
         - op
     InviteListCommand:
@@ -7153,6 +7731,9 @@ components:
           type: integer
           minimum: 0
           format: int64
+        guest:
+          type: boolean
+          description: If true, a user who registers through the link becomes a guest. Existing users keep their permissions.
         may_register:
           type: boolean
           description: True if the link can be used to register a new account.
@@ -7175,6 +7756,50 @@ components:
           minLength: 1
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
+    InviteUnclaimedRequest:
+      type: object
+      properties:
+        email:
+          type: boolean
+          default: false
+          description: If true, sends each link to the account's email address.
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
+        days:
+          type: integer
+          minimum: 1
+          maximum: 365
+          description: The lifetime of the links. Defaults to 7.
+          format: int64
+        after:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
+    InvitedUser:
+      type: object
+      description: An account that nobody has claimed.
+      required:
+        - user
+        - name
+      properties:
+        user:
+          $ref: "#/components/schemas/UserId"
+        name:
+          $ref: "#/components/schemas/Name"
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        link:
+          type: string
+          description: The activation link. Omitted if it was sent by email.
+        error:
+          type: string
+          description: Why the link was not sent by email.
     Job:
       type: object
       description: A shard's oldest long-running job, or other background work.
@@ -8889,7 +9514,7 @@ components:
           description: The node URLs. Empty unless the request was sent to this node's own `--client-url`.
     NotificationsChangedEvent:
       type: object
-      description: The user changed their default notification level for groups.
+      description: The user's default notification level for groups changed.
       required:
         - ev
         - group_level
@@ -8901,6 +9526,9 @@ components:
           $ref: "#/components/schemas/Cursor"
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
+        team_only:
+          type: boolean
+          description: If true, `group_level` does not apply to groups with `by_backend`.
     NotificationsGetCommand:
       type: object
       description: Retrieves the caller's notification settings.
@@ -8998,6 +9626,9 @@ components:
           $ref: "#/components/schemas/Head"
         first_seq:
           $ref: "#/components/schemas/FirstSeq"
+        title:
+          $ref: "#/components/schemas/Title"
+          description: The group's title. Present only for `conv.preview`.
         more:
           type: boolean
           description: True if more messages exist in the requested direction.
@@ -9387,6 +10018,14 @@ components:
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
+        group_dm:
+          type: boolean
+          default: false
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        team:
+          type: boolean
+          default: false
+          description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.
@@ -9434,6 +10073,17 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The user's email address, which counts as unconfirmed. An empty string removes it. The caller must be allowed to set or reset the user's password.
+        email_digests:
+          type: boolean
+          description: Whether the user receives email about missed messages. The default for a new address is false if a service sets it without `origin`, and otherwise true.
         rights:
           $ref: "#/components/schemas/RightsPatch"
         operator:
@@ -9572,6 +10222,9 @@ components:
           description: "Who may register: anyone (`open`), only users with an invite or activation link (`invite`), or no one (`closed`)."
         server_name:
           $ref: "#/components/schemas/Name"
+        email:
+          type: boolean
+          description: True if the server sends email.
         setup:
           type: boolean
           description: True if the server's initial setup link has not been used yet.
@@ -9933,6 +10586,20 @@ components:
       minimum: 0
       description: The highest seq that the client has seen. The read is served by a replica that has reached at least this seq.
       format: int64
+    SendInviteRequest:
+      type: object
+      required:
+        - address
+      properties:
+        address:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
     SendRequest:
       type: object
       required:
@@ -10060,6 +10727,22 @@ components:
           maxItems: 100
           items:
             $ref: "#/components/schemas/ServiceKey"
+    SetEmailRequest:
+      type: object
+      properties:
+        address:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The new address. An empty string removes the address.
+        digests:
+          type: boolean
+          description: Whether to receive email about missed messages.
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
     Setting:
       type: object
       description: A cluster-wide setting.
@@ -10479,6 +11162,17 @@ components:
           description: True if the group was created with `public`. See `conv.put`.
         role:
           $ref: "#/components/schemas/MemberRole"
+        group_dm:
+          type: boolean
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
+        participants:
+          type: array
+          items:
+            $ref: "#/components/schemas/UserId"
+          description: The members of a group direct message, including the caller.
+        by_backend:
+          type: boolean
+          description: True if a backend created the group, and did not set `team`.
         start:
           $ref: "#/components/schemas/Seq"
           description: Present if the id was reused after a conversation was deleted. Sequence numbers below this value belonged to the deleted conversation.
@@ -10580,6 +11274,20 @@ components:
         marks_changed:
           type: boolean
           description: True if members' read or delivery positions changed since the cursor. Call `conv.members` to refresh them.
+    TestEmailRequest:
+      type: object
+      required:
+        - address
+      properties:
+        address:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
     ThreadFollowCommand:
       type: object
       description: Follows a thread, so that later replies are unread for the caller.
@@ -10753,6 +11461,7 @@ components:
               - role
               - enabled
               - reset
+              - email
         devices:
           type: array
           items:
@@ -10929,6 +11638,19 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -10990,6 +11712,19 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -11002,6 +11737,27 @@ components:
           $ref: "#/components/schemas/Data"
         removal:
           $ref: "#/components/schemas/Removal"
+    UserHooksCommand:
+      type: object
+      description: Lists the incoming webhooks that a user has created.
+      required:
+        - op
+        - user
+      properties:
+        op:
+          type: string
+          const: user.hooks
+        rid:
+          $ref: "#/components/schemas/Rid"
+        as:
+          $ref: "#/components/schemas/As"
+        user:
+          $ref: "#/components/schemas/UserId"
+        after:
+          type: string
+          maxLength: 512
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
     UserId:
       type: string
       minLength: 1
@@ -11051,6 +11807,19 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        email_confirmed:
+          type: boolean
+          description: True if the user or their identity provider has confirmed the address.
+        email_digests:
+          type: boolean
+          description: True if the user receives email about missed messages.
         right_overrides:
           $ref: "#/components/schemas/RightsOverrides"
         origin:
@@ -11161,6 +11930,17 @@ components:
         restricted:
           type: boolean
           description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+        guest:
+          type: boolean
+          description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
+        email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The user's email address, which counts as unconfirmed. An empty string removes it. The caller must be allowed to set or reset the user's password.
+        email_digests:
+          type: boolean
+          description: Whether the user receives email about missed messages. The default for a new address is false if a service sets it without `origin`, and otherwise true.
         rights:
           $ref: "#/components/schemas/RightsPatch"
         operator:

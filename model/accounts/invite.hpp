@@ -83,8 +83,11 @@ struct invite_row {
   bool revoked = false;
   std::vector<invite_reservation> reservations{};
   std::optional<stored_secret> secret{};
+  bool for_guests = false; // a user who registers through the link is a guest
 
-  static constexpr std::tuple added_fields{added_field{&invite_row::secret, 3}};
+  static constexpr std::tuple added_fields{
+    added_field{&invite_row::secret, 3},
+    added_field{&invite_row::for_guests, 5}};
 
   [[nodiscard]] bool has_group() const noexcept {
     return !conv.value().empty();

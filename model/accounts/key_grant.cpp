@@ -21,9 +21,9 @@ bool covers_only_expired(const key_grant& grant, unix_ms now) {
 } // namespace
 
 std::string_view to_string(grant_kind kind) noexcept {
-  return name_in(
-    {"claim", "tokens", "password", "role", "enabled", "device", "reset"},
-    kind);
+  return name_in({"claim", "tokens", "password", "role", "enabled", "device",
+                  "reset", "email"},
+                 kind);
 }
 
 bool has_key(const key_list& keys, std::string_view name) {
@@ -47,7 +47,7 @@ key_list keys_behind_rights(const key_grants& grants) {
   key_list keys;
   for (const auto& grant : grants)
     if (grant.kind != grant_kind::claim && grant.kind != grant_kind::device
-        && grant.kind != grant_kind::reset)
+        && grant.kind != grant_kind::reset && grant.kind != grant_kind::email)
       merge_keys(keys, {grant.key});
   return keys;
 }

@@ -4,7 +4,9 @@
 #pragma once
 
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -39,8 +41,13 @@ enum class grant_kind : std::uint8_t {
   enabled = 4,  // re-enabled the account
   device = 5,   // registered a push device
   reset = 6,    // created a password reset link that is still unused
-  last = reset,
+  email = 7,    // set the email address
+  last = email,
 };
+
+constexpr auto added_values(grant_kind) {
+  return std::array{added_value{grant_kind::email, 5}};
+}
 
 /// Records one change that an API key made to an account. The record is deleted
 /// when the change is no longer in effect.

@@ -5,6 +5,7 @@
 #include "model/accounts/token_rule.hpp"
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 namespace caucus {
 
@@ -24,7 +25,11 @@ struct reset_link {
 struct pending_reset {
   reset_link link{};
   key_list provenance{};
-  token_facts by_token{}; // the token of the user who created the link
+  token_facts by_token{};       // the token of the user who created the link
+  bool is_self_service = false; // mailed to the user after "Forgot password?"
+
+  static constexpr std::tuple added_fields{
+    added_field{&pending_reset::is_self_service, 5}};
 
   bool operator==(const pending_reset&) const = default;
 };

@@ -176,6 +176,15 @@ void describe(auto& d, const user_removal& removal) {
              "equals `total`.");
 }
 
+void describe(auto& d, const account_email& email) {
+  d.optional("email", email.address, api::email);
+  d.optional(
+    "email_confirmed", email.is_confirmed(),
+    "True if the user or their identity provider has confirmed the address.");
+  d.optional("email_digests", email.receives_digests(),
+             "True if the user receives email about missed messages.");
+}
+
 void describe(auto& d, const user_row& row) {
   d.object("User", "A user account, as returned to services and admins.");
   d.required("user", row.user);
@@ -196,6 +205,8 @@ void describe(auto& d, const user_row& row) {
              "it is not linked to an SSO identity.");
   d.optional("bot", row.is_bot, "True for a bot with a member key.");
   d.optional("restricted", row.restricted, api::restricted);
+  d.optional("guest", row.is_guest, api::guest);
+  d.include(row.email.value_or(account_email{}));
   d.optional("right_overrides", row.rights.value_or(right_overrides{}));
   d.optional("origin", row.origin, api::origin);
   d.required("created", row.created_ms, api::time);

@@ -7,6 +7,7 @@
 #include "model/limits/buttons.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/files.hpp"
+#include "model/limits/mail.hpp"
 #include "model/limits/retention.hpp"
 #include "model/snowflake.hpp"
 
@@ -224,6 +225,22 @@ inline constexpr auto server_role = by_type.named(
   "UserRole", "A user's server-wide role. An `admin` has owner permissions in "
               "every group. A `service` is a backend, and may also act "
               "on behalf of other users.");
+inline constexpr schema guest{
+  .about = "If true, the user is a guest: a restricted user who lacks only the "
+           "`start`, `find` and `invite` permissions."};
+inline constexpr schema guest_invite{
+  .about = "If true, a user who registers through the link becomes a guest. "
+           "Existing users keep their permissions."};
+inline constexpr schema group_dm{
+  .about
+  = "True for a group direct message: a private group that is named by its "
+    "members, notifies like a direct conversation, and cannot gain members."};
+inline constexpr schema by_backend{
+  .about = "True if a backend created the group, and did not set `team`."};
+inline constexpr schema team_only{
+  .about
+  = "If true, `group_level` does not apply to groups with `by_backend`."};
+inline constexpr auto email = text(0, limits::email_bytes_max);
 inline constexpr schema restricted{
   .about = "If true, the user has only the `send` permission by default, and "
            "is hidden from the user directory."};

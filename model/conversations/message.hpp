@@ -3,6 +3,7 @@
 // (support/codec.hpp).
 #pragma once
 
+#include "model/accounts/email.hpp"
 #include "model/accounts/key_grant.hpp"
 #include "model/accounts/password_reset.hpp"
 #include "model/accounts/removal.hpp"
@@ -247,6 +248,15 @@ struct conversation_row {
   /// The sequence numbers at which the most recent streamed messages ended. May
   /// be stale in cached copies of this struct.
   std::vector<message_seq> closes{};
+  /// True for a group direct message: a private group without a title or an
+  /// owner, which notifies like a direct conversation and gains no members.
+  bool is_group_dm = false;
+  /// True if a backend created the group for its own product, and not for a
+  /// team. Always false for groups from before cluster version 5.
+  bool by_backend = false;
+  /// The latest imported message, and the conversation's `ordinal` there.
+  message_seq imported_through{};
+  std::uint64_t imported_ordinal = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&conversation_row::changed_at, 3},
@@ -256,7 +266,11 @@ struct conversation_row {
     added_field{&conversation_row::mentioned_by, 3},
     added_field{&conversation_row::last_removal, 3},
     added_field{&conversation_row::topic, 3},
-    added_field{&conversation_row::closes, 3}};
+    added_field{&conversation_row::closes, 3},
+    added_field{&conversation_row::is_group_dm, 5},
+    added_field{&conversation_row::by_backend, 5},
+    added_field{&conversation_row::imported_through, 5},
+    added_field{&conversation_row::imported_ordinal, 5}};
 
   bool operator==(const conversation_row&) const = default;
 };
@@ -363,13 +377,18 @@ struct user_row {
   /// Whether 2FA is enabled. This field is not stored: a query that needs it
   /// fills it in from the user's credentials.
   bool has_two_factor = false;
-  std::optional<default_level> groups{}; // absent: has always been `all`
+  std::optional<default_level> groups{}; // absent: the user has not chosen
   /// True for the account of a member key (an API key with the role `member`).
   /// Never changes.
   bool is_bot = false;
   /// True if external JWTs open the account by its username. Not stored, but
   /// filled in together with `has_two_factor`.
   bool is_jwt_only = false;
+  /// A guest is a `restricted` user who chats like any member in the
+  /// conversations that they were added to.
+  bool is_guest = false;
+  /// Not stored, but filled in together with `has_two_factor`.
+  std::optional<account_email> email{};
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
@@ -377,7 +396,9 @@ struct user_row {
     added_field{&user_row::has_two_factor, 4},
     added_field{&user_row::groups, 4},
     added_field{&user_row::is_bot, 4},
-    added_field{&user_row::is_jwt_only, 4}};
+    added_field{&user_row::is_jwt_only, 4},
+    added_field{&user_row::is_guest, 5},
+    added_field{&user_row::email, 5}};
 
   [[nodiscard]] notify_level group_level() const noexcept {
     return groups ? groups->level : notify_level::all;

@@ -22,6 +22,12 @@ struct conv_create {
   bool restore = false;   // allows a group id from another server
   std::optional<policy_patch> policy{}; // INTERNAL: set by `conv.put`
   std::string topic{};
+  bool is_group_dm = false;
+  bool is_team = false; // INTERNAL: set by `conv.put`
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_create::is_group_dm, 5},
+    added_field{&conv_create::is_team, 5}};
 
   static constexpr declaration declared{.name = "conv.create",
                                         .where = runs_at::conversation,
@@ -38,6 +44,8 @@ struct conv_create {
       "Creates a conversation.",
       "The caller always becomes a member. Each pair of users has only one "
       "direct conversation, whereas each call for a group creates a new group. "
+      "With `group_dm`, an existing group direct message is returned if it has "
+      "exactly these members. "
       "`title`, `topic`, `open` and `data` are valid only for groups.");
     d.method("create()");
     d.required("kind", kind, api::kind);
@@ -47,6 +55,12 @@ struct conv_create {
     d.optional("open", open, api::open);
     d.optional("cid", cid, api::retry_cid);
     d.optional("data", data, api::new_data);
+    d.optional("group_dm", is_group_dm, api::group_dm);
+    d.check(!is_group_dm
+              || (kind == conv_kind::group && title.empty() && topic.empty()
+                  && !open),
+            "`group_dm` needs the kind `group`, and excludes `title`, `topic` "
+            "and `open`");
     // Only groups may have these fields. In a direct conversation, the other
     // user could neither change their content nor report it as abuse.
     d.check(kind == conv_kind::group

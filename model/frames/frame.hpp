@@ -158,6 +158,8 @@ struct conv_added_event {
                api::open);
     d.optional("public", conv.is_public,
                "True if the group was created with `public`. See `conv.put`.");
+    d.optional("group_dm", conv.is_group_dm, api::group_dm);
+    d.optional("by_backend", conv.by_backend, api::by_backend);
     d.optional("members", members, api::list(1));
     d.optional("avatar", conv.avatar, api::avatar);
     d.optional("data", conv.data, api::data);
@@ -212,11 +214,13 @@ struct rights_event {
 
 struct group_level_event {
   notify_level level{};
+  bool is_team_only = false;
 
   void describe(auto& d) const {
     d.event("notifications.changed",
-            "The user changed their default notification level for groups.");
+            "The user's default notification level for groups changed.");
     d.required("group_level", level, api::level);
+    d.optional("team_only", is_team_only, api::team_only);
   }
 };
 

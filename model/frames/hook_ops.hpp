@@ -105,7 +105,72 @@ struct hook_revoke {
   [[nodiscard]] static quota_cost cost() { return {2, 0}; }
 };
 
-using hook_ops = type_list<hook_create, hook_list, hook_revoke>;
+struct hook_adopt {
+  static constexpr unsigned wire_id = 214;
+  static constexpr version_number added_in = 5;
+
+  conv_id conv{};
+  std::string id{};
+
+  static constexpr declaration declared{.name = "hook.adopt",
+                                        .where = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::admin,
+                                        .does = effect::stores,
+                                        .is_paged = false,
+                                        .overlap = overlaps::never,
+                                        .audit = audited::always};
+  using response = struct hook_info;
+
+  void describe(auto& d) {
+    d.about("Makes the caller the creator of an inactive incoming webhook.",
+            "The webhook becomes active again, and keeps its URL, which its "
+            "former creator still knows.");
+    d.method("adoptHook(conv, id)");
+    d.required("conv", conv);
+    d.required("id", id, api::text(1, limits::cid_bytes_max));
+    d.error(errc::conflict,
+            "The webhook is still active, or depends on a revoked API key.");
+  }
+
+  void named_rights(auto& need) const { hook_create{}.named_rights(need); }
+  static constexpr bool is_compound = true;
+
+  [[nodiscard]] static quota_cost cost() { return {3, 0}; }
+};
+
+struct user_hooks {
+  static constexpr unsigned wire_id = 215;
+  static constexpr version_number added_in = 5;
+
+  user_id user{};
+  std::string after{};
+
+  static constexpr declaration declared{.name = "user.hooks",
+                                        .where = runs_at::all_shards,
+                                        .sender = user_role::admin,
+                                        .rank = needs::nothing,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using response = struct hook_page;
+
+  void describe(auto& d) {
+    d.about("Lists the incoming webhooks that a user has created.",
+            "These webhooks stop working if the user is disabled.");
+    d.method("userHooks(user)");
+    d.required("user", user);
+    d.optional("after", after, api::list_after);
+  }
+
+  void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {2, 0}; }
+};
+
+using hook_ops
+  = type_list<hook_create, hook_list, hook_revoke, hook_adopt, user_hooks>;
 
 // -- responses ----------------------------------------------------------------
 
@@ -121,6 +186,7 @@ struct hook_info {
       "An incoming webhook: a secret URL for posting messages to a group.");
     d.required("id", hook.id());
     d.required("name", hook.name);
+    d.optional("conv", hook.conv, "The group that the webhook posts to.");
     d.optional("path",
                api::when(hook.token.size() > hook_id_size,
                          std::string{hooks_prefix} + hook.token),
@@ -142,11 +208,13 @@ struct hook_page {
   static constexpr unsigned wire_id = 57;
 
   std::vector<hook_info> hooks{};
-  std::string next{}; // always empty: a group's webhooks fit in one page
+  std::string
+    next{}; // empty for `hook.list`: a group's webhooks fit in one page
 
   void describe(auto& d) const {
-    d.object("HookList", "The response to `hook.list`.");
+    d.object("HookList", "The response to `hook.list` and `user.hooks`.");
     d.required("hooks", hooks);
+    d.optional("next", next, api::list_after);
   }
 };
 

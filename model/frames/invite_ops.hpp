@@ -18,6 +18,10 @@ struct invite_create {
   /// An optional idempotency key. A retry with the same key returns the same
   /// invite link.
   std::string cid{};
+  bool for_guests = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&invite_create::for_guests, 5}};
 
   static constexpr declaration declared{.name = "invite.create",
                                         .where = runs_at::conversation,
@@ -40,6 +44,8 @@ struct invite_create {
       "Seconds until the link expires. By default, the link never expires.");
     d.optional("max_uses", max_uses, api::number(1, limits::invite_uses_max));
     d.optional("cid", cid, api::retry_cid);
+    d.optional("guest", for_guests, api::guest_invite);
+    d.check(!for_guests || !conv.value().empty(), "`guest` needs `conv`");
     d.error(
       errc::conflict,
       "Another link already has the same id. Retry with a different `cid`.");
@@ -195,6 +201,7 @@ struct invite_info {
     d.required("created", invite.created_ms, api::time);
     d.optional("expires", invite.expires_ms, api::time);
     d.optional("max_uses", invite.max_uses);
+    d.optional("guest", invite.for_guests, api::guest_invite);
     d.required("uses", invite.uses);
     d.required(
       "state", state,

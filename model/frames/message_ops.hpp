@@ -368,6 +368,10 @@ struct msg_history {
   bool linearizable = false;
   bool entries = false;
   std::optional<message_seq> thread{};
+  bool is_preview = false; // INTERNAL: set by `conv.preview`
+
+  static constexpr std::tuple added_fields{
+    added_field{&msg_history::is_preview, 5}};
 
   static constexpr declaration declared{.name = "msg.history",
                                         .where = runs_at::conversation,
@@ -408,6 +412,44 @@ struct msg_history {
   }
 
   void named_rights(auto&) const {}
+
+  [[nodiscard]] static quota_cost cost() { return {}; }
+};
+
+struct conv_preview {
+  static constexpr unsigned wire_id = 213;
+  static constexpr version_number added_in = 5;
+
+  conv_id conv;
+  std::optional<message_seq> before{};
+  std::uint32_t limit = 0; // 0: the default
+
+  static constexpr declaration declared{.name = "conv.preview",
+                                        .where = runs_at::conversation,
+                                        .sender = user_role::member,
+                                        .rank = needs::open_group,
+                                        .does = effect::reads,
+                                        .is_paged = true,
+                                        .overlap = overlaps::with_reads,
+                                        .audit = audited::unless_service};
+  using response = struct ranged_page;
+
+  void describe(auto& d) {
+    d.about(
+      "Retrieves a page of a public group's messages, without joining it.",
+      "The caller must be allowed to join the group, and the group must share "
+      "its history "
+      "with new members. The caller receives no events from the group.");
+    d.method("preview(conv)");
+    d.required("conv", conv);
+    d.optional("before", before, api::head,
+               "Returns only messages before this seq.");
+    d.optional("limit", limit, api::clamped(0, limits::history_page_max),
+               "The maximum number of messages per page. Defaults to 50.");
+  }
+
+  void named_rights(auto& need) const { need.own(right::start); }
+  static constexpr bool is_compound = true;
 
   [[nodiscard]] static quota_cost cost() { return {}; }
 };
@@ -572,6 +614,7 @@ struct typing_set {
 
 using message_ops
   = type_list<msg_send, msg_edit, msg_delete, msg_react, msg_pin, msg_history,
-              msg_get, conv_pins, mark_delivered, mark_read, typing_set>;
+              msg_get, conv_pins, mark_delivered, mark_read, typing_set,
+              conv_preview>;
 
 } // namespace caucus::frame

@@ -80,11 +80,13 @@ struct hello_ok {
   std::uint32_t cluster_version = 0;
   notify_level group_level{};
   std::uint32_t reconnect_spread_ms = 0;
+  bool is_team_only = false;
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::cluster_version, 4},
     added_field{&hello_ok::group_level, 4},
-    added_field{&hello_ok::reconnect_spread_ms, 5}};
+    added_field{&hello_ok::reconnect_spread_ms, 5},
+    added_field{&hello_ok::is_team_only, 5}};
 
   void describe(auto& d) const {
     d.object("Hello", "The response to `hello`.");
@@ -114,6 +116,7 @@ struct hello_ok {
     d.optional(
       "group_level", group_level, api::level,
       "The user's default notification level for groups. Omitted if `all`.");
+    d.optional("team_only", is_team_only, api::team_only);
     d.optional("uploads", uploads);
     d.optional("search", has_search,
                "True if message search (`msg.search`) is enabled.");
@@ -251,6 +254,10 @@ struct history_page {
   // The oldest available seq of the conversation. Unused when listing pins.
   message_seq first_seq{1};
   std::optional<std::vector<conv_entry>> changed{};
+  std::string title{}; // only for a preview
+
+  static constexpr std::tuple added_fields{
+    added_field{&history_page::title, 5}};
 
   void describe(auto& d) const {
     d.required("conv", conv);
@@ -269,6 +276,8 @@ struct history_page {
         "ascending seq order. Present only when reading forward with `after`.");
       d.include(*range);
       d.required("first_seq", first_seq, api::first_seq);
+      d.optional("title", title, api::title,
+                 "The group's title. Present only for `conv.preview`.");
     } else {
       d.object("MessageList", "The response to `msg.get` and `conv.pins`.");
       d.required("messages", messages, api::list(0, limits::history_page_max));
@@ -307,12 +316,15 @@ struct conv_summary {
   // field then holds the message to notify about.
   std::optional<alert> news{};
   message_seq joined_after{};
+  std::vector<user_id> participants{}; // the members of a group direct message
 
   static constexpr std::tuple added_fields{
-    added_field{&conv_summary::folder, 3}, added_field{&conv_summary::draft, 3},
+    added_field{&conv_summary::folder, 3},
+    added_field{&conv_summary::draft, 3},
     added_field{&conv_summary::unread_replies, 3},
     added_field{&conv_summary::news, 3},
-    added_field{&conv_summary::joined_after, 3}};
+    added_field{&conv_summary::joined_after, 3},
+    added_field{&conv_summary::participants, 5}};
 
   void describe(auto& d) const {
     d.object("ConversationRow",
@@ -327,6 +339,10 @@ struct conv_summary {
     d.optional("public", is_group && conv.is_public,
                "True if the group was created with `public`. See `conv.put`.");
     d.optional("role", api::when(is_group, role), api::role);
+    d.optional("group_dm", conv.is_group_dm, api::group_dm);
+    d.optional("participants", participants,
+               "The members of a group direct message, including the caller.");
+    d.optional("by_backend", conv.by_backend, api::by_backend);
     d.optional(
       "start", conv.start,
       "Present if the id was reused after a conversation was deleted. Sequence "
@@ -453,9 +469,11 @@ struct notification_state {
   notification_settings settings{};
   bool is_paused = false;
   notify_level group_level{};
+  bool is_team_only = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&notification_state::group_level, 4}};
+    added_field{&notification_state::group_level, 4},
+    added_field{&notification_state::is_team_only, 5}};
 
   void describe(auto& d) const {
     d.object("NotificationSettings", "The response to `notifications.get`.");
@@ -463,6 +481,7 @@ struct notification_state {
     d.optional(
       "group_level", group_level, api::level,
       "The user's default notification level for groups. Omitted if `all`.");
+    d.optional("team_only", is_team_only, api::team_only);
     d.optional("paused", is_paused,
                "True if notifications are currently paused by quiet hours or "
                "the `busy` status.");

@@ -54,6 +54,8 @@ inline constexpr changed_limit named_members_max{0, 3, 100};
 /// Groups above this size are "large": they have no read receipts and no system
 /// messages for joins.
 inline constexpr std::size_t small_group_members_max = named_members_max.after;
+/// Members of a group direct message. More fail with `too_many_members`.
+inline constexpr std::size_t group_dm_members_max = 10;
 /// Maximum large groups that a new connection subscribes to. Messages in
 /// further groups are not delivered live; the client must fetch them with
 /// `sync`. Only a backend can add a user to this many groups.

@@ -14,6 +14,7 @@
 #include "model/integrations/feed.hpp"
 #include "model/log/apply_result.hpp"
 #include "model/log/button_commands.hpp"
+#include "model/log/email_commands.hpp"
 #include "model/log/file_commands.hpp"
 #include "model/log/hook_commands.hpp"
 #include "model/log/invite_commands.hpp"
@@ -57,11 +58,13 @@ struct create_user {
   /// See `credentials_row::jwt_subject`. Also binds an existing account of
   /// `issuer` that has no subject yet.
   std::string jwt_subject{};
+  bool is_guest = false; // applies only to a new account; implies `restricted`
 
   static constexpr std::tuple added_fields{
     added_field{&create_user::group_level, 4},
     added_field{&create_user::is_bot, 4},
-    added_field{&create_user::jwt_subject, 5}};
+    added_field{&create_user::jwt_subject, 5},
+    added_field{&create_user::is_guest, 5}};
 };
 
 /// Creates a user, or updates the fields that are set, in the user's shard.
@@ -96,10 +99,14 @@ struct put_user {
   /// way may only send messages. That default does not apply to API clients or
   /// to accounts with an `origin` label, such as imported ones.
   bool by_service = false;
-  notify_level group_level{}; // applies only to a new account
+  notify_level group_level{};         // applies only to a new account
+  std::optional<bool> is_guest{};     // also sets `restricted`
+  std::optional<std::string> email{}; // an unconfirmed address; empty: none
+  std::optional<bool> wants_digests{};
 
   static constexpr std::tuple added_fields{
-    added_field{&put_user::group_level, 4}};
+    added_field{&put_user::group_level, 4}, added_field{&put_user::is_guest, 5},
+    added_field{&put_user::email, 5}, added_field{&put_user::wants_digests, 5}};
 };
 
 /// Updates the last-seen time in the user's shard. An earlier time is ignored,
@@ -156,9 +163,13 @@ struct create_conversation {
   bool is_public = false;
   std::optional<policy_patch> policy{};
   std::string topic{};
+  bool is_group_dm = false; // see `conversation_row`
+  bool by_backend = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&create_conversation::topic, 3}};
+    added_field{&create_conversation::topic, 3},
+    added_field{&create_conversation::is_group_dm, 5},
+    added_field{&create_conversation::by_backend, 5}};
 };
 
 /// Identifies a message by its sender and idempotency key, before it has a
@@ -569,12 +580,14 @@ struct sso_login {
   /// new account records the issuer.
   std::uint64_t jwt_issuer = 0;
   unix_ms invited_ms = 0; // creation time of the activation link, or 0
+  bool is_guest = false;  // applies only to a new account
 
   static constexpr std::tuple added_fields{
     added_field{&sso_login::provenance, 3},
     added_field{&sso_login::group_level, 4},
     added_field{&sso_login::jwt_issuer, 4},
-    added_field{&sso_login::invited_ms, 4}};
+    added_field{&sso_login::invited_ms, 4},
+    added_field{&sso_login::is_guest, 5}};
 };
 
 /// Links an SSO identity to an account, unless it is already linked. With an
@@ -1018,7 +1031,7 @@ using commands_of_accounts
               finish_reset, sso_login, bind_identity, register_device,
               renew_device, unregister_device, fence_key, revoke_grants,
               reserve_names, try_code, set_two_factor, remove_two_factor,
-              set_identity>;
+              set_identity, set_email>;
 using commands_of_control
   = type_list<admit_node, set_node_state, set_node_address, place_shards,
               set_setting, raise_version, forget_node>;
@@ -1035,7 +1048,8 @@ using commands_of_retention = type_list<expire_entries>;
 using commands_of_users
   = type_list<set_last_seen, choose_status, count_bytes, put_membership,
               add_contact, remove_contact, note_watcher, note_reach, queue_push,
-              finish_unpushed, finish_push, note_notification, note_pushed>;
+              finish_unpushed, finish_push, note_notification, note_pushed,
+              queue_digest, finish_digest>;
 
 using command = large_variant<joined_lists<
   commands_of_accounts, commands_of_buttons, commands_of_control,

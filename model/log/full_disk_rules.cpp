@@ -52,9 +52,14 @@ struct full_disk_rules {
     return true;
   }
 
-  bool operator()(const set_notifications&) const { return true; }
+  bool operator()(const one_of<set_notifications, set_email, queue_digest,
+                               finish_digest> auto&) const {
+    return true;
+  }
 
-  bool operator()(const create_hook&) const { return false; }
+  bool operator()(const one_of<create_hook, adopt_hook> auto&) const {
+    return false;
+  }
   bool operator()(const note_hook_rejection&) const { return true; }
   bool operator()(const revoke_hook&) const { return true; }
 
@@ -171,7 +176,7 @@ struct full_disk_rules {
     // no profile fields are set.
     const bool has_profile = command.name || command.data;
     const bool takes_rights
-      = command.restricted == true
+      = command.restricted == true || command.is_guest == true
         || (command.rights
             && !(command.rights->denied | command.rights->cleared).empty());
     return command.disabled == true

@@ -55,7 +55,25 @@ struct hide_hook_token {
   stored_secret secret{};
 };
 
+/// Replaces the creator of an incoming webhook, with the permission checks of
+/// `create_hook`. Fails with `conflict` unless the creator is still `before`,
+/// or if the webhook depends on a revoked API key.
+struct adopt_hook {
+  static constexpr unsigned wire_id = 231;
+  static constexpr version_number added_in = 5;
+
+  conv_id conv{};
+  std::string hook_id{};
+  user_id before{};
+  user_id from{};
+  bool privileged = false;
+  key_list provenance{};
+  std::optional<user_rights> rights{};
+  unix_ms now_ms = 0;
+};
+
 using commands_of_hooks
-  = type_list<create_hook, note_hook_rejection, revoke_hook, hide_hook_token>;
+  = type_list<create_hook, adopt_hook, note_hook_rejection, revoke_hook,
+              hide_hook_token>;
 
 } // namespace caucus

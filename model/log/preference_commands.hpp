@@ -40,10 +40,13 @@ struct set_notifications {
   notification_settings settings{};
   std::optional<notify_level> group_level{}; // absent: unchanged
   unix_ms now_ms = 0;                        // set only with `group_level`
+  /// The server's default, which has applied so far if the user chose none.
+  notify_level server_level{};
 
   static constexpr std::tuple added_fields{
     added_field{&set_notifications::group_level, 4},
-    added_field{&set_notifications::now_ms, 4}};
+    added_field{&set_notifications::now_ms, 4},
+    added_field{&set_notifications::server_level, 5}};
 };
 
 /// Sets a member's notification level. After `until_ms`, the last permanent

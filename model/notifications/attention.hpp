@@ -1,6 +1,7 @@
 // Decides which messages notify a user (decision 0111). Badges, push
-// notifications and `admin explain` use these rules. Clients implement the same
-// rules for live events, and a model-based test checks that both agree.
+// notifications, email digests and `admin explain` use these rules. Clients
+// implement the same rules for live events, and a model-based test checks that
+// both agree.
 #pragma once
 
 #include "model/conversations/entry.hpp"
@@ -27,6 +28,15 @@ enum class attention : std::uint8_t {
                                           attention reason) noexcept {
   return level == notify_level::all
          || (level == notify_level::mentions && reason >= attention::thread);
+}
+
+/// The level that allows exactly the messages that address a member: mentions,
+/// approval requests, replies in followed threads, and all direct messages.
+[[nodiscard]] inline notify_level
+addressed_level(const conversation_row& conv) noexcept {
+  return conv.kind == conv_kind::direct || conv.is_group_dm
+           ? notify_level::all
+           : notify_level::mentions;
 }
 
 /// Whether `entry` is a reply in a thread that the member follows. A reply's
@@ -121,9 +131,13 @@ struct alert_filter {
   unix_ms since_ms = 0;           // older messages are ignored
   std::vector<user_id> blocked{}; // sorted
   std::optional<default_level> groups{};
+  bool only_addressed = false; // see `addressed_level`
+  unix_ms until_ms = 0;        // if non-zero, newer messages are ignored
 
   static constexpr std::tuple added_fields{
-    added_field{&alert_filter::groups, 4}};
+    added_field{&alert_filter::groups, 4},
+    added_field{&alert_filter::only_addressed, 5},
+    added_field{&alert_filter::until_ms, 5}};
 };
 
 } // namespace caucus

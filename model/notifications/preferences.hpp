@@ -70,6 +70,11 @@ struct default_level {
   /// Previous defaults muted the messages and mentions before these times.
   unix_ms messages_since_ms = 0;
   unix_ms mentions_since_ms = 0;
+  /// True if `level` does not apply to the groups that a backend created.
+  bool is_team_only = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&default_level::is_team_only, 5}};
 
   void change(notify_level next, unix_ms now) noexcept {
     if (level != notify_level::all)
@@ -89,6 +94,21 @@ struct default_level {
 
   bool operator==(const default_level&) const = default;
 };
+
+/// The server's default for the users who have not chosen a `default_level`.
+enum class server_default_level : std::uint8_t {
+  all,
+  team, // `mentions`, except in the groups that a backend created
+  mentions,
+};
+
+/// The user's default as it applies to one group. See
+/// `conversation_row::by_backend`.
+[[nodiscard]] inline std::optional<default_level>
+default_in_group(const std::optional<default_level>& groups,
+                 bool by_backend) noexcept {
+  return groups && groups->is_team_only && by_backend ? std::nullopt : groups;
+}
 
 /// Whether the user's `default_level` applies to the conversation at `now`.
 [[nodiscard]] inline bool

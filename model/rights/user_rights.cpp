@@ -11,9 +11,14 @@ std::optional<user_rights> rights_of_user(const user_row& user,
   // controls, and use that account to approve its own requests.
   if (user.is_bot)
     denied = denied | right::invite;
-  const user_rights rights{user.restricted ? (all_rights - right::send) | denied
-                                           : denied,
-                           user.rights.value_or(right_overrides{})};
+  user_rights rights{denied, user.rights.value_or(right_overrides{})};
+  if (user.is_guest) {
+    rights.withheld = denied | right::start | right::find;
+    // An explicit denial, because a group could otherwise grant the permission.
+    rights.overrides.denied = rights.overrides.denied | right::invite;
+  } else if (user.restricted) {
+    rights.withheld = (all_rights - right::send) | denied;
+  }
   if (user.role != user_role::member || rights == user_rights{})
     return std::nullopt;
   return rights;
@@ -41,6 +46,8 @@ right_set rights_in(const conversation_row& conv,
 right_set rights_beyond_role(const conversation_row& conv, member_role role) {
   if (conv.kind == conv_kind::direct)
     return {right::invite, right::leave};
+  if (conv.is_group_dm)
+    return {right::invite};
   if (role == member_role::member && !conv.open)
     return {right::invite, right::pin};
   return {};

@@ -34,8 +34,8 @@ struct server_settings {
   right_set denied_rights{};
   two_factor_rule two_factor = two_factor_rule::optional;
   std::chrono::seconds session_lifetime = limits::session_lifetime_default;
-  std::chrono::seconds session_max_age{};       // 0: no limit
-  notify_level group_level = notify_level::all; // for new users
+  std::chrono::seconds session_max_age{}; // 0: no limit
+  server_default_level group_level = server_default_level::all;
   bool restricts_provider_users = false;
   bool has_issuers = false;
   client_limits clients{};
@@ -44,6 +44,8 @@ struct server_settings {
   bool has_apns = false;
   bool has_push_text = true;
   bool has_mobile_push_text = false;
+  bool has_mail = false; // both `smtp-url` and `mail-from` are set
+  bool has_mail_text = false;
   /// Whether outbound requests may use private IP addresses and plain HTTP.
   bool push_private = false;
   bool webhook_private = false;
@@ -58,6 +60,16 @@ struct server_settings {
 struct welcome_settings {
   std::string server_name{}; // empty: none
   std::vector<conv_id> default_groups{};
+};
+
+/// The SMTP server and the sender of the server's email.
+struct mail_settings {
+  std::string smtp_url{}; // empty: no email
+  std::string user{};     // empty: no login
+  std::string password{};
+  std::string from{};
+  std::string from_name{}; // empty: the server's name
+  std::string page_url{};  // this node's web client, without a trailing slash
 };
 
 } // namespace caucus

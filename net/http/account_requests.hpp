@@ -42,6 +42,28 @@ struct reset_request {
   std::string otp{}; // as in `credentials`
 };
 
+/// A request about an email address, or for an email. Each kind uses only some
+/// of the fields: see net/http/operations/email.hpp.
+struct email_request {
+  enum class kind : std::uint8_t {
+    read,
+    set,
+    confirm,
+    unsubscribe,
+    forgot_password,
+    invite
+  };
+
+  kind action = kind::read;
+  std::optional<std::string> address{};
+  std::optional<bool> wants_digests{};
+  std::string language{};
+  std::string code{};
+  std::string user{};
+  std::string token{};
+  caller from{};
+};
+
 /// A POST to an incoming webhook.
 struct hook_request {
   std::string token;
@@ -73,6 +95,7 @@ struct invite_preview {
   std::string title{};
   std::optional<std::uint32_t> members{};
   bool may_register = false;
+  bool for_guests = false;
 };
 
 struct two_factor_facts {
@@ -103,6 +126,7 @@ struct account_response {
   std::vector<session_state> sessions{};
   std::uint64_t own_session = 0; // id of the caller's session in `sessions`
   two_factor_facts two_factor{};
+  account_email email{};
 };
 
 } // namespace caucus::net

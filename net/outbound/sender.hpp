@@ -1,5 +1,5 @@
-// The outbound HTTP client for push services, webhooks, identity providers and
-// link previews. Keeps libcurl's headers out of its callers.
+// The outbound client for push services, webhooks, identity providers, link
+// previews and SMTP servers. Keeps libcurl's headers out of its callers.
 #pragma once
 
 #include "model/limits/push.hpp"
@@ -19,6 +19,13 @@ struct sockaddr;
 
 namespace caucus::outbound {
 
+struct smtp_envelope {
+  std::string from;
+  std::string to;
+  std::string user{}; // empty: no login
+  std::string password{};
+};
+
 /// An outbound HTTP request. The method is POST unless `is_get` is set.
 struct request {
   std::string url;
@@ -32,6 +39,10 @@ struct request {
   std::size_t response_bytes_max = limits::push_response_bytes_max;
   /// True if an operator, and not a user, chose the URL's host.
   bool has_operator_url = false;
+  /// If set, `body` is an email for the SMTP server at `url`. TLS is mandatory.
+  /// The response has the status 200 if the server accepted the email, 400 if
+  /// it rejected the email permanently, and otherwise 0.
+  std::optional<smtp_envelope> smtp{};
 };
 
 struct response {

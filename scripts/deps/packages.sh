@@ -45,6 +45,8 @@ packages_of() {
       command -v zstd >/dev/null || echo zstd
       # One test posts to an incoming webhook with Apprise.
       echo apprise
+      # aiosmtpd is the SMTP server of the email tests.
+      echo python3-aiosmtpd
       # oathtool acts as the authenticator app in the 2FA tests.
       echo oathtool
       # The fixtures in tests/releases are compressed with xz.

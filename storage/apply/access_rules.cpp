@@ -27,6 +27,34 @@ expected<void> check_may_reset(const user_row& row,
   return {};
 }
 
+bool may_reset_by_email(const user_row& row,
+                        const credentials_row& credentials) {
+  return !row.is_operator && !row.disabled && !credentials.password_hash.empty()
+         && credentials.email && credentials.email->is_confirmed();
+}
+
+expected<void> check_pending_reset(const user_row& row,
+                                   const credentials_row& credentials,
+                                   bool by_operator) {
+  if (!credentials.reset || !credentials.reset->is_self_service)
+    return check_may_reset(row, credentials, by_operator);
+  if (!may_reset_by_email(row, credentials))
+    return unexpected{"this user cannot reset their password by email"};
+  return {};
+}
+
+expected<void> check_may_set_email(const user_row& row,
+                                   const credentials_row& credentials,
+                                   const put_user& command) {
+  if (credentials.tokens.issuer == key_issuer())
+    return unexpected{"the account of an API key has no email address"};
+  if (command.by_operator)
+    return {};
+  if (command.by_service)
+    return check_may_update(row, credentials, command, true);
+  return check_may_reset(row, credentials, false);
+}
+
 expected<void> check_may_log_out(const user_row& row,
                                  const credentials_row& credentials,
                                  bool by_operator) {

@@ -49,4 +49,20 @@ inline constexpr std::string_view token_lacks_two_factor
 [[nodiscard]] bool needs_two_factor(two_factor_rule rule, const user_row& row,
                                     const credentials_row& credentials);
 
+/// Whether "Forgot password?" may mail the user a password reset link.
+[[nodiscard]] bool may_reset_by_email(const user_row& row,
+                                      const credentials_row& credentials);
+
+/// Checks that the creator of the account's pending reset link may still reset
+/// the password.
+expected<void> check_pending_reset(const user_row& row,
+                                   const credentials_row& credentials,
+                                   bool by_operator);
+
+/// Checks that the command's sender could also set or reset the password,
+/// because invitations go to the account's email address.
+expected<void> check_may_set_email(const user_row& row,
+                                   const credentials_row& credentials,
+                                   const put_user& command);
+
 } // namespace caucus::storage

@@ -33,6 +33,44 @@ struct account_rows {
   bool was_claimed = false;
   /// True if external JWTs can access the account through its SSO identity.
   bool accepts_jwts = false;
+  /// The value of `receives_digests` before this command.
+  bool had_digests = false;
+
+  /// An account that nobody has claimed gets no mail, so an import sends none.
+  [[nodiscard]] bool receives_digests() const {
+    return credentials.email && credentials.email->receives_digests()
+           && !row.unclaimed && !row.disabled;
+  }
+
+  void choose_digests(std::optional<bool> is_wanted) {
+    if (!is_wanted)
+      return;
+    credentials.email = credentials.email.value_or(account_email{});
+    credentials.email->wants_digests = *is_wanted;
+  }
+
+  void forget_email() {
+    credentials.email.reset();
+    erase_grants(row.grants, grant_kind::email);
+    if (credentials.reset && credentials.reset->is_self_service)
+      drop_reset_link(); // it went to that address
+  }
+
+  /// `wants_digests` applies only to the account's first address. Returns false
+  /// if the account has too many grants.
+  [[nodiscard]] bool replace_email(const std::string& address,
+                                   confirmed_by confirmation,
+                                   bool wants_digests,
+                                   const key_list& provenance, unix_ms now_ms) {
+    auto email = credentials.email.value_or(
+      account_email{.wants_digests = wants_digests});
+    email.address = address;
+    email.confirmation = confirmation;
+    forget_email();
+    credentials.email = std::move(email);
+    return address.empty()
+           || add_grants(row.grants, provenance, grant_kind::email, now_ms);
+  }
 
   /// Revokes all tokens issued so far. With an external issuer, individually
   /// revoked tokens stay on the deny list, because clock skew can give a token
@@ -80,6 +118,12 @@ struct account_rows {
     credentials.reset_by_admin = false;
     credentials.reset_ms = hash.empty() ? now_ms : 0;
     erase_grants(row.grants, grant_kind::password);
+    // A thief may have confirmed the address with the old password, and would
+    // get the account back through a self-service reset.
+    if (auto& email = credentials.email; email && email->is_confirmed()) {
+      email->wants_digests &= email->confirmation != confirmed_by::user;
+      email->confirmation = confirmed_by::nobody;
+    }
   }
 
   void set_role(user_role role) {
@@ -99,7 +143,12 @@ struct account_rows {
   }
 
   void change_rights(const put_user& command) {
-    row.restricted = command.restricted.value_or(row.restricted);
+    if (command.restricted) {
+      row.restricted = *command.restricted;
+      row.is_guest = false;
+    }
+    if (command.is_guest && command.is_guest != row.is_guest)
+      row.restricted = row.is_guest = *command.is_guest;
     if (command.rights)
       row.rights
         = patched(row.rights.value_or(right_overrides{}), *command.rights);
@@ -177,6 +226,7 @@ struct account_commands : state_machine {
         && view_.read(keys_.credentials(user), account.credentials);
     account.has_new_epoch = !exists;
     account.was_claimed = exists && !account.row.unclaimed;
+    account.had_digests = account.receives_digests();
     account.accepts_jwts
       = version_ >= version_1_1 && !account.credentials.identity.empty();
     return exists;
@@ -202,7 +252,17 @@ struct account_commands : state_machine {
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.credentials);
     index_user(user, account.row);
-    return rows + (account.loses_devices ? store_devices(user, {}) : 0);
+    if (!account.loses_devices
+        && account.had_digests == account.receives_digests())
+      return rows;
+    devices_row devices;
+    view_.read(keys_.devices(user), devices);
+    if (account.loses_devices)
+      devices = {.digest = devices.digest};
+    devices.digest = account.receives_digests()
+                       ? std::optional{devices.digest.value_or(digest_state{})}
+                       : std::nullopt;
+    return rows + store_devices(user, devices);
   }
 
   /// Queues a newly activated user to join the server's default chat groups,
@@ -222,16 +282,18 @@ struct account_commands : state_machine {
   }
 
   /// Writes the user's push devices. Returns the number of tasks queued in the
-  /// cross-shard outbox: 1 if the first device was added or the last was
-  /// removed, and otherwise 0.
+  /// cross-shard outbox: 1 if the user has become reachable or unreachable, and
+  /// otherwise 0.
   std::uint32_t store_devices(const user_id& user, const devices_row& row) {
     const auto key = keys_.devices(user);
-    const bool had_some = view_.exists(key);
-    if (!row.all.empty())
-      view_.put(key, row);
-    else if (had_some)
+    const bool was_reachable = view_.exists(key);
+    const bool is_reachable = !row.all.empty() || row.digest;
+    if (is_reachable)
+      view_.put(key, row.all.empty() ? devices_row{.digest = row.digest} : row);
+    else if (was_reachable)
       view_.erase(key);
-    return had_some == !row.all.empty() ? 0 : put_reach(user, {}, !had_some);
+    return was_reachable == is_reachable ? 0
+                                         : put_reach(user, {}, is_reachable);
   }
 
   // -- creating, activating and updating accounts -----------------------------
@@ -282,9 +344,10 @@ struct account_commands : state_machine {
       account.row = {.name = command.name,
                      .created_ms = command.now_ms,
                      .role = command.role,
-                     .restricted = command.restricted,
+                     .restricted = command.restricted || command.is_guest,
                      .groups = first_default(command.group_level),
-                     .is_bot = command.is_bot};
+                     .is_bot = command.is_bot,
+                     .is_guest = command.is_guest};
     else if (account.has_other_key_kind(command))
       return {.error = errc::conflict};
     else if (!account.is_open_to(command))
@@ -335,11 +398,15 @@ struct account_commands : state_machine {
         verdict.error != errc::none)
       return verdict;
     const auto before = account.row;
-    if (!change_account(command, hash, account))
+    const auto old_email = account.credentials.email;
+    if (!change_account(command, hash, account)
+        || !change_email(command, account))
       return too_many_grants();
+    note_removed_email(old_email, account, command.now_ms);
     if (before.role > account.row.role)
       account.credentials.was_admin = !command.by_operator;
-    if (!created && account.row == before && !account.loses_devices)
+    if (!created && account.row == before && !account.loses_devices
+        && account.credentials.email == old_email)
       return {};
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
     const auto outbox_rows = store(user, account);
@@ -382,6 +449,11 @@ struct account_commands : state_machine {
         = check_may_update(row, account.credentials, command, sets_password);
         !allowed)
       return rejected(errc::forbidden, allowed.error());
+    if (command.email || command.wants_digests)
+      if (const auto allowed
+          = check_may_set_email(row, account.credentials, command);
+          !allowed)
+        return rejected(errc::forbidden, allowed.error());
     // A bot account must not become a human's account, or vice versa.
     if (is_service != (row.role == user_role::service))
       return rejected(
@@ -437,6 +509,60 @@ struct account_commands : state_machine {
       return row.disabled || grant(grant_kind::enabled);
     }
     return true;
+  }
+
+  // -- email addresses --------------------------------------------------------
+
+  /// A backend that repeats an address does not undo its confirmation. Returns
+  /// false if the account would have too many grants.
+  static bool change_email(const put_user& command, account_rows& account) {
+    auto& email = account.credentials.email;
+    const bool is_from_backend = command.by_service && command.origin.empty();
+    if (command.email
+        && *command.email != email.value_or(account_email{}).address
+        && !account.replace_email(*command.email, confirmed_by::nobody,
+                                  !is_from_backend, command.provenance,
+                                  command.now_ms))
+      return false;
+    account.choose_digests(command.wants_digests);
+    return true;
+  }
+
+  apply_result on(const set_email& command) {
+    account_rows account;
+    if (!load(command.user, account) || account.row.removal)
+      return {.error = errc::user_not_found};
+    auto& email = account.credentials.email;
+    const auto before = email;
+    if (command.confirmation == confirmed_by::provider && email
+        && email->confirmation == confirmed_by::user)
+      return {};
+    // As with a push device, an API key's holder may be behind the session.
+    if (command.address
+        && !account.replace_email(
+          *command.address, command.confirmation, true,
+          keys_behind_login(account.row.grants, command.now_ms),
+          command.now_ms))
+      return too_many_grants();
+    account.choose_digests(command.wants_digests);
+    if (email && !command.language.empty())
+      email->language = command.language;
+    if (email == before)
+      return {};
+    note_removed_email(before, account, command.now_ms);
+    const auto outbox_rows = store(command.user, account);
+    return {.fresh = true,
+            .outbox_rows = outbox_rows,
+            .units = outbox_rows * account.row.conversations.all};
+  }
+
+  /// Lets the next purge remove a replaced address from disk.
+  void note_removed_email(const std::optional<account_email>& before,
+                          const account_rows& account, unix_ms now_ms) {
+    const auto& after = account.credentials.email;
+    if (before && !before->address.empty()
+        && (!after || before->address != after->address))
+      note_removed_text(now_ms);
   }
 
   // -- tokens and passwords ---------------------------------------------------
@@ -618,12 +744,17 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(link.user, account))
       return {.error = errc::user_not_found};
-    if (const auto allowed = check_may_reset(account.row, account.credentials,
-                                             command.by_operator);
-        !allowed)
-      return rejected(errc::forbidden, allowed.error());
+    // Anyone can ask for a self-service link, so it must not end an admin's.
+    if (const auto& pending = account.credentials.reset;
+        command.reset.is_self_service && pending && !pending->is_self_service
+        && pending->link.expires_ms > command.now_ms)
+      return rejected(errc::conflict, "an admin's reset link is pending");
     account.drop_reset_link();
     account.credentials.reset = command.reset;
+    if (const auto allowed = check_pending_reset(
+          account.row, account.credentials, command.by_operator);
+        !allowed)
+      return rejected(errc::forbidden, allowed.error());
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
                     command.now_ms))
       return too_many_grants();
@@ -640,9 +771,14 @@ struct account_commands : state_machine {
       return {}; // hashes are salted, so an equal hash means a retry
     const auto reset = account.credentials.reset;
     if (!reset || reset->link != link || is_fenced(reset->provenance)
-        || !check_may_reset(account.row, account.credentials,
-                            command.by_operator))
+        || !check_pending_reset(account.row, account.credentials,
+                                command.by_operator))
       return rejected(errc::forbidden, std::string{reset_link_is_gone});
+    // Whoever knew the old password could have confirmed the address, so this
+    // counts as a password change, which keeps the grants and `reset_by_admin`.
+    if (reset->is_self_service)
+      return on(set_password{link.user, command.password_hash,
+                             account.credentials.tokens.epoch, command.now_ms});
     if (!account.row.unclaimed) // setting the first password is not a reset
       account.row.last_reset = password_reset{link.by, command.now_ms,
                                               account.credentials.tokens.epoch};
@@ -700,6 +836,7 @@ struct account_commands : state_machine {
                     .claims = command.claims,
                     .restricted = command.restricted};
     row.group_level = command.group_level;
+    row.is_guest = command.is_guest;
     row.invited_ms = command.invited_ms;
     row.provenance = command.provenance;
     auto result = on(row);
@@ -894,9 +1031,11 @@ struct account_commands : state_machine {
     for (const auto& grant : before.grants)
       if (grant.key.name == command.key && grant.kind == grant_kind::device)
         erase_device(grant.device, account, devices);
+    const auto old_email = account.credentials.email;
     revoke_access(command, account);
     if (account.row == before)
       return {};
+    note_removed_email(old_email, account, command.now_ms);
     put_user_event(command.user, command.now_ms);
     const auto outbox_rows = store_devices(command.user, devices);
     return {.fresh = true,
@@ -921,6 +1060,8 @@ struct account_commands : state_machine {
     }
     if (made(grant_kind::reset))
       account.drop_reset_link();
+    if (made(grant_kind::email))
+      account.forget_email();
     if (made(grant_kind::role))
       account.set_role(user_role::member);
     if (made(grant_kind::enabled))

@@ -46,6 +46,11 @@ bool well_formed(const create_conversation& command) {
          && std::binary_search(members.begin(), members.end(), command.creator);
 }
 
+bool has_owner(const create_conversation& command) {
+  return command.kind == conv_kind::group && !command.privileged
+         && !command.is_group_dm;
+}
+
 /// Whether the update is valid for a direct conversation, whose only setting is
 /// the policy that a backend sets.
 bool fits_direct(const update_conversation& command) {
@@ -91,14 +96,13 @@ struct conversation_commands : state_machine {
       = command.kind == conv_kind::direct
         && peer_in(command.conv, command.creator) != command.creator;
     const auto members = command.members.size() + (unannounced ? 1 : 0);
-    const bool owned = command.kind == conv_kind::group && !command.privileged;
     conversation_row row{.conv = command.conv,
                          .kind = command.kind,
                          .title = command.title,
                          .creator = command.creator,
                          .created_ms = command.now_ms,
                          .member_count = static_cast<std::uint32_t>(members),
-                         .owner_count = owned ? 1U : 0U,
+                         .owner_count = has_owner(command) ? 1U : 0U,
                          .open = command.open,
                          .unannounced = unannounced,
                          .data = command.data,
@@ -106,7 +110,9 @@ struct conversation_commands : state_machine {
                          .is_public = command.is_public,
                          .listed = command.open,
                          .policy = patched({}, command.policy),
-                         .topic = command.topic};
+                         .topic = command.topic,
+                         .is_group_dm = command.is_group_dm,
+                         .by_backend = command.by_backend};
     return put_conversation(row, command);
   }
 
@@ -156,9 +162,10 @@ struct conversation_commands : state_machine {
     std::vector<outbox_row> memberships;
     for (const auto& user : command.members) {
       member_row row{.user = user};
-      if (command.kind == conv_kind::group && !command.privileged
-          && user == command.creator)
+      if (has_owner(command) && user == command.creator)
         row.role = member_role::owner;
+      if (command.is_group_dm) // the user's default for groups must not apply
+        row.notify = notify_rule{.has_chosen_all = true};
       view_.put(keys_.member(command.conv, user), row);
       changes.members.push_back(std::move(row));
       memberships.push_back(
@@ -346,7 +353,8 @@ struct conversation_commands : state_machine {
                                     : apply_result{errc::conv_not_found};
     if (at.error != errc::none && !(joins && may_be_joined(at.conv->row)))
       return {.error = errc::conv_not_found};
-    if (at.error == errc::none && !at.is_admin() && !at.conv->row.open)
+    if (at.error == errc::none && !at.is_admin() && !at.conv->row.open
+        && !at.conv->row.is_group_dm)
       return rejected(
         errc::forbidden,
         "only owners and admins may add members to a private group");
@@ -354,6 +362,10 @@ struct conversation_commands : state_machine {
       = std::ranges::count_if(command.users, [&](const user_id& user) {
           return view_.member(keys_, command.conv, user) == nullptr;
         });
+    if (at.conv->row.is_group_dm && fresh > 0)
+      return rejected(
+        errc::forbidden,
+        "a group direct message cannot gain members: start a new one");
     if (at.conv->row.member_count + static_cast<std::size_t>(fresh)
         > limits::members_max.in(version_))
       return {.error = errc::too_many_members};
@@ -649,6 +661,8 @@ struct conversation_commands : state_machine {
       return {.error = at.error};
     if (!at.is_group())
       return not_a_group();
+    if (at.conv->row.is_group_dm)
+      return rejected(errc::forbidden, "a group direct message has no roles");
     if (!at.is_owner())
       return rejected(errc::forbidden, "only owners may change roles");
     if (is_timed_out_actor(at, command))
@@ -694,6 +708,10 @@ struct conversation_commands : state_machine {
       return {.error = at.error};
     if (!at.is_group() && !fits_direct(command))
       return not_a_group();
+    if (at.conv->row.is_group_dm
+        && (command.open == true || !command.title.value_or("").empty()))
+      return rejected(errc::forbidden,
+                      "a group direct message stays private, and has no title");
     if (!at.is_admin())
       return rejected(errc::forbidden,
                       "only owners and admins may change the group");

@@ -32,6 +32,41 @@ struct hook_commands : state_machine {
     view_.erase(keys_.hook_index(hook.conv, hook.id()));
   }
 
+  apply_result check_creator(const hook_row& hook,
+                             const std::optional<user_rights>& rights,
+                             unix_ms now_ms) {
+    const auto at = find_context(hook.conv, hook.creator, hook.privileged);
+    if (auto verdict = check_admin(at); verdict.error != errc::none)
+      return verdict;
+    if (const auto missing = right_set{right::send, right::invite}
+                             - rights_in(at.conv->row, rights, hook.privileged);
+        !missing.empty())
+      return rejected(errc::forbidden, describe_missing(missing));
+    return rejection_of_invite(at, now_ms).value_or(apply_result{});
+  }
+
+  apply_result on(const adopt_hook& command) {
+    hook_row hook;
+    if (!view_.read(keys_.hook(command.hook_id), hook)
+        || hook.conv != command.conv)
+      return rejected(errc::forbidden, unknown_hook_text);
+    if (hook.creator != command.before && hook.creator != command.from)
+      return rejected(errc::conflict, "another user has adopted this webhook");
+    // The holder of a stolen key knows the URL, which must stay useless.
+    if (is_fenced(hook.provenance))
+      return rejected(errc::conflict, revoked_key_text);
+    hook.creator = command.from;
+    hook.privileged = command.privileged;
+    if (auto verdict = check_creator(hook, command.rights, command.now_ms);
+        verdict.error != errc::none)
+      return verdict;
+    merge_keys(hook.provenance, command.provenance);
+    hook.rejected_ms = 0;
+    hook.rejection.clear();
+    view_.put(keys_.hook(command.hook_id), hook);
+    return {.fresh = true};
+  }
+
   apply_result on(const create_hook& command) {
     auto hook = command.hook;
     hook.checks_channel = version_ >= version_1_2;
@@ -41,16 +76,9 @@ struct hook_commands : state_machine {
       return {.error = errc::bad_request};
     if (shard_of_hook(hook.token) != shard_)
       return {.error = errc::internal};
-    const auto at = find_context(hook.conv, hook.creator, hook.privileged);
-    if (auto verdict = check_admin(at); verdict.error != errc::none)
+    if (auto verdict = check_creator(hook, command.rights, hook.created_ms);
+        verdict.error != errc::none)
       return verdict;
-    if (const auto missing
-        = right_set{right::send, right::invite}
-          - rights_in(at.conv->row, command.rights, hook.privileged);
-        !missing.empty())
-      return rejected(errc::forbidden, describe_missing(missing));
-    if (auto rejection = rejection_of_invite(at, hook.created_ms))
-      return std::move(*rejection);
     const auto others = read_hooks_of(hook.conv);
     const auto units = reading{.rows = 2 * others.size()}.units();
     const auto same = std::ranges::find(others, hook.name, &hook_row::name);

@@ -62,6 +62,9 @@ struct invite_commands : state_machine {
       if (!at.is_group())
         return rejected(errc::forbidden,
                         "this operation is only available in groups");
+      if (at.conv->row.is_group_dm)
+        return rejected(errc::forbidden,
+                        "a group direct message has no invite links");
       if (!rights_in(at.conv->row, command.rights, invite.privileged)
              .has(right::invite))
         return rejected(errc::forbidden, describe_missing(right::invite));

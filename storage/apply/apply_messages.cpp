@@ -190,6 +190,7 @@ struct message_commands : state_machine {
     if (!command.hook.empty() && has_sanctions())
       message.hook_creator = find_hook_creator(command);
     message.buttons = command.buttons;
+    mention_approvers(command.conv, command.from, message);
     if (command.stream)
       message.stream.emplace();
     const bool is_thread_only = command.is_thread_only && !message.mentions_all;
@@ -199,6 +200,16 @@ struct message_commands : state_machine {
                   {.is_thread_only = is_thread_only,
                    .is_in_thread = command.is_in_thread});
     return entry;
+  }
+
+  /// An approval request or poll mentions the users in its `for`.
+  void mention_approvers(const conv_id& conv, const user_id& author,
+                         message_entry& message) {
+    if (version_ < version_1_2 || !message.buttons)
+      return;
+    for (auto& user : resolve_mentions(conv, message.buttons->allowed))
+      if (user != author && std::ranges::count(message.mentions, user) == 0)
+        message.mentions.push_back(std::move(user));
   }
 
   /// Stores a validated message. `sender` is null if the author is not a member
@@ -316,6 +327,10 @@ struct message_commands : state_machine {
     if (message.deleted_ms != 0)
       entry.content = tombstone_entry{message.cid, true, message.deleted_ms,
                                       thread_of(entry)};
+    if (version_ >= version_1_2) {
+      conv.row.imported_through = next_seq(conv.row.head);
+      conv.row.imported_ordinal = conv.row.ordinal;
+    }
     append_entry(conv, entry);
     return entry;
   }
@@ -577,6 +592,7 @@ struct message_commands : state_machine {
     edit_entry change{target.seq};
     if (command.mentions) {
       message.mentions = resolve_mentions(command.conv, *command.mentions);
+      mention_approvers(command.conv, command.from, message);
       message.mentions_all = command.mentions_all;
     }
     const auto old_body = std::exchange(message.body, command.body);
@@ -725,7 +741,8 @@ struct message_commands : state_machine {
     if (auto rejection
         = at.rejection_of_write(right::pin, time_of_entry(command)))
       return std::move(*rejection);
-    if (at.is_group() && !at.is_admin() && !at.conv->row.open)
+    if (at.is_group() && !at.is_admin() && !at.conv->row.open
+        && !at.conv->row.is_group_dm)
       return rejected(
         errc::forbidden,
         "only owners and admins may pin or unpin messages in a private group");

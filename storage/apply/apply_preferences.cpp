@@ -23,6 +23,8 @@ struct preference_commands : state_machine {
       return {.error = errc::user_not_found};
     const auto before = row;
     row.notifications = command.settings;
+    if (command.group_level && !row.groups && version_ >= version_1_2)
+      row.groups = default_level{command.server_level};
     if (command.group_level && command.group_level != row.group_level()) {
       row.groups = row.groups.value_or(default_level{});
       row.groups->change(*command.group_level, command.now_ms);
@@ -95,8 +97,9 @@ struct preference_commands : state_machine {
     const bool has_default
       = version_ >= version_1_1 && !is_direct(command.conv);
     const bool was_default = has_default && before.ends_in_default();
+    const bool wants_default = command.is_default && !at.conv->row.is_group_dm;
     notify_rule rule{.level = command.level,
-                     .has_chosen_all = has_default && !command.is_default
+                     .has_chosen_all = has_default && !wants_default
                                        && command.level == notify_level::all};
     if (command.until_ms != 0
         && (was_default || command.level != before.permanent()))

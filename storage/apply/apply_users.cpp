@@ -58,7 +58,7 @@ struct user_commands : state_machine {
   /// push notifications it had sent, and they must not be sent again.
   void date_devices(const user_id& user, unix_ms now) {
     devices_row devices;
-    if (view_.read(keys_.devices(user), devices)
+    if (view_.read(keys_.devices(user), devices) && !devices.all.empty()
         && std::exchange(devices.since_ms, now) == 0)
       view_.put(keys_.devices(user), devices);
   }
@@ -390,6 +390,40 @@ struct user_commands : state_machine {
       return {.fresh = true};
     view_.put(all, push_row{.round = row.round + 1,
                             .paused_until_ms = command.paused_until_ms});
+    return {.fresh = true, .outbox_rows = 1};
+  }
+
+  apply_result on(const queue_digest& command) {
+    if (devices_row devices;
+        !view_.read(keys_.devices(command.user), devices) || !devices.digest)
+      return {};
+    const auto key = keys_.push(command.user, digest_task);
+    push_row row{.paused_until_ms = command.due_ms};
+    if (push_row queued; view_.read(key, queued))
+      row = queued;
+    ++row.round;
+    view_.put(key, row);
+    return {.fresh = true, .outbox_rows = 1};
+  }
+
+  apply_result on(const finish_digest& command) {
+    const auto& user = command.user;
+    if (devices_row devices; command.sent
+                             && view_.read(keys_.devices(user), devices)
+                             && devices.digest) {
+      devices.digest = command.sent;
+      view_.put(keys_.devices(user), devices);
+    }
+    const auto key = keys_.push(user, digest_task);
+    push_row row;
+    if (!view_.read(key, row) || row.round != command.round)
+      return {};
+    if (command.next_ms == 0) {
+      view_.erase(key);
+      return {.fresh = true};
+    }
+    view_.put(key, push_row{.round = row.round + 1,
+                            .paused_until_ms = command.next_ms});
     return {.fresh = true, .outbox_rows = 1};
   }
 

@@ -71,6 +71,7 @@ struct credentials_row {
   /// the first login with a `sub`. Unlike `identity`, it never selects an
   /// account, because an issuer may send the same `sub` for all its users.
   std::string jwt_subject{};
+  std::optional<account_email> email{};
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
@@ -78,11 +79,13 @@ struct credentials_row {
     added_field{&credentials_row::two_factor, 3},
     added_field{&credentials_row::jwt_issuer, 4},
     added_field{&credentials_row::awaits_default_groups, 4},
-    added_field{&credentials_row::jwt_subject, 5}};
+    added_field{&credentials_row::jwt_subject, 5},
+    added_field{&credentials_row::email, 5}};
 
   /// Fills in the fields of `row` that derive from the credentials.
   void fill_login_fields(user_row& row) const {
     row.has_two_factor = two_factor.has_value();
+    row.email = email;
     row.is_jwt_only
       = !row.removal && tokens.issuer != 0 && tokens.issuer != key_issuer();
   }
@@ -456,14 +459,17 @@ struct file_usage_row {
 
 // -- push notifications -------------------------------------------------------
 
-/// A user's push devices. A user without devices has no such row.
+/// A user's push devices. The row exists only if the user has a device or
+/// receives email digests, which makes the user reachable (`reach_row`).
 struct devices_row {
   std::vector<push_device> all{};
   std::vector<failed_push> given_up{}; // failed notifications, newest last
   unix_ms since_ms = 0; // older messages trigger no push notification
+  std::optional<digest_state> digest{}; // set if the user receives digests
 
   static constexpr std::tuple added_fields{
-    added_field{&devices_row::since_ms, 3}};
+    added_field{&devices_row::since_ms, 3},
+    added_field{&devices_row::digest, 5}};
 
   [[nodiscard]] bool has_session(std::uint64_t id) const {
     return std::ranges::count(all, id, &push_device::session) > 0;
@@ -499,7 +505,8 @@ struct unpushed_row {
 };
 
 /// A task for the push worker: check whether a user needs a push notification
-/// for one conversation, or for all if the key's conversation id is empty.
+/// for one conversation, or for all if the key's conversation id is empty. The
+/// id `digest_task` stands for the user's next email digest.
 struct push_row {
   message_seq seq{};
   unix_ms since_ms = 0;

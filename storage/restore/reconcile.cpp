@@ -75,10 +75,12 @@ public:
     store_.scan<data_table::member>([this](const names& key, const auto&) {
       const conv_id conv{key.first};
       const user_id user{key.second};
-      const bool has_device = !state_.devices_of(user).empty();
+      const bool is_reachable
+        = !state_.devices_of(user).empty() || state_.digest_of(user);
       const auto copy = store_.find(store_.keys(key.shard).reach(conv, user));
-      if ((copy && copy->on) != has_device)
-        store_.commit(key.shard, note_reach{conv, user, version_, has_device});
+      if ((copy && copy->on) != is_reachable)
+        store_.commit(key.shard,
+                      note_reach{conv, user, version_, is_reachable});
     });
   }
 

@@ -644,6 +644,11 @@ std::vector<push_device> state_store::devices_of(const user_id& user) {
     .all;
 }
 
+std::optional<digest_state> state_store::digest_of(const user_id& user) {
+  const auto row = find<data_table::devices>(shard_of(user), user);
+  return row ? row->digest : std::nullopt;
+}
+
 std::vector<failed_push> state_store::failed_pushes(const user_id& user) {
   return find<data_table::devices>(shard_of(user), user)
     .value_or(devices_row{})

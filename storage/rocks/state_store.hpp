@@ -227,6 +227,8 @@ public:
   // -- push notifications -----------------------------------------------------
 
   std::vector<push_device> devices_of(const user_id& user);
+  /// Returns nothing if the user receives no email digests.
+  std::optional<digest_state> digest_of(const user_id& user);
   std::vector<failed_push> failed_pushes(const user_id& user);
   std::optional<unpushed_row> unpushed_of(const conv_id& conv);
   std::optional<push_row> queued_push(const user_id& user, const conv_id& conv);

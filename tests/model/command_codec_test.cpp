@@ -79,6 +79,14 @@ std::vector<command> commands_about_users(const user_id& ann,
   };
 }
 
+std::vector<command> commands_of_1_2(const user_id& ann, const user_id& bob,
+                                     const conv_id& conv) {
+  return {adopt_hook{conv, "id", bob, ann, true, {{"shop", 4}}},
+          set_email{ann, "ann@example.com", confirmed_by::user, true, "de", 5},
+          queue_digest{ann, 5}, finish_digest{ann, 2, digest_state{3, 4}, 5},
+          start_hash{7}};
+}
+
 std::vector<command> one_of_each() {
   user_id ann{"ann"};
   user_id bob{"bob"};
@@ -143,7 +151,8 @@ std::vector<command> one_of_each() {
   };
   for (auto& one : commands_about_users(ann, bob, conv))
     all.push_back(std::move(one));
-  all.push_back(start_hash{7});
+  for (auto& one : commands_of_1_2(ann, bob, conv))
+    all.push_back(std::move(one));
   return all;
 }
 
@@ -181,8 +190,8 @@ TEST_CASE("the encoding of a command never changes") {
   // reordered. After appending a field, update the hash.
   auto released = one_of_each();
   CHECK(encode_command(released.back()) == "\xe6\x01\x01\x07"); // added in 1.2
-  released.pop_back();
-  CHECK(stable_hash(batch_of(released, version_1_1)) == 0x57511622c8415ef7);
+  released.resize(released.size() - 5);
+  CHECK(stable_hash(batch_of(released, version_1_1)) == 0xaf0d91ede3997070);
 }
 
 TEST_CASE("a batch keeps its order and can be empty") {

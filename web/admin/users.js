@@ -1,6 +1,6 @@
 // The admin People tab, for managing users' roles, passwords and sessions.
 
-import { t } from "../i18n/i18n.js";
+import { listText, t } from "../i18n/i18n.js";
 import { linkBox } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
 import { showRemoval } from "../users/removal.js";
@@ -8,11 +8,13 @@ import { formerMember } from "../state/profiles.js";
 import { botBadge, disabledBadge } from "../users/label.js";
 import { ask } from "../ui/ask.js";
 import { userAvatar } from "../ui/avatar.js";
-import { field, showDialog } from "../ui/dialog.js";
+import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
+import { showInvitations } from "./users/invitations.js";
+import { hasVersion5 } from "../state/versions.js";
 
 const roles = () => ({
   member: { label: t("Member"), text: t("Members cannot open this page.") },
@@ -65,13 +67,59 @@ async function setRole(user, tab, role) {
   );
 }
 
+/** Names the incoming webhooks that stop working when their creator is disabled, or returns "". */
+async function describeHooks({ user }, { client }) {
+  if (!hasVersion5(client)) return "";
+  const names = [];
+  let after;
+  do {
+    const page = await client.userHooks(user, { after });
+    names.push(...page.hooks.filter(({ active }) => active).map(({ name }) => name));
+    after = page.next;
+  } while (after);
+  return names.length === 0
+    ? ""
+    : t("These incoming webhooks will stop until an admin of their group adopts them: {names}", {
+        names: listText(names),
+      });
+}
+
+async function toggleGuest(user, tab) {
+  const text = t("Guests see only the groups that they are added to. This user stays in their current groups.");
+  if (
+    user.guest ||
+    (await ask({ title: t("Make {name} a guest?", { name: user.name }), button: t("Change role"), text }))
+  )
+    await change(user, tab, { guest: !user.guest });
+}
+
+function editEmail(user, tab) {
+  const input = h("input", {
+    type: "email",
+    maxlength: 254,
+    autocomplete: "off",
+    autofocus: true,
+    dir: "ltr",
+    ".value": user.email ?? "",
+  });
+  async function save() {
+    await change(user, tab, { email: input.value.trim() });
+    dialog.close();
+  }
+  const hint = t("The address cannot reset the password until the user confirms it.");
+  const dialog = showDialog(
+    user.name,
+    actionForm({ button: t("Save"), action: save }, field(t("Email address"), input, hint)),
+  );
+}
+
 async function toggleDisabled(user, tab) {
   if (
     user.disabled ||
     (await ask({
       title: t("Disable {name}?", { name: user.name }),
       button: t("Disable"),
-      text: t("The user will be logged out and cannot log in again. Their messages are kept."),
+      text: `${t("The user will be logged out and cannot log in again. Their messages are kept.")} ${await describeHooks(user, tab).catch(() => t("Their incoming webhooks will stop."))}`.trim(),
     }))
   )
     await change(user, tab, { disabled: !user.disabled });
@@ -190,6 +238,7 @@ function removedRowOf(profile, tab) {
 
 function menuOf(user, tab) {
   const { operator } = tab.client.hello;
+  const isUpgraded = hasVersion5(tab.client);
   const run =
     (action, ...more) =>
     () =>
@@ -201,6 +250,18 @@ function menuOf(user, tab) {
         (operator || role !== "operator") && { label, checked: role === roleOf(user), run: run(setRole, role) },
     ),
     "-",
+    isUpgraded &&
+      user.role === "member" && {
+        label: user.guest ? t("Make a full member") : t("Make a guest"),
+        icon: "person",
+        run: run(toggleGuest),
+      },
+    isUpgraded &&
+      (operator || (canLogIn && user.role === "member")) && {
+        label: t("Set email address"),
+        icon: "mention",
+        run: run(editEmail),
+      },
     canLogIn &&
       (operator || user.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator &&
@@ -226,10 +287,12 @@ function rowOf(profile, tab) {
     recordText(
       name,
       `@${user}`,
+      profile.email,
       isMe ? t("you") : last_seen > 0 && t("last seen {time}", { time: shortTimeOf(last_seen) }),
     ),
     disabled && disabledBadge(),
     !disabled && !profile.claimed && h("span", { class: "role" }, t("Unclaimed")),
+    profile.guest && h("span", { class: "role" }, t("Guest")),
     profile.second_factor && h("span", { class: "role" }, t("2FA")),
     profile.bot && botBadge(),
     role !== "member" && roleBadge(roleOf(profile)),
@@ -253,5 +316,13 @@ export function usersTab({ client, store, operate }) {
     },
   });
   list.reload();
-  return h("div", { class: "stacked accounts" }, field(t("Search people"), search), list.element);
+  return h(
+    "div",
+    { class: "stacked accounts" },
+    field(t("Search people"), search),
+    client.hello.operator &&
+      hasVersion5(client) &&
+      textButton(t("Invite unclaimed accounts"), () => list.attempt(() => showInvitations(operate))),
+    list.element,
+  );
 }

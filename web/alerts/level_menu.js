@@ -33,7 +33,7 @@ function itemsOf(store, alerts) {
   const now = Math.round(client.nodeTime());
   const hasEnd = one.notify?.until > now;
   const level = one.levelAt(now);
-  const hasDefault = one.kind === "group";
+  const hasDefault = one.kind === "group" && !one.groupDm;
   const isDefault = hasDefault && one.followsDefaultAt(now);
   const choose = (wanted, until) => () => store.attempt(() => client.setNotify(one.conv, wanted, { until }));
   const items = Object.entries(levels()).map(([name, item]) => ({
@@ -42,7 +42,7 @@ function itemsOf(store, alerts) {
     run: choose(name),
   }));
   if (hasDefault) {
-    const label = t("Default: {level}", { level: levels()[one.groupLevel].label });
+    const label = t("Default: {level}", { level: levels()[one.defaultLevel].label });
     items.unshift({ icon: "settings", label, checked: isDefault, run: choose("default") }, "-");
   }
   if (hasEnd) items.push({ icon: "clock", label: levelText(one, now), checked: true, run: () => {} });

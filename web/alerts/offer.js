@@ -1,5 +1,5 @@
-// A banner that offers to turn on notifications, once per session. It appears when the user first sends or receives a
-// message, because that is when notifications become useful.
+// A banner that offers to turn on notifications. It appears when the user first sends or receives a message, because
+// that is when notifications become useful, and stays until the user answers.
 
 import { keyOf } from "../base_url.js";
 import { deviceStorage } from "../browser/storage.js";
@@ -17,21 +17,24 @@ export function notificationOffer(store, alerts, signal) {
       {
         type: "button",
         onClick: () => {
+          deviceStorage.setItem(ASKED_KEY, "yes");
           element.replaceChildren();
           action?.();
         },
       },
       label,
     );
-  store.on("messages", async () => {
-    if (deviceStorage.getItem(ASKED_KEY) || !store.isLooking || !(await alerts.mayOffer())) return;
-    deviceStorage.setItem(ASKED_KEY, "yes");
+  async function show() {
+    if (element.hasChildNodes() || !(await alerts.mayOffer()) || deviceStorage.getItem(ASKED_KEY) === "yes") return;
+    deviceStorage.setItem(ASKED_KEY, "unanswered");
     element.replaceChildren(
       h("span", {}, t("Get notified of new messages?")),
       choice(t("Turn on"), () => alerts.toggle()),
       choice(t("No, thanks")),
     );
-  });
+  }
+  store.on("messages", () => store.isLooking && deviceStorage.getItem(ASKED_KEY) !== "yes" && show());
+  store.client.on("ready", () => deviceStorage.getItem(ASKED_KEY) === "unanswered" && show());
   signal.addEventListener("abort", () => deviceStorage.removeItem(ASKED_KEY));
   return element;
 }

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 
+import commonjs from "@rollup/plugin-commonjs";
 import { nodeResolve } from "@rollup/plugin-node-resolve";
 import { transform } from "esbuild";
 import { rollup } from "rollup";
@@ -66,7 +67,13 @@ async function bundleScript(path, entryFileNames) {
     input: join(WEB, path),
     cache: parsedModules,
     preserveEntrySignatures: "allow-extension",
-    plugins: [emojiTable, lazyStyles, pageCatalogues, nodeResolve({ browser: true })],
+    plugins: [
+      emojiTable,
+      lazyStyles,
+      pageCatalogues,
+      nodeResolve({ browser: true }),
+      commonjs({ include: /node_modules\/highlight\.js\/lib/ }),
+    ],
     onwarn(warning) {
       if (warning.code !== "CIRCULAR_DEPENDENCY") throw new Error(warning.message);
     },

@@ -16,8 +16,9 @@ const ARGUMENTS = new Map([
 ]);
 
 const DECLARATIONS = "../apps/caucusd/settings";
+const MAIL_TEXTS = "../net/outbound/mail/mail_writer.cpp";
 const CPP_STRING = /"(?:[^"\\]|\\.)*"/g;
-const CPP_TRANSLATION = new RegExp(`\\btr\\(((?:\\s*${CPP_STRING.source})*)(\\s*\\))?`, "g");
+const CPP_TRANSLATION = new RegExp(`(?<![:\\w])tr\\(((?:\\s*${CPP_STRING.source})*)(\\s*\\))?`, "g");
 /** The scripts that are loaded only through admin/tabs.js. */
 const ADMIN_TABS = /^admin\/(activity|groups|keys|reports|settings|tabs|users|webhooks)\b/;
 
@@ -84,6 +85,16 @@ function readDeclaredTexts(file) {
       .map(literal => JSON.parse(literal))
       .join("");
   });
+}
+
+/** Returns the texts of the server's emails, like `extractMessages`. The web client does not load them. */
+export function extractMailMessages() {
+  const messages = readDeclaredTexts(MAIL_TEXTS).map(msgid => ({
+    msgctxt: "email",
+    msgid,
+    files: new Set([MAIL_TEXTS]),
+  }));
+  return new Map(messages.map(message => [keyOf(message), message]));
 }
 
 /** Returns all translatable strings as a Map: key -> {msgctxt, msgid, msgid_plural, files}. */

@@ -9,12 +9,12 @@ import { join } from "node:path";
 import { po } from "gettext-parser";
 
 import { listPoFiles, parsePo } from "./catalogues.js";
-import { extractMessages, placeholdersOf, WEB } from "./messages.js";
+import { extractMailMessages, extractMessages, placeholdersOf, WEB } from "./messages.js";
 
 const TEMPLATE = "locales/messages.pot";
 const TEMPLATE_HEADERS = { "Project-Id-Version": "Caucus", "Content-Type": "text/plain; charset=utf-8" };
 
-const messages = extractMessages();
+const messages = new Map([...extractMessages(), ...extractMailMessages()]);
 const read = path => readFileSync(join(WEB, path), "utf8");
 
 /** Formats a PO file, keeping the existing entries in `translations`. Source references omit line

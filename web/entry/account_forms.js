@@ -2,11 +2,11 @@
 
 import { login, register } from "../api.js";
 import { t } from "../i18n/i18n.js";
-import { actionForm, field } from "../ui/dialog.js";
+import { actionForm, field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { passwordField } from "./card.js";
 import { isUserId, nameRules, userIn } from "../ui/names.js";
-import { activationOf, suggestUsername } from "./links.js";
+import { activationOf, mailedAddressIn, suggestUsername } from "./links.js";
 
 /** Username validation. Self-chosen usernames allow fewer characters, to prevent look-alike impersonation. */
 const anyId = () => ({ pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: nameRules() });
@@ -65,8 +65,25 @@ async function logInAs(typed, password) {
   }
 }
 
+async function requestEmail(...request) {
+  return (await import("../email/api.js")).requestEmail(...request);
+}
+
+/** Mails a reset link to the account that the `user` input names. The server does not say whether it sent one. */
+function resetRequest(user) {
+  const status = h("p", { role: "status" });
+  const problem = problemLine();
+  async function send() {
+    if (!user.reportValidity()) return;
+    const name = user.value.normalize("NFKC").trim();
+    for (const spelling of new Set([name, name.toLowerCase()])) await requestEmail("resets", { user: spelling });
+    status.textContent = t("If this account has a confirmed email address, a reset link is on its way.");
+  }
+  return [textButton(t("Email me a reset link"), () => problem.attempt(send), "secondary"), status, problem.element];
+}
+
 /** `user` pre-fills the username. `notice` is a message to show initially. */
-export function loginForm({ onSession, button, user: known, notice }) {
+export function loginForm({ onSession, button, user: known, notice, hasEmail }) {
   const user = usernameInput({ ".value": known ?? "" });
   const password = passwordField(t("Password"), { isNew: false });
   const action = async () => onSession(await logInAs(user.value, password.input.value));
@@ -76,10 +93,25 @@ export function loginForm({ onSession, button, user: known, notice }) {
       "details",
       { class: "forgotten" },
       h("summary", {}, t("Forgot your password?")),
+      hasEmail && resetRequest(user),
       h("p", {}, t("Ask an admin of this server for a reset link. It lets you choose a new password.")),
     ),
   );
   return form;
+}
+
+/** The address that received the invitation is confirmed at once. Any other gets a confirmation link. */
+function storeAddress(address, mailed, session) {
+  return address.toLowerCase() === mailed.address.toLowerCase()
+    ? requestEmail("email/confirm", mailed, session)
+    : requestEmail("email", { address }, session);
+}
+
+/** An imported user must claim their account. Another username would give them an empty one. */
+function explainTakenName(error) {
+  if (error.code === "user_exists")
+    error.message += ` ${t("If your team moved here from another chat, this may be your account: open the activation link in your email, or ask an admin for one.")}`;
+  return error;
 }
 
 /**
@@ -101,6 +133,14 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     autocapitalize: "none",
     ".value": activation,
     onInput: followActivation,
+  });
+  const mailed = mailedAddressIn(location.hash);
+  // An invite link can be forwarded, so the user must type their address. An activation link is for one account.
+  const address = h("input", {
+    type: "email",
+    autocomplete: "email",
+    dir: "ltr",
+    ...(!link.invite && { readonly: true, value: mailed?.address }),
   });
   let account = null;
 
@@ -127,8 +167,13 @@ export function registerForm({ onSession, button, link = {}, activation }) {
         ...link,
         name: name.value.trim(),
         activation: activationOf(invited.value),
+      }).catch(error => {
+        throw activationOf(invited.value) ? error : explainTakenName(error);
       });
-    await onSession(await login(user.value, password.input.value), account.conv);
+    const session = await login(user.value, password.input.value);
+    // The account works without the address, and the user can add it in the settings.
+    if (address.value) await storeAddress(address.value.trim(), mailed, session).catch(() => {});
+    await onSession(session, account.conv);
   }
 
   followActivation();
@@ -137,6 +182,8 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     activation !== undefined && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
     field(t("Your name"), name),
     field(t("Username"), user, t("Used to log in. It cannot be changed.")),
+    mailed &&
+      field(t("Email address"), address, t("This address can reset your password. Continue only if it is yours.")),
     password.element,
   );
 }

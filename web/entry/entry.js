@@ -19,7 +19,7 @@ import { linkOf } from "../ui/names.js";
 import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
 import { endedInviteCard, joinCard, resetCard, setupCard } from "./link_screens.js";
-import { entryLinkIn, activationOf } from "./links.js";
+import { entryLinkIn, activationOf, mailedAddressIn } from "./links.js";
 import { isBackFromProvider, takeProviderResponse } from "./sso.js";
 
 const expiredText = () => t("Your session has ended. Please log in again.");
@@ -116,6 +116,9 @@ class Entry {
         return this.#invite(link.code);
       case "reset":
         return this.#reset(link.code);
+      case "email":
+      case "unsubscribe":
+        return this.#emailLink(link);
       default:
         return this.#session ? this.#finish(this.#session) : this.#login();
     }
@@ -176,6 +179,20 @@ class Entry {
         this.#skipLink,
       );
     return resetCard(code, reset, this.#finish);
+  }
+
+  async #emailLink({ kind, code }) {
+    const { confirmCard, unsubscribeCard } = await import("../email/link_screens.js");
+    const handlers = { show: this.#show, onDone: this.#skipLink };
+    if (kind === "unsubscribe") return unsubscribeCard(code, handlers);
+    const mailed = mailedAddressIn(location.hash);
+    if (!mailed) throw new Error(t("The link is invalid. Check that it is complete, or ask for a new one."));
+    if (this.#session) return confirmCard(mailed, this.#session, handlers);
+    const onSession = session => {
+      this.#session = session;
+      return this.#draw();
+    };
+    return loginView({ server: await serverInfo(), onSession, notice: t("Log in to confirm your email address.") });
   }
 
   async #invite(code) {

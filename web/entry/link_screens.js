@@ -73,9 +73,11 @@ export function resetCard(code, { user, by }, onSession) {
   return card(
     heading(
       t("Choose a new password"),
-      by
-        ? t("{name} made this link for you. It works once.", { name: h("strong", {}, h("bdi", {}, by)) })
-        : t("The operator of this server made this link for you. It works once."),
+      by === user
+        ? t("The link works once.")
+        : by
+          ? t("{name} made this link for you. It works once.", { name: h("strong", {}, h("bdi", {}, by)) })
+          : t("The operator of this server made this link for you. It works once."),
     ),
     actionForm(
       { button: t("Save and log in"), action },

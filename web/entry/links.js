@@ -1,19 +1,25 @@
-// Parses setup, invite, reset and activation links, and suggests usernames.
+// Parses setup, invite, reset, activation and email links, and suggests usernames.
 
 import { foldName } from "../ui/names.js";
 
-const KINDS = { setup: "setup", i: "invite", reset: "reset" };
+const KINDS = { setup: "setup", i: "invite", reset: "reset", email: "email", unsubscribe: "unsubscribe" };
 
 /** Returns {kind, code} for a hash such as `#i=CODE`, or null. */
 export function entryLinkIn(hash) {
-  const [, name, code] = /^#(setup|i|reset)=([\w-]+)/.exec(hash) ?? [];
+  const [, name, code] = /^#(setup|i|reset|email|unsubscribe)=([\w%-]+)/.exec(hash) ?? [];
   return name ? { kind: KINDS[name], code } : null;
 }
 
 /** Extracts the token of `caucus admin invite` from an activation link or a bare token. Returns "" otherwise. */
 export function activationOf(text) {
-  const [, token] = /(?:#activation=|^)([\w.-]+)$/.exec(text.trim()) ?? [];
+  const [, token] = /(?:#activation=|^)([\w.-]+)(?:&email=\S*)?$/.exec(text.trim()) ?? [];
   return token ?? "";
+}
+
+/** Returns {address, code} if the link was sent by email, and can confirm that address. Otherwise returns null. */
+export function mailedAddressIn(hash) {
+  const fields = new URLSearchParams(hash.slice(1));
+  return fields.has("email_code") ? { address: fields.get("email"), code: fields.get("email_code") } : null;
 }
 
 /** "Zoë O'Neill" becomes "zoe.oneill". "" if the name has no Latin letters. */

@@ -4,17 +4,11 @@ import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { copyButton } from "../invites/link_box.js";
 import { loadSecret } from "../sessions/reauthenticate.js";
-import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { nameOf, shortTimeOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
-
-/** Always false in the embedded chat, where the host application controls which integrations may post. */
-export function mayManageHooks(group, client) {
-  return actingRole(group, client) !== "member" && parent === window && client.knows("hook.list");
-}
 
 function showAddress({ name, path }) {
   const input = h("input", { readonly: true, value: BASE + path, class: "secret", onFocus: () => input.select() });
@@ -36,7 +30,7 @@ function showAddress({ name, path }) {
   );
 }
 
-function rowOf(hook, { profiles, me }, onShow, onRevoke) {
+function rowOf(hook, { profiles, me, client }, { onShow, onAdopt, onRevoke }) {
   const { name, creator, created, active, groupName, refused, refusal } = hook;
   return h(
     "li",
@@ -53,6 +47,7 @@ function rowOf(hook, { profiles, me }, onShow, onRevoke) {
       "span",
       { class: "record-actions" },
       active && creator === me && textButton(t("Show"), onShow),
+      !active && client.knows("hook.adopt") && textButton(t("Adopt"), onAdopt),
       textButton(t("Revoke"), onRevoke, "quiet danger"),
     ),
   );
@@ -82,6 +77,14 @@ function hookList(store, load) {
     const found = hook.path ? hook : await loadSecret(store, "path", reload);
     return found ? showAddress(found) : list.reload();
   };
+  const adopt = async ({ conv, id, name }) => {
+    const text = t(
+      "The webhook will work again, with the same URL and your permissions. Its creator still knows that URL.",
+    );
+    if (!(await ask({ title: t("Adopt “{name}”?", { name }), button: t("Adopt"), text }))) return;
+    await store.client.adoptHook(conv, id);
+    list.reload();
+  };
   const revoke = async ({ conv, id, name }) => {
     if (
       !(await ask({
@@ -98,12 +101,11 @@ function hookList(store, load) {
     label: t("Incoming webhooks"),
     empty: t("No incoming webhooks yet."),
     rowOf: hook =>
-      rowOf(
-        hook,
-        store,
-        () => list.attempt(() => show(hook)),
-        () => list.attempt(() => revoke(hook)),
-      ),
+      rowOf(hook, store, {
+        onShow: () => list.attempt(() => show(hook)),
+        onAdopt: () => list.attempt(() => adopt(hook)),
+        onRevoke: () => list.attempt(() => revoke(hook)),
+      }),
     load: async () => {
       const hooks = await load();
       await store.profiles.load(hooks.map(({ creator }) => creator));

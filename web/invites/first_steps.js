@@ -4,7 +4,7 @@ import { isDefaultGroup } from "../admin/default_groups.js";
 import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { mayInviteTo, showInvites } from "./invites.js";
+import { mayInviteTo, showInvites } from "./loader.js";
 
 /** The prompt that admins see in an empty conversation list. Returns {element, draw}. */
 export function firstSteps(store, onNew) {

@@ -3,13 +3,15 @@
 import { t } from "../i18n/i18n.js";
 import { loadSecret } from "../sessions/reauthenticate.js";
 import { nodes } from "../nodes.js";
-import { actingRole } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { nameOf, shortTimeOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 import { linkBox } from "./link_box.js";
+import { mayInviteTo } from "./loader.js";
+import { serverInfo } from "../api.js";
+import { hasVersion5 } from "../state/versions.js";
 
 const DAY_S = 86_400;
 const endChoices = () => [
@@ -23,47 +25,53 @@ const endChoices = () => [
 const USES_MAX = 1_000_000;
 const endedTexts = () => ({ used: t("Limit reached"), expired: t("Expired"), revoked: t("Revoked") });
 
-/**
- * Whether making the group public (`open`) lets users join it on their own. Ids that an application's backend chose
- * (prefix `a:`) are guessable, so those groups also need the backend's `public` flag.
- */
-export function isJoinable(group) {
-  return group.public || !group.conv.startsWith("a:");
-}
-
-/**
- * Whether the user can create invite links to this group. The host application controls membership in the embedded
- * chat, and in groups with backend-chosen ids unless they have the `public` flag.
- */
-export function mayInviteTo(group, client) {
-  const { kind, open } = group;
-  return (
-    kind === "group" &&
-    (actingRole(group, client) !== "member" || open) &&
-    parent === window &&
-    isJoinable(group) &&
-    client.knows("invite.create") &&
-    (group.rights ?? client.rights).includes("invite")
-  );
-}
-
 function targetText(invite) {
   return invite.conv ? t("To “{title}”", { title: nameOf(invite) }) : t("To this server");
 }
 
-function termsOf({ uses, max_uses, expires, state }) {
+function termsOf({ uses, max_uses, expires, state, guest }) {
   return [
+    ...(guest ? [t("for guests")] : []),
     max_uses ? t("{uses} of {limit} used", { uses, limit: max_uses }) : t("{uses} used", { uses }),
     state === "active" && (expires ? t("until {time}", { time: shortTimeOf(expires) }) : t("never expires")),
   ];
 }
 
-function showLink(invite) {
-  showDialog(
+function showLink(invite, client) {
+  const dialog = showDialog(
     invite.conv ? t("Link to “{title}”", { title: nameOf(invite) }) : t("Link to this server"),
     linkBox(`${nodes.current}/#i=${invite.code}`),
     h("p", { class: "hint centered" }, termsOf(invite).join(" · ")),
   );
+  // The link can be copied even if this fails.
+  if (client.hello.may_invite)
+    serverInfo()
+      .then(
+        async ({ email }) => email && dialog.append((await import("../email/invite_form.js")).inviteByEmail(invite)),
+      )
+      .catch(() => {});
+}
+
+/** Returns {element, input}. With open registration, a guest could simply register again as a member. */
+function guestChoice() {
+  const warning = h("p", { class: "problem", role: "status" });
+  async function warn() {
+    const server = input.checked && (await serverInfo().catch(() => null));
+    warning.textContent =
+      input.checked && server?.registration === "open"
+        ? t(
+            "Registration is open, so a guest can create an ordinary account and read all public groups. An operator can change this in the settings.",
+          )
+        : "";
+  }
+  const input = h("input", { type: "checkbox", onChange: warn });
+  const row = h(
+    "label",
+    { class: "check-row" },
+    input,
+    t("Invite as guests, who see only the groups that they are added to"),
+  );
+  return { input, element: h("div", {}, row, warning) };
 }
 
 async function revoke(invite, client, list) {
@@ -88,7 +96,7 @@ async function findInvite(client, wanted, after) {
 
 async function show(invite, store, list) {
   const found = invite.code ? invite : await loadSecret(store, "code", () => findInvite(store.client, invite));
-  return found ? showLink(found) : list.reload();
+  return found ? showLink(found, store.client) : list.reload();
 }
 
 function rowOf(invite, store, list) {
@@ -129,17 +137,25 @@ function inviteForm(client, conv, onCreated) {
     endChoices().map(([value, label]) => h("option", { value, selected: value === 7 * DAY_S }, label)),
   );
   const uses = h("input", { type: "number", min: 1, max: USES_MAX, placeholder: t("No limit") });
+  const guest = guestChoice();
+  const drawGuest = () => {
+    guest.element.hidden = !(conv ?? target.value) || !hasVersion5(client);
+  };
+  target.addEventListener("change", drawGuest);
+  drawGuest();
   const create = async () =>
     onCreated(
       await client.createInvite({
         conv: conv ?? (target.value || undefined),
         expires_s: Number(end.value) || undefined,
         max_uses: Number(uses.value) || undefined,
+        guest: (guest.input.checked && !guest.element.hidden) || undefined,
       }),
     );
   return actionForm(
     { button: t("Create link"), action: create },
     h("div", { class: "field-row" }, !conv && targetField, field(t("Expires"), end), field(t("Number of uses"), uses)),
+    guest.element,
   );
 }
 
@@ -175,7 +191,7 @@ export function invitesPanel(store, conv) {
     ),
     inviteForm(client, conv, invite => {
       list.reload();
-      showLink(invite);
+      showLink(invite, client);
     }),
     list.element,
   );

@@ -52,6 +52,14 @@ export function showKeys() {
   );
 }
 
+/** Moves the focus to the composer for a printable key that nothing else takes. The browser then types the key there. */
+function typeInComposer({ key, ctrlKey, metaKey, target }) {
+  if (!/^\S$/u.test(key) || ctrlKey || metaKey || target.closest("input, textarea, select, [popover], [role=menu]"))
+    return;
+  const inputs = [...document.querySelectorAll(".composer textarea")].filter(input => input.offsetParent !== null);
+  (target.closest(".chat") ? inputs[0] : inputs.at(-1))?.focus(); // an open thread's composer is the last
+}
+
 /** Listens until `signal` aborts. `list` is the ConversationList. The other options are for the Switcher. */
 export function followKeys(store, { list, ...handlers }, signal) {
   const actionOf = ({ key, code, ctrlKey, metaKey, altKey, shiftKey, target }) => {
@@ -67,7 +75,8 @@ export function followKeys(store, { list, ...handlers }, signal) {
     "keydown",
     event => {
       const action = !isComposing(event) && actionOf(event);
-      if (!action || document.querySelector("dialog[open]")) return;
+      if (document.querySelector("dialog[open]")) return;
+      if (!action) return typeInComposer(event);
       event.preventDefault();
       event.stopPropagation(); // the views have their own arrow key handlers
       action();

@@ -8,6 +8,7 @@ import { h, icon, iconButton } from "../ui/dom.js";
 import { authoredText, listTime, typingText } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
 import { hashOf } from "../ui/names.js";
+import { isPrivateGroup, privateMark } from "../ui/private_mark.js";
 
 const DRAFT_PREVIEW_MAX = 100;
 
@@ -77,6 +78,7 @@ function stateOf(one, store) {
   const draft = !isOpen && store.drafts.allIn(one.conv)[0]?.text.slice(0, DRAFT_PREVIEW_MAX);
   return {
     name: store.titleOf(one),
+    isPrivate: isPrivateGroup(one),
     isOpen,
     hasDraft: Boolean(draft),
     preview: draft ? { text: draft } : previewOf(one, store),
@@ -111,6 +113,7 @@ export function rowOf(one, store, onMenuClosed) {
           "span",
           { class: "row-top" },
           h("span", { class: "row-name" }, name),
+          state.isPrivate && privateMark(),
           muted && h("span", { class: "row-level", role: "img", title: muted, "aria-label": muted }, icon("muted")),
           h("time", { class: "row-time" }, state.when),
         ),

@@ -25,7 +25,7 @@ export class Sections {
     const passes = {
       all: () => true,
       unread: one => store.hasUnread(one) || one === current,
-      direct: one => one.kind === "direct",
+      direct: one => one.kind === "direct" || one.groupDm,
     }[filter];
     for (const one of store.sorted().filter(passes)) sections[this.#sectionOf(one)]?.push(one);
     this.#mentioned = sections.mentions;

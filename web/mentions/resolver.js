@@ -75,7 +75,7 @@ export class MentionResolver {
   resolve(conv, text, use, onWait) {
     const lookup = this.#lookUp(conv, text);
     if (!lookup && !this.#waiting) return use(this.#read(conv, text, lookup));
-    onWait?.(this.#read(conv, text, [], () => {}));
+    onWait?.(this.#read(conv, text, [], { isFinal: false }));
     const turn = (this.#waiting = Promise.all([lookup, this.#waiting]));
     return turn.then(([found]) => {
       if (this.#waiting === turn) this.#waiting = null;
@@ -132,9 +132,10 @@ export class MentionResolver {
     });
   }
 
-  #read(conv, typed, found = [], warn = text => this.#store.emit("problem", { text })) {
+  #read(conv, typed, found = [], { isFinal = true } = {}) {
     if (!/[@＠]/.test(typed)) return { text: typed };
     const store = this.#store;
+    const warn = text => isFinal && store.emit("problem", { text });
     const users = new Map([
       ...[...(store.membersOf(conv)?.keys() ?? [])].map(user => [user, store.profiles.loadedNameOf(user)]),
       ...(found ?? []).map(({ user, name = "" }) => [user, name]),
@@ -162,6 +163,9 @@ export class MentionResolver {
         }),
       );
     else if (all && !isAllowed && !conv.startsWith("d:")) warn(t("You cannot mention all members of this group."));
+    else if (isFinal && nameStarts(text).length > named.length)
+      // The message is sent either way, so a failed lookup is not worth an error.
+      import("./non_members.js").then(({ reportNonMembers }) => reportNonMembers(store, conv, text)).catch(() => {});
     return {
       text,
       mentions: named.filter(id => users.has(id) || !MENTION_SCOPES.has(id)),

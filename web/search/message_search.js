@@ -3,13 +3,14 @@
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
 import { resolveSender } from "./sender.js";
+import { resolveScope } from "./scope.js";
 
 const TYPING_PAUSE_MS = 200;
 /** A page of results can be empty without being the last. One load reads at most this many pages to find a result. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
-  /** The current query, as the fields of a `msg.search` request, or null. Its text may contain `from:`. */
+  /** The current query, as the fields of a `msg.search` request, or null. Its text may contain `from:` and `in:`. */
   query = null;
   /** The result of `resolveSender` for the query that `messages` belong to. */
   resolved = {};
@@ -71,10 +72,15 @@ export class MessageSearch {
     );
   }
 
+  async #resolve(query) {
+    const scoped = await resolveScope(this.#store, query);
+    return scoped.fields ? resolveSender(this.#store, scoped.fields) : scoped;
+  }
+
   async #nextPage(isCurrent) {
     const resolved = this.next
       ? this.resolved
-      : await resolveSender(this.#store, this.query).catch(error => ({ problem: errorText(error) }));
+      : await this.#resolve(this.query).catch(error => ({ problem: errorText(error) }));
     let page = { messages: [], next: this.next, problem: resolved.problem };
     for (let i = 0; i < EMPTY_PAGES_MAX && resolved.fields && isCurrent(); ++i) {
       const before = page.next;

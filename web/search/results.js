@@ -11,6 +11,7 @@ import { hashOf } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { contextOf } from "./context.js";
 import { MessageSearch } from "./message_search.js";
+import { widen } from "./scope.js";
 
 /** Formats a result's time, including the year if it is not the current one. */
 export function timeOf(ms, now) {
@@ -72,6 +73,15 @@ export function statusOf(search) {
   return search.query.has_files ? t("No files found.") : t("No messages found.");
 }
 
+/** Says which conversations a search has covered, unless the user is searching the open one. */
+function coverageOf({ query, resolved: { fields } }, store) {
+  if (!query || query.conv || !fields) return "";
+  const one = store.client.conversations.get(fields.conv);
+  return one
+    ? t("Searched only in “{title}”.", { title: store.titleOf(one) })
+    : t("Searched your conversations. Groups that you have not joined are not included.");
+}
+
 /**
  * Builds the list of search results. Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to
  * hide the element. `rowOf(message)` returns {version, build}. `input` is the search box.
@@ -84,6 +94,8 @@ export function resultList(store, { rowOf, input, title = "" }) {
   const rows = new WindowedList(list, { rowOf });
   const status = h("p", { class: "list-empty", role: "status" });
   const more = textButton(t("Show more"), () => search.loadMore());
+  const coverage = h("p", { class: "hint search-coverage" });
+  const wider = textButton(t("Search for similar words"), () => retype(widen(input.value)));
   const again = textButton(t("Try again"), () => {
     search.find(search.query);
     store.changed();
@@ -96,7 +108,9 @@ export function resultList(store, { rowOf, input, title = "" }) {
     status,
     senders,
     again,
+    wider,
     more,
+    coverage,
   );
 
   function retype(text) {
@@ -123,6 +137,10 @@ export function resultList(store, { rowOf, input, title = "" }) {
       status.textContent = statusText;
     element.hidden = !query;
     more.hidden = !search.next;
+    const hasFoundNothing =
+      query && fields && !search.isLoading && !search.problem && !search.next && search.shown.length === 0;
+    wider.hidden = !hasFoundNothing || widen(query.text) === query.text;
+    coverage.textContent = coverageOf(search, store);
     again.hidden = !search.problem && !search.isIncomplete;
   }
   return { element, draw };

@@ -2,10 +2,11 @@
 
 import { ADMIN_URL } from "../admin/admin_page.js";
 import { t } from "../i18n/i18n.js";
-import { showInvites } from "../invites/invites.js";
+import { showInvites } from "../invites/loader.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { userAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
+import { hashOf } from "../ui/names.js";
 
 const statuses = () => [
   ["online", t("Online")],
@@ -52,6 +53,11 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
     ),
   );
   const admin = item("people", t("Administration"), () => location.assign(ADMIN_URL));
+  const saved = item("star", t("Saved messages"), () =>
+    store.attempt(async () =>
+      store.emit("navigate", hashOf((await store.client.create({ kind: "direct", members: [] })).conv)),
+    ),
+  );
   const invite = item("link", t("Invite people"), () => showInvites(store));
   const menu = arrowKeys(
     h(
@@ -67,6 +73,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
       },
       options,
       h("hr"),
+      saved,
       item("settings", t("Settings"), onSettings),
       invite,
       admin,
@@ -87,6 +94,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
   function draw() {
     const { status } = store.client;
     admin.hidden = store.client.hello.role !== "admin";
+    saved.hidden = !store.may("start");
     invite.hidden = !store.client.hello.may_invite || !store.may("invite");
     const online = store.connection.state === "online";
     const shown = online ? status : "offline";

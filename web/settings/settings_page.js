@@ -12,6 +12,7 @@ import { h, icon, iconButton } from "../ui/dom.js";
 import { isTouchScreen } from "../ui/keys.js";
 import { deviceSettings, sharedSettings } from "./notification_settings.js";
 import { themeField } from "./theme.js";
+import { hasVersion5 } from "../state/versions.js";
 
 function section(title, ...rows) {
   return rows.some(Boolean) && h("section", {}, h("h3", {}, title), h("div", { class: "settings-card" }, ...rows));
@@ -39,12 +40,26 @@ function languageField(store) {
   return h("div", { class: "settings-fields" }, field(t("Language"), select));
 }
 
-function sectionsOf(store, { alerts, onPassword, onTwoFactor, onSessions, onLogoutEverywhere, onExport, onRemove }) {
+/** A section that appears only if `load` resolves with content. Offline, it stays hidden. */
+function optionalSection(title, load) {
+  const element = h("section", { hidden: true });
+  load().then(
+    content => content && element.replaceWith(section(title, content)),
+    () => {},
+  );
+  return element;
+}
+
+function sectionsOf(
+  store,
+  { alerts, emailSection, onPassword, onTwoFactor, onSessions, onLogoutEverywhere, onExport, onRemove },
+) {
   const knows = op => store.client.knows(op);
   const endsTokens = knows("token.renew");
   return [
     section(t("Notifications on this device"), deviceSettings(store, alerts)),
     section(t("Notifications on all devices"), knows("notifications.set") && sharedSettings(store, alerts)),
+    hasVersion5(store.client) && optionalSection(t("Email"), emailSection),
     section(t("Appearance"), h("div", { class: "settings-fields" }, themeField(), compactSetting(store))),
     section(
       t("General"),

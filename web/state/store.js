@@ -22,7 +22,7 @@ const GROWTH_DRAW_MS = 80;
 /** Events:
  * - `change`: the state changed; emitted once per tick.
  * - `messages` {conversation, messages}: new messages; a streamed message is reported when it ends.
- * - `problem` {text}: a short notice to show to the user.
+ * - `problem` {text, action?: {label, run}}: a short notice to show to the user.
  * - `reached`: a jump to a message has finished.
  * - `thread`: a thread was opened or closed.
  * - `draft` (key): another device changed a draft.
@@ -359,8 +359,8 @@ export class Store extends Users {
 
   /** Whether the user may pin messages of the open conversation. */
   get mayPin() {
-    const { kind, role, open } = this.current;
-    return this.mayHere("pin") && (kind === "direct" || role !== "member" || open);
+    const { kind, role, open, groupDm } = this.current;
+    return this.mayHere("pin") && (kind === "direct" || groupDm || role !== "member" || open);
   }
 
   togglePin({ conv, seq, id }) {

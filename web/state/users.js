@@ -6,7 +6,7 @@ import { isLargeGroup } from "../client/conversation.js";
 import { Emitter } from "../client/emitter.js";
 import { codesLoaded } from "../emoji/table.js";
 import { FileLinks } from "../files/links.js";
-import { t } from "../i18n/i18n.js";
+import { listText, t } from "../i18n/i18n.js";
 import { nameOf } from "../ui/format.js";
 import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
@@ -63,9 +63,13 @@ export class Users extends Emitter {
     return !this.me || this.#client.rights.includes(right);
   }
 
-  /** The title of a group, or the peer's name in a direct conversation. */
+  /** The title of a group, or the names of the other people in a direct message. */
   titleOf(conversation) {
-    return conversation.peer ? this.profiles.nameOf(conversation.peer) : nameOf(conversation);
+    const { peer, groupDm, participants } = conversation;
+    if (peer) return peer === this.me ? t("Saved messages") : this.profiles.nameOf(peer);
+    if (!groupDm) return nameOf(conversation);
+    const others = participants.filter(user => user !== this.me).map(user => this.profiles.nameOf(user));
+    return others.length > 0 ? listText(others) : t("Only you");
   }
 
   /** A one-line summary of a message, for previews and quotes. */

@@ -45,7 +45,8 @@ export function authorAvatar({ from, hook }, store, options) {
 
 /** Only members may load a group's avatar image. Non-members see its initials. */
 export function avatarOf(conversation, store, size = "") {
-  const name = nameOf(conversation);
+  const others = conversation.groupDm && conversation.participants.filter(user => user !== store.me);
+  const name = others ? others.join(" ") : nameOf(conversation);
   if (!conversation.peer)
     return withPicture(
       avatar(name, { shape: "group", size }),

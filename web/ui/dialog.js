@@ -11,6 +11,14 @@ export function uniqueId() {
   return `id-${++lastId}`;
 }
 
+/** When a dialog closes, Chromium can give a textarea the focus without a caret. It then ignores all typing. */
+function refocus() {
+  const { activeElement } = document;
+  if (!activeElement?.matches("textarea")) return;
+  activeElement.blur();
+  activeElement.focus({ preventScroll: true });
+}
+
 /** Opens a modal dialog and returns it. It is a child of #app, so logging out removes it. */
 export function showDialog(title, ...children) {
   const heading = h("h2", { id: uniqueId(), tabindex: -1 }, title);
@@ -19,7 +27,10 @@ export function showDialog(title, ...children) {
     {
       class: "dialog stacked",
       "aria-labelledby": heading.id,
-      onClose: () => dialog.remove(),
+      onClose: () => {
+        dialog.remove();
+        refocus();
+      },
     },
     h(
       "header",

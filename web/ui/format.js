@@ -78,6 +78,7 @@ export function presenceText(presence, now) {
 
 export function nameOf(conversation) {
   if (conversation.kind === "direct") return conversation.peer ?? t("Direct message");
+  if (conversation.groupDm) return conversation.participants.join(", ");
   return conversation.title || t("Untitled group");
 }
 

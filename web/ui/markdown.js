@@ -2,7 +2,7 @@
 // plain objects, never HTML:
 //
 //   {text, user?}           text, or a mention if `user` is set
-//   {tag, children, href?}  an element
+//   {tag, children, href?}  an element. A code block may have `language`, and a table cell `align`
 
 import { visibleText } from "../client/visible_text.js";
 import { replaceEmojiCodes } from "../emoji/table.js";
@@ -21,7 +21,7 @@ import { MENTION_SCOPES, MENTIONS_MAX } from "./mentions.js";
 const MARKS_MAX = 200;
 /** Previews parse only this many characters, because the conversation list renders many of them. */
 const SUMMARY_SOURCE_MAX = 1000;
-const BLOCKS = new Set(["blockquote", "ul", "ol", "li", "pre", "heading"]);
+const BLOCKS = new Set(["blockquote", "ul", "ol", "li", "pre", "heading", "table", "th", "td"]);
 const EMPHASES = new Set(["em", "strong", "s"]);
 const DELIMITERS = /`{1,3}|\*{1,3}|~~|(?<!\w)_/g;
 const WORD = /[\p{L}\p{N}\p{So}]/u;
@@ -100,6 +100,7 @@ class TreeBuilder {
   #openElement(token) {
     const tag = token.type === "heading_open" ? "heading" : token.tag;
     const element = { tag, children: [], href: token.attrGet("href") };
+    if (token.attrGet("style")) element.align = token.attrGet("style").replace("text-align:", "");
     if (tag === "li")
       // Keep the list marker as typed, because the browser would renumber the items.
       element.children.push({ tag: "marker", children: [{ text: `${token.info}${token.markup} ` }] });
@@ -155,7 +156,8 @@ class TreeBuilder {
   #addCodeBlock() {
     const previous = this.#siblings.at(-1);
     if (previous?.text) previous.text = previous.text.trimEnd();
-    this.#siblings.push({ tag: "pre", children: [{ text: this.#blocks.shift() }] });
+    const { code, language } = this.#blocks.shift();
+    this.#siblings.push({ tag: "pre", children: [{ text: code }], ...(language && { language }) });
   }
 
   #addWords(words) {

@@ -97,6 +97,7 @@ export class OpenGroups {
       {},
       avatarOf(group, this.#store),
       recordText(nameOf(group), isMember && t("Joined"), membersText(group.members), plainTopic(group)),
+      !isMember && this.#client.knows("conv.preview") && textButton(t("Preview"), () => this.#onJoined(group)),
       isMember
         ? textButton(t("Open"), () => this.#onJoined(group))
         : h("button", { type: "button", class: "quiet join", onClick: join }, t("Join")),

@@ -3,9 +3,11 @@
 import { downloadZip } from "client-zip";
 
 import { baseOf } from "../client/account.js";
+import { readEmail } from "../email/api.js";
 import { logins } from "../client/sessions.js";
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
+import { hasVersion5 } from "../state/versions.js";
 
 const PAGE_MAX = 100;
 
@@ -62,6 +64,11 @@ class OwnData {
     return rows;
   }
 
+  async #email() {
+    const { email, email_digests } = await readEmail(this.#options.session);
+    return { email, email_digests };
+  }
+
   async #sessions() {
     try {
       return (await logins(nodes, { token: this.#options.session.token })).logins;
@@ -88,6 +95,7 @@ class OwnData {
       blocks: await this.#rows("block.list", "users"),
       notifications: await this.#ask("notifications.get", {}),
       sessions: await this.#sessions(),
+      ...(hasVersion5(this.#client) && (await this.#email())),
     };
   }
 

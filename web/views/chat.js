@@ -17,10 +17,12 @@ import { plainTopic } from "../ui/markdown.js";
 import { Composer, sentBelowText } from "./composer.js";
 import { missingView } from "./missing.js";
 import { pinsView } from "./pins.js";
+import { isPrivateGroup, privateMark } from "../ui/private_mark.js";
 
 function subtitleOf(one, store) {
   const typing = typingText(store.typingIn(one.conv), one.kind);
   if (typing) return { text: `${typing}…`, live: true };
+  if (one.peer === store.me) return { text: t("Notes and files for yourself") };
   if (one.kind === "direct")
     return {
       text: presenceText(store.presenceOf(one.peer, { withLastSeen: true }), store.client.nodeTime()),
@@ -68,6 +70,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const onClick = () => (store.current.peer ? store.showUser(store.current.peer) : onMembers());
   const face = h("button", { type: "button", class: "chat-face", onClick, title: t("Details") });
   const title = h("h2", { class: "chat-title" });
+  const lock = privateMark();
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
   const find = iconButton("search", t("Find messages and files"), () => search.open());
@@ -83,7 +86,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       { class: "chat-head" },
       iconButton("back", t("Back to the list"), onBack, { class: "icon-button back" }),
       face,
-      h("div", { class: "chat-names", onClick }, title, subtitle),
+      h("div", { class: "chat-names", onClick }, h("div", { class: "chat-title-row" }, title, lock), subtitle),
       find,
       bell,
       contact,
@@ -109,12 +112,13 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     if (version !== drawnFace) face.replaceChildren(avatarOf(one, store));
     drawnFace = version;
     title.textContent = store.titleOf(one);
+    lock.hidden = !isPrivateGroup(one);
     const { text, live } = subtitleOf(one, store);
     if (subtitle.textContent !== text) subtitle.textContent = text;
     subtitle.classList.toggle("live", live === true);
     find.hidden = !store.client.hello.search;
     users.hidden = one.kind === "direct";
-    contact.hidden = one.kind !== "direct" || !store.contacts.loaded || !store.may("find");
+    contact.hidden = one.kind !== "direct" || one.peer === store.me || !store.contacts.loaded || !store.may("find");
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }
 

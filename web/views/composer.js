@@ -17,6 +17,8 @@ import { textOf } from "../ui/format.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
 import { codeBlockAt } from "../ui/markdown/code_blocks.js";
 import { SuggestionBox } from "./suggestion_box.js";
+import { tableOf } from "../editing/pasted_table.js";
+import { textButton } from "../ui/dialog.js";
 
 /** How often the typing indicator is refreshed, and the idle time after which it stops. */
 const TYPING_EVERY_MS = 3000;
@@ -101,6 +103,7 @@ export class Composer {
       dir: "auto",
       enterkeyhint: isTouchScreen() ? "enter" : "send",
       onKeydown: e => this.#onKey(e),
+      onPaste: e => this.#onPaste(e),
     });
     this.#editor = new TextEditor(this.input, change => this.#onInput(change));
     this.#buildSuggestions();
@@ -118,6 +121,8 @@ export class Composer {
       icon("send"),
     );
     this.problem = h("p", { class: "problem", role: "alert" });
+    this.attachOffer = textButton(t("Attach the text as a file"), () => this.#attachText());
+    this.attachOffer.hidden = true;
     this.previewBar = h("div");
     this.editedText = h("span", { class: "edit-text" });
     this.editBar = h(
@@ -138,6 +143,7 @@ export class Composer {
         },
       },
       this.problem,
+      this.attachOffer,
       this.#tray.element,
       this.previewBar,
       this.editBar,
@@ -195,6 +201,25 @@ export class Composer {
     if (isHidden || !this.#checkUploads()) return;
     this.#store.attempt(() => this.#tray.add(files));
     this.input.focus();
+  }
+
+  #attachText() {
+    this.#addFiles([new File([this.input.value], "message.txt", { type: "text/plain" })]);
+    this.#editor.replace({ insert: "", from: 0, to: this.input.value.length }); // Undo brings the text back
+  }
+
+  #onPaste(event) {
+    const { value, selectionStart } = this.input;
+    const read = type => event.clipboardData.getData(type);
+    const table =
+      !codeBlockAt(value, selectionStart) && tableOf(read("text/plain"), read("text/html").includes("<table"));
+    if (!table) return;
+    event.preventDefault();
+    event.stopPropagation(); // a spreadsheet also copies an image of the cells
+    // Two steps, so that Undo leaves the text as it was copied.
+    this.#editor.replace({ insert: read("text/plain").replace(/\r\n?/g, "\n") });
+    const insert = (/[^\n]$/.test(value.slice(0, selectionStart)) ? "\n" : "") + table;
+    this.#editor.replace({ insert, from: selectionStart });
   }
 
   #returnToDraft(draftKey, text) {
@@ -421,6 +446,7 @@ export class Composer {
     box.style.minHeight = "";
     const excess = this.#excessBytes;
     this.problem.textContent = excess > 0 ? tn("Too long by {count} byte.", "Too long by {count} bytes.", excess) : "";
+    this.attachOffer.hidden = excess <= 0 || this.#edited !== null || this.attachButton.hidden;
     this.#drawSendButton();
     followDraft(this.previewBar, this.#store, {
       conv: this.#conv,

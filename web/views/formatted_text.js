@@ -35,8 +35,10 @@ export function approvalPieces(message) {
 /** Returns the label of one of a message's buttons, for display. */
 export const labelOf = ({ once }, { label }) => (once ? visibleText(label) : label);
 
-function codeBlock(children) {
+function codeBlock(children, language) {
   const code = h("code", {}, children);
+  // Without the library, for example offline, the code stays plain.
+  if (language) import("./highlight.js").then(({ highlight }) => highlight(code, language)).catch(() => {});
   const showState = (name, label) => {
     button.replaceChildren(icon(name));
     button.title = button.ariaLabel = label;
@@ -62,7 +64,16 @@ function build(node, buildMention) {
     case "a": // the tooltip always shows the real URL
       return h("a", { href, title: href, target: "_blank", rel: "noopener noreferrer nofollow" }, children);
     case "pre":
-      return codeBlock(children);
+      return codeBlock(children, node.language);
+    case "table": // focusable, so that the keyboard can scroll a wide table
+      return h(
+        "div",
+        { class: "table-box", tabindex: 0, role: "group", "aria-label": t("Table") },
+        h("table", {}, children),
+      );
+    case "th":
+    case "td":
+      return h(children.length > 0 ? tag : "td", { "data-align": node.align }, children);
     case "heading": // a real heading element would pollute the document outline
       return h("strong", { class: "heading" }, children);
     case "marker":

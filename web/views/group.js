@@ -1,9 +1,9 @@
 // The group details dialog: topic, members, settings, bans and the Leave button.
 
 import { avatarField } from "../files/avatar_field.js";
-import { mayManageHooks, showHooks } from "../hooks/hooks.js";
+import { mayManageHooks, showHooks } from "../hooks/loader.js";
 import { t } from "../i18n/i18n.js";
-import { isJoinable, mayInviteTo, showInvites } from "../invites/invites.js";
+import { isJoinable, mayInviteTo, showInvites } from "../invites/loader.js";
 import { bansTab } from "../moderation/bans.js";
 import { groupPolicy } from "../moderation/group_policy.js";
 import { actingRole, outranks } from "../moderation/remove_member.js";
@@ -12,7 +12,6 @@ import { ask } from "../ui/ask.js";
 import { avatarOf } from "../ui/avatar.js";
 import { field, problemLine, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
-import { nameOf } from "../ui/format.js";
 import { tabbedPanels } from "../ui/tabs.js";
 import { formattedText } from "./formatted_text.js";
 import { explainConflict, GroupMembers } from "./group_members.js";
@@ -20,6 +19,7 @@ import { groupRetention } from "./group_retention.js";
 
 /** Returns the text that explains whether and how the user could rejoin the group after leaving. */
 function describeReturn(group) {
+  if (group.groupDm) return t("You cannot come back to this conversation.");
   if (group.members === 1 && !group.conv.startsWith("a:"))
     return t("You are its last member, so the group will be closed.");
   if (!group.open || !isJoinable(group)) return t("You can only come back if someone in the group invites you.");
@@ -141,8 +141,15 @@ export class GroupDialog {
     const { client } = this.#store;
     this.#tabs = tabbedPanels([
       { label: t("Members"), element: this.#members.element },
-      { label: t("Settings"), element: this.facts, isShown: () => [...this.facts.children].some(row => !row.hidden) },
-      { ...this.#bans, isShown: () => outranks(this.#store.current, client) && client.knows("conv.bans") },
+      {
+        label: t("Settings"),
+        element: this.facts,
+        isShown: () => !one.groupDm && [...this.facts.children].some(row => !row.hidden),
+      },
+      {
+        ...this.#bans,
+        isShown: () => !one.groupDm && outranks(this.#store.current, client) && client.knows("conv.bans"),
+      },
     ]);
     this.picture.replaceChildren(
       avatarField(this.#store, {
@@ -153,10 +160,18 @@ export class GroupDialog {
       }),
     );
     this.problem.element.textContent = "";
-    this.heading.textContent = nameOf(one);
+    this.heading.textContent = this.#store.titleOf(one);
     this.#dialog = showDialog(
       this.heading,
       this.topic,
+      one.groupDm &&
+        h(
+          "p",
+          { class: "hint" },
+          t(
+            "This direct message is a private group. The admins of this server can read groups. Adding someone starts a new conversation.",
+          ),
+        ),
       h("div", { class: "group-actions" }, this.link, this.leaveButton),
       this.problem.element,
       this.#tabs.element,
@@ -171,7 +186,7 @@ export class GroupDialog {
     const one = this.#store.current;
     if (!one || one.conv !== this.#conv) return this.#dialog.close();
     const mayChange = actingRole(one, this.#store.client) !== "member" && !one.mutedUntil;
-    this.heading.textContent = nameOf(one);
+    this.heading.textContent = this.#store.titleOf(one);
     // Read-only mode suspends `send` only for messages.
     const mayWrite = mayChange && (this.#store.mayHere("send") || one.readOnly === "all");
     this.picture.hidden = !mayWrite;
@@ -223,7 +238,7 @@ export class GroupDialog {
   async #leave() {
     const one = this.#store.current;
     const wanted = await ask({
-      title: t("Leave “{name}”?", { name: nameOf(one) }),
+      title: t("Leave “{name}”?", { name: this.#store.titleOf(one) }),
       button: t("Leave"),
       text:
         describeReturn(one) + (one.history === "joined" ? ` ${t("You will not see the earlier messages again.")}` : ""),

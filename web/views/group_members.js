@@ -9,7 +9,7 @@ import { problemLine, textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
 import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
-import { foldName, withNames } from "../ui/names.js";
+import { hashOf, foldName, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 
 const TYPING_PAUSE_MS = 150;
@@ -17,6 +17,14 @@ const TYPING_PAUSE_MS = 150;
 /** Rethrows `error`, with a clearer message if the last owner tried to leave or step down. */
 export function explainConflict(error) {
   throw error.code === "conflict" ? new Error(t("A group needs an owner. Make another member an owner first.")) : error;
+}
+
+/** Adds users to a group. A group direct message cannot gain members, so this opens one that has them too. */
+export async function addPeople(store, group, users) {
+  if (!group.groupDm) return store.client.addMembers(group.conv, users);
+  const members = [...group.participants, ...users];
+  const { conv } = await store.client.create({ kind: "group", group_dm: true, members });
+  store.emit("navigate", hashOf(conv));
 }
 
 export class GroupMembers {
@@ -104,7 +112,9 @@ export class GroupMembers {
     if (this.#status.textContent !== status)
       // Set the text only when it changes, or screen readers would announce it again.
       this.#status.textContent = status;
-    this.#addForm.hidden = (actingRole(group, store.client) === "member" && !group.open) || !store.mayHere("invite");
+    this.#addForm.hidden = group.groupDm
+      ? !store.may("start")
+      : (actingRole(group, store.client) === "member" && !group.open) || !store.mayHere("invite");
     this.#picker.draw();
   }
 
@@ -131,7 +141,7 @@ export class GroupMembers {
   #add() {
     if (!this.#picker.takeTyped() || this.#picker.isEmpty) return;
     this.#change(async () => {
-      await withNames(this.#store, this.#picker.users, names => this.#store.client.addMembers(this.#group.conv, names));
+      await withNames(this.#store, this.#picker.users, names => addPeople(this.#store, this.#group, names));
       this.#picker.clear();
     });
   }

@@ -22,12 +22,12 @@ const registrationTexts = () => ({
 });
 
 /** Each tab is {label, head, form}. */
-function plainTabs({ server: { registration, oidc }, activation, ...options }) {
+function plainTabs({ server: { registration, oidc, email }, activation, ...options }) {
   const isClosed = registration === "closed";
   const login = {
     label: t("Log in"),
     head: heading(...welcomeTexts()),
-    form: loginForm({ ...options, button: t("Log in") }),
+    form: loginForm({ ...options, button: t("Log in"), hasEmail: email }),
   };
   if (isClosed && oidc) return [login];
   return [
@@ -49,12 +49,20 @@ function plainTabs({ server: { registration, oidc }, activation, ...options }) {
 function inviteTabs({ server, invite, onSession }) {
   const head = inviteHeading(
     invite,
-    invite.may_register || server.oidc ? "" : t("This link is for people who have an account here."),
+    !invite.may_register && !server.oidc
+      ? t("This link is for people who have an account here.")
+      : invite.guest
+        ? t("A new account is a guest account.")
+        : "",
   );
   const login = {
     label: t("Log in"),
     head,
-    form: loginForm({ onSession, button: invite.isForGroup ? t("Log in and join") : t("Log in") }),
+    form: loginForm({
+      onSession,
+      hasEmail: server.email,
+      button: invite.isForGroup ? t("Log in and join") : t("Log in"),
+    }),
   };
   return !invite.may_register
     ? [login]

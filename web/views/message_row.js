@@ -13,6 +13,7 @@ import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
 import { clockOf, dayLabel, fullTimeOf, hueOf, listNames, textOf } from "../ui/format.js";
 import { formattedText } from "./formatted_text.js";
+import { withShowMore } from "./long_text.js";
 
 const tickKinds = () => ({
   waiting: ["clock", t("Waiting to be sent")],
@@ -136,7 +137,8 @@ function failure(entry, actions) {
 export function wordsOf(message, store) {
   if (store.blocks.folds(message)) return folded(message, store);
   const gone = message.deleted !== undefined;
-  return h("span", { class: gone ? "text gone" : "text", dir: "auto" }, gone ? textOf(message) : words(message, store));
+  if (gone) return h("span", { class: "text gone", dir: "auto" }, textOf(message));
+  return withShowMore(h("span", { class: "text", dir: "auto" }, words(message, store)), message, store);
 }
 
 function meta(row, ticks, actions) {

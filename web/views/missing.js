@@ -30,12 +30,37 @@ export function missingView(store, onBack) {
     h("button", { type: "button", class: "quiet back", onClick: onBack }, t("Back to the list")),
   );
 
+  let requested = null; // the conversation and message whose preview was last requested
+  let preview = null;
+
+  function requestPreview(conv) {
+    const seq = store.reading.target?.seq;
+    const key = conv && `${conv} ${seq}`;
+    if (key === requested) return;
+    requested = key;
+    preview?.element.remove();
+    preview = null;
+    if (!conv) return;
+    import("../reading/preview.js")
+      .then(({ loadPreview }) => loadPreview(store, conv, seq))
+      .then(loaded => {
+        if (key !== requested || preview) return;
+        preview = loaded;
+        title.after(preview.element);
+        draw(conv);
+        preview.reveal();
+      })
+      .catch(() => {}); // the group is private, or hides its history
+  }
+
   function draw(conv) {
     element.hidden = conv === null;
     const isLoaded = store.client.hasAllConversations && store.client.state === "online";
-    // The server does not reveal to non-members whether a group is public or even exists, so just offer to join. Do not
-    // offer it for direct conversations (`d:`) or backend-chosen ids (`a:`).
-    const mayJoin = store.may("start") && /^(?![da]:)./.test(conv ?? "");
+    // The server does not reveal to non-members whether a group is public or even exists, so just offer to join.
+    const mayPreview = store.may("start") && /^(?!d:)./.test(conv ?? "");
+    requestPreview(isLoaded && mayPreview && store.client.knows("conv.preview") ? conv : null);
+    // In an embedded chat, the host application decides who is in a group with a backend-chosen id (`a:`).
+    const mayJoin = mayPreview && (preview !== null || parent === window || !conv.startsWith("a:"));
     title.textContent = isLoaded ? t("You are not in this conversation") : t("Loading…");
     text.textContent = !isLoaded
       ? ""
@@ -46,6 +71,9 @@ export function missingView(store, onBack) {
           )
         : t("The link may be invalid or out of date.");
     join.hidden = !isLoaded || !mayJoin;
+    if (!preview) return;
+    title.textContent = preview.title || t("Untitled group");
+    text.textContent = t("This is a preview. Join the group to write, and to see new messages.");
   }
   return { element, draw };
 }

@@ -8,6 +8,10 @@ import { UserPicker } from "../users/picker.js";
 import { showDialog } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { withNames } from "../ui/names.js";
+import { hasVersion5 } from "../state/versions.js";
+
+/** The server's limit on the members of a group direct message, without the user. */
+const GROUP_DM_OTHERS_MAX = 9;
 
 export class NewConversation {
   #store;
@@ -42,13 +46,21 @@ export class NewConversation {
       maxlength: 80,
       autocomplete: "off",
       placeholder: t("For example: Lunch on Friday"),
+      onInput: () => this.#draw(),
     });
     this.asGroup = h("input", { type: "checkbox", id: "as-group", onChange: () => this.#draw() });
     this.groupRow = h("label", { class: "check-row", for: "as-group" }, this.asGroup, t("Make it a group"));
-    this.titleRow = h("div", { class: "field" }, h("label", { for: "group-title" }, t("Group title")), this.title);
-    this.openBox = h("input", { type: "checkbox", id: "new-open" });
+    this.titleHint = h("span", { class: "hint" }, t("Leave it empty to start a direct message with these people."));
+    this.titleRow = h(
+      "div",
+      { class: "field" },
+      h("label", { for: "group-title" }, t("Group title")),
+      this.title,
+      this.titleHint,
+    );
+    this.openBox = h("input", { type: "checkbox", id: "new-open", onChange: () => this.#draw() });
     this.openRow = h("label", { class: "check-row", for: "new-open" }, this.openBox, h("span"));
-    this.defaultBox = h("input", { type: "checkbox" });
+    this.defaultBox = h("input", { type: "checkbox", onChange: () => this.#draw() });
     this.defaultRow = defaultGroupRow(this.defaultBox);
     this.problem = h("p", { class: "problem", role: "alert" });
     this.submit = h("button", { type: "submit", class: "primary" });
@@ -95,13 +107,21 @@ export class NewConversation {
     return this.#users.length > 1 || this.asGroup.checked;
   }
 
+  get #isGroupDm() {
+    const wantsMore =
+      this.title.value.trim() || this.asGroup.checked || this.openBox.checked || this.defaultBox.checked;
+    const { length } = this.#users;
+    return length > 1 && length <= GROUP_DM_OTHERS_MAX && !wantsMore && hasVersion5(this.#store.client);
+  }
+
   #draw() {
     this.groupRow.hidden = this.#users.length > 1 || !this.#store.may("send");
     this.titleRow.hidden = !this.#isGroup;
     this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
     this.#groups.element.hidden = this.#isGroup;
-    this.submit.textContent = this.#isGroup ? t("Create group") : t("Start conversation");
+    this.titleHint.hidden = !this.#isGroupDm;
+    this.submit.textContent = this.#isGroup && !this.#isGroupDm ? t("Create group") : t("Start conversation");
     this.submit.disabled = this.#isCreating || (this.#picker.isEmpty && !this.#isGroup);
   }
 
@@ -126,6 +146,7 @@ export class NewConversation {
           members,
           title: this.#isGroup ? this.title.value.trim() : "",
           open: this.#isGroup && this.openBox.checked,
+          ...(this.#isGroupDm && { group_dm: true }),
         }),
       );
       if (this.defaultBox.checked && !this.defaultRow.hidden)

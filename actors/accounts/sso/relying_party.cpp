@@ -125,6 +125,10 @@ private:
       known.name,      request.invite, request.activation};
     account.from = request.from;
     account.login_ms = known.login_ms;
+    if (const auto email = known.claims.text("email");
+        valid_email(email)
+        && auth::check_email_verified(settings.rules, known.claims, "email"))
+      account.email = email;
     if (!known.login_ms)
       warn_of_missing_claim(*deps_.services, settings.issuer, "auth_time",
                             "every SSO login counts as a recent login");

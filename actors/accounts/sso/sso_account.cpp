@@ -57,18 +57,19 @@ task<user_id> take_free_id(account_steps& steps, sso_account request,
     if (invite)
       AWAIT(steps.commit(shard_of_invite(row.code),
                          reserve_invite{row.code, use, services.now()}));
-    const sso_login creation{
-      .user = user,
-      .identity = request.identity,
-      .name = make_display_name(request.name),
-      .creates = true,
-      .claims = request.newcomer.is_vouched,
-      .now_ms = services.now(),
-      .restricted = (invite && passes_on_restriction(invite->creator))
-                    || services.settings.get().restricts_provider_users,
-      .provenance = row.provenance,
-      .group_level = services.settings.group_level(),
-      .invited_ms = invited_ms};
+    sso_login creation{.user = user,
+                       .identity = request.identity,
+                       .name = make_display_name(request.name),
+                       .creates = true,
+                       .claims = request.newcomer.is_vouched,
+                       .now_ms = services.now(),
+                       .restricted
+                       = (invite && passes_on_restriction(invite->creator))
+                         || services.settings.get().restricts_provider_users,
+                       .provenance = row.provenance,
+                       .group_level = services.settings.group_level(),
+                       .invited_ms = invited_ms};
+    creation.is_guest = row.for_guests && !creation.restricted;
     const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));
     if (!created && code_of(created) != errc::user_exists)
       co_return created.error();
@@ -79,6 +80,10 @@ task<user_id> take_free_id(account_steps& steps, sso_account request,
     if (invite && !(created && row.has_group()))
       AWAIT_RESULT(steps.commit(shard_of_invite(row.code),
                                 settle_invite{row.code, use, bool{created}}));
+    // A guest lacks the permission to send `invite.accept`.
+    if (created && creation.is_guest)
+      AWAIT_RESULT(steps.ask_router(
+        conv_call{row.conv, user, {}, frame::invite_accept{row.code}}));
     if (created)
       co_return user;
   }
@@ -105,6 +110,19 @@ task<user_id> admit_by_activation(account_steps& steps, sso_account request) {
   co_return AWAIT(take_free_id(steps, request, {}, invited_ms));
 }
 
+/// A guest invite limits the new account, even if the user needs no invite.
+task<std::optional<found_invite>> find_guest_invite(account_steps& steps,
+                                                    std::string code) {
+  const auto found
+    = AWAIT_RESULT(find_invite(steps, code, {}, errc::forbidden));
+  if (!found && code_of(found) != errc::forbidden)
+    co_return found.error();
+  if (!found || !found->invite.for_guests
+      || found->state != invite_state::active)
+    co_return std::nullopt;
+  co_return *found;
+}
+
 task<user_id> admit_by_claims(account_steps& steps, sso_account request) {
   const auto adopted = AWAIT(
     adopt_jwt_account(steps.links(), request.identity, request.subject));
@@ -114,8 +132,10 @@ task<user_id> admit_by_claims(account_steps& steps, sso_account request) {
   request.newcomer = auth::oidc::choose_account(request.newcomer, similar);
   if (!request.newcomer.admission)
     co_return error_with(errc::forbidden, request.newcomer.admission.error());
-  if (!request.newcomer.needs_invite)
-    co_return AWAIT(take_free_id(steps, request, {}));
+  if (!request.newcomer.needs_invite) {
+    const auto invite = AWAIT(find_guest_invite(steps, request.invite));
+    co_return AWAIT(take_free_id(steps, request, invite));
+  }
   if (request.invite.empty())
     co_return error_with(
       errc::forbidden,
@@ -176,6 +196,23 @@ task<user_id> enter_account(account_steps& steps, sso_account request,
   co_return user;
 }
 
+/// Stores nothing on a server that sends no email.
+task<> store_provider_email(account_steps& steps,
+                            storage::credentials_row credentials,
+                            std::string address) {
+  const auto known = credentials.email.value_or(account_email{});
+  const bool is_settled = known.confirmation == confirmed_by::user
+                          || (known.is_confirmed() && known.address == address);
+  if (address.empty() || is_settled
+      || !steps.services().settings.get().has_mail)
+    co_return;
+  const set_email change{.user = credentials.user,
+                         .address = address,
+                         .confirmation = confirmed_by::provider,
+                         .now_ms = steps.services().now()};
+  AWAIT(steps.commit(shard_of(change.user), change));
+}
+
 } // namespace
 
 caf::error reject_sso(const node_services& services, std::string_view reason) {
@@ -196,6 +233,8 @@ account_task open_sso_account(account_steps& steps, sso_account request) {
   // An operator may have unlinked the account in the meantime.
   if (credentials.tokens.disabled || credentials.identity != request.identity)
     co_return account_rejection(errc::forbidden);
+  AWAIT_RESULT(store_provider_email(steps, credentials,
+                                    request.email)); // the next login retries
   auto check = AWAIT(
     two_factor_check::of_code(steps, credentials, {}, first_factor::provider));
   check.set_passed_ms(request.login_ms);

@@ -61,7 +61,9 @@ frame::conv_create group_creation(const frame::conv_put& request) {
           .data = request.data.value_or(""),
           .is_public = request.is_public,
           .restore = request.restore,
-          .topic = request.topic.value_or("")};
+          .topic = request.topic.value_or(""),
+          .is_group_dm = request.is_group_dm,
+          .is_team = request.is_team};
 }
 
 } // namespace

@@ -1,5 +1,6 @@
-// Implements `conv.create` and `conv.join`.
+// Implements `conv.create`, `conv.join` and `conv.preview`.
 #include "actors/connection/commands/handlers.hpp"
+#include "model/conversations/conv_rules.hpp"
 
 #include <algorithm>
 
@@ -18,6 +19,31 @@ conv_id new_conv_id(const client_context& client,
                         other == request.members.end() ? creator : *other);
 }
 
+/// Returns the caller's group direct message that has exactly these members
+/// now, or creates one. An id derived from the members would not find a group
+/// that was imported, or that a member has left.
+reply_task open_group_dm(command_context context, frame::conv_create request) {
+  request.members.push_back(context.by.user);
+  request.members = sorted_unique(std::move(request.members));
+  if (request.members.size() < 3)
+    co_return error_with(errc::bad_request,
+                         "a group direct message needs at least three members");
+  frame::conv_list list;
+  do {
+    const auto reply = AWAIT(context.call_user(context.by.user, list));
+    const auto& page = get<frame::conv_page>(reply);
+    for (const auto& row : page.conversations)
+      if (row.participants == request.members)
+        co_return frame::conv_created{row.conv.conv, false};
+    if (page.is_partial)
+      co_return error_with(errc::unavailable);
+    list.after = page.next;
+  } while (!list.after.empty());
+  const auto conv = new_conv_id(context.client, request, context.by.user);
+  AWAIT(context.call_conversation(context.by, conv, request));
+  co_return frame::conv_created{conv, true};
+}
+
 } // namespace
 
 /// Without an idempotency key, a new group's id is random, so no queued
@@ -31,6 +57,8 @@ std::string subject_of(const client_context& client, const user_id& user,
 
 void run_in_connection(const command_context& context,
                        frame::conv_create request) {
+  if (request.is_group_dm)
+    return context.respond(open_group_dm(context, std::move(request)));
   const bool direct = request.kind == conv_kind::direct;
   const auto others = request.members.size()
                       - static_cast<std::size_t>(
@@ -66,6 +94,15 @@ void run_in_connection(const command_context& context,
        "a bot cannot join a group by itself: a member must add the bot"});
   context.calls.call_conversation(context.ref, context.by, request.conv,
                                   request);
+}
+
+reply_task run_in_connection(command_context context,
+                             frame::conv_preview request) {
+  if (context.client.is_bot())
+    return reject_command(errc::forbidden, "a bot cannot preview a group");
+  frame::msg_history history{request.conv, request.before, {}, request.limit};
+  history.is_preview = true;
+  return context.call_conversation(context.by, request.conv, history);
 }
 
 } // namespace caucus

@@ -102,6 +102,8 @@ void run_in_connection(const command_context& context,
                        frame::conv_create request);
 void run_in_connection(const command_context& context,
                        const frame::conv_join& request);
+reply_task run_in_connection(command_context context,
+                             frame::conv_preview request);
 
 // -- credential_commands.cpp --------------------------------------------------
 
@@ -151,6 +153,10 @@ reply_task run_in_connection(command_context context,
 reply_task run_in_connection(command_context context, frame::hook_list request);
 reply_task run_in_connection(command_context context,
                              frame::hook_revoke request);
+reply_task run_in_connection(command_context context,
+                             frame::hook_adopt request);
+reply_task run_in_connection(command_context context,
+                             frame::user_hooks request);
 
 // -- invite_commands.cpp ------------------------------------------------------
 

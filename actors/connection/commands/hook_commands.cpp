@@ -32,6 +32,14 @@ task<frame::hook_page> read_group_hooks(command_context context, conv_id conv) {
   co_return page;
 }
 
+const frame::hook_info* find_hook(const frame::hook_page& page,
+                                  const std::string& id) {
+  for (const auto& info : page.hooks)
+    if (info.hook.id() == id)
+      return &info;
+  return nullptr;
+}
+
 } // namespace
 
 reply_task run_in_connection(command_context context,
@@ -87,6 +95,52 @@ reply_task run_in_connection(command_context context,
     [request, from = context.by.user, now_ms = context.now()](bool privileged) {
       return revoke_hook{request.conv, request.id, from, privileged, now_ms};
     });
+}
+
+/// Only an inactive webhook can be adopted. Otherwise any group admin could
+/// read another admin's secret URL.
+reply_task run_in_connection(command_context context,
+                             frame::hook_adopt request) {
+  if (hook_needs_login(context))
+    co_return error_with(errc::login_too_old);
+  const auto listed
+    = AWAIT(run_in_connection(context, frame::hook_list{request.conv}));
+  const auto* found = find_hook(get<frame::hook_page>(listed), request.id);
+  if (found == nullptr)
+    co_return error_with(errc::forbidden, unknown_hook_text);
+  if (found->is_active && found->hook.creator != context.by.user)
+    co_return error_with(errc::conflict, "this webhook is still active");
+  const auto adopter = AWAIT(read_account(context, context.by.user));
+  adopt_hook change{.conv = request.conv,
+                    .hook_id = request.id,
+                    .before = found->hook.creator,
+                    .from = adopter.user,
+                    .provenance = context.client.provenance,
+                    .rights = context.by.rights,
+                    .now_ms = context.now()};
+  merge_keys(change.provenance,
+             keys_behind_login(adopter.grants, change.now_ms));
+  const auto make = [change](bool privileged) {
+    auto command = change;
+    command.privileged = privileged;
+    return command;
+  };
+  AWAIT(commit_or_escalate(context, shard_of(request.conv), request.conv,
+                           request, make));
+  const auto page = AWAIT(read_group_hooks(context, request.conv));
+  if (const auto* adopted = find_hook(page, request.id))
+    co_return *adopted;
+  co_return error_with(errc::forbidden, unknown_hook_text);
+}
+
+reply_task run_in_connection(command_context context,
+                             frame::user_hooks request) {
+  const auto creator = AWAIT(read_account(context, request.user));
+  auto reply = AWAIT(
+    context.call_list({hooks_query{.creator = request.user}, request.after}));
+  for (auto& info : get<frame::hook_page>(reply).hooks)
+    info.is_active = info.is_active && info.hook.is_backed_by(creator);
+  co_return reply;
 }
 
 } // namespace caucus

@@ -64,11 +64,17 @@ task<std::string> choose_invite_code(command_context context, invite_row invite,
 reply_task store_invite(command_context context, frame::invite_create request) {
   const auto creator = AWAIT(read_account(context, context.by.user));
   const auto& client = context.client;
+  if (request.for_guests
+      && !invite_policy_of(context).may_register(creator.role))
+    co_return error_with(errc::forbidden,
+                         "your invite links cannot register new users, so they "
+                         "cannot create guests");
   invite_row invite{.conv = request.conv,
                     .creator = creator.user,
                     .created_ms = context.now(),
                     .max_uses = request.max_uses,
-                    .provenance = client.provenance};
+                    .provenance = client.provenance,
+                    .for_guests = request.for_guests};
   // Also record the API keys whose holders could be logged in as this user, so
   // that the invite can be traced to a stolen key.
   merge_keys(invite.provenance,

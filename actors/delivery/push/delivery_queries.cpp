@@ -57,7 +57,6 @@ recipient_facts load_recipient(storage::state_store& store,
   if (const auto row = store.user(user)) {
     facts.is_connected = row->status != presence_status::offline;
     facts.is_disabled = row->disabled;
-    facts.groups = row->groups;
     facts.is_active = row->is_active;
     facts.is_paused = paused_until(*row, now) != 0;
   }
@@ -87,6 +86,7 @@ errc load_receipts(storage::state_store& store, const read_receipts& query,
   if (query.seq == message_seq{} || query.seq > conv->head)
     return errc::message_not_found;
   page.state = entry_state::expired;
+  page.by_backend = conv->by_backend;
   const auto entry = store.entry(*conv, query.seq);
   if (entry) {
     page.state = state_of_entry(*entry);

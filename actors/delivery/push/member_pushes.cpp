@@ -14,11 +14,16 @@ namespace {
 
 /// Whether the user's default level mutes plain messages. False unless this
 /// node leads the user's shard, because a follower's replica may be stale.
-bool is_known_quiet(const pusher_deps& deps, const user_id& user) {
+bool is_known_quiet(const pusher_deps& deps, const conversation_row& conv,
+                    const user_id& user) {
   if (deps.actors.leaders.server(shard_of(user)) != deps.actors.node)
     return false;
   const auto row = deps.state->user(user);
-  return row && row->group_level() != notify_level::all;
+  if (!row)
+    return false;
+  const auto groups
+    = default_in_group(deps.settings.default_level_of(*row), conv.by_backend);
+  return groups && groups->level != notify_level::all;
 }
 
 } // namespace
@@ -76,7 +81,7 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
       const auto quiet = quiet_finder.find(*member).value_or(alert{});
       quiet_cause = quiet.cause > quiet.pushed ? quiet.cause : message_seq{};
     }
-    if (quiet_cause == message_seq{} && is_known_quiet(deps_, user))
+    if (quiet_cause == message_seq{} && is_known_quiet(deps_, *row, user))
       continue;
     auto summary
       = summarize(store, seen_by(*row, *member), *member, {.conv = conv});
@@ -85,7 +90,7 @@ member_pushes::read_page(const conv_id& conv, message_seq after,
     found.offers.push_back(
       {make_notice(user, summary, true), summary.last->author().from,
        snowflake::display_time(summary.last->id, summary.last->ts),
-       member->read, quiet_cause});
+       member->read, quiet_cause, row->by_backend});
     found.offers.back().notice.is_quiet
       = level_at(member->notify, filter.now_ms) != notify_level::all;
     found.records[user] = {user, news->cause, false, member->changed_at};

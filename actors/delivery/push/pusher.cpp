@@ -1,6 +1,7 @@
 // Sends push notifications to the devices of users who are away.
 #include "actors/delivery/push/pusher.hpp"
 
+#include "actors/delivery/mail/digests.hpp"
 #include "actors/delivery/push/delivery_queries.hpp"
 #include "actors/delivery/push/device_access.hpp"
 #include "actors/delivery/push/member_pushes.hpp"
@@ -25,7 +26,8 @@ namespace {
 /// - `unpushed` lists conversations with new messages. For each, the pusher
 ///   offers notifications to the pushers that lead the members' shards.
 /// - `push` lists what to check for a user: one conversation, or all. A
-///   notification that succeeds at the first attempt needs no such row.
+///   notification that succeeds at the first attempt needs no such row. One
+///   more row stands for the user's next email digest.
 ///
 /// A row is deleted only after it has been processed, so a crash may duplicate
 /// a notification but never loses one. The pusher reads from disk, so it runs
@@ -93,6 +95,8 @@ private:
     std::set<shard_id> skipped_shards{};
     /// Set while the job has no `push` row. Receives false if a row is needed.
     std::weak_ptr<task_source<bool>> first_attempt{};
+    digest_plan digest{};           // only for the row `digest_task`
+    std::uint64_t digest_round = 0; // the `row.round` that `digest` is for
   };
 
   using job_ptr = std::shared_ptr<tracked_job>;
@@ -287,9 +291,16 @@ private:
     const auto cause = user ? apply_default_level(offer, *user) : message_seq{};
     if (cause <= pushed.seq || skips_offers(*user))
       co_return result;
+    if (deps_.settings.get().has_mail)
+      AWAIT(digests_.queue(key.user));
+    if (!led_.contains(key.shard))
+      co_return error_with(errc::unavailable);
+    if (deps_.state->devices_of(key.user).empty())
+      co_return result;
     const queue_push queue{key.user, key.conv, cause, deps_.now()};
     result.outcome = offer_outcome::queued;
-    if (cause != notice.cause || !may_try_now(key, *user, offer)) {
+    if (cause != notice.cause || first_attempt.expired()
+        || !may_try_now(key, *user, offer)) {
       AWAIT(members_.commit(key.shard, queue));
       co_return result;
     }
@@ -317,10 +328,12 @@ private:
 
   /// Returns the `alert::cause` that is due at the user's default level for
   /// groups, or 0. The conversation's shard does not store that level.
-  static message_seq apply_default_level(push_offer& offer,
-                                         const user_row& user) {
-    const auto level = offer.quiet_cause && user.groups
-                         ? user.groups->strictest_since(offer.at_ms)
+  message_seq apply_default_level(push_offer& offer,
+                                  const user_row& user) const {
+    const auto groups = default_in_group(deps_.settings.default_level_of(user),
+                                         offer.by_backend);
+    const auto level = offer.quiet_cause && groups
+                         ? groups->strictest_since(offer.at_ms)
                          : notify_level::all;
     if (level == notify_level::all)
       return offer.notice.cause;
@@ -402,7 +415,8 @@ private:
         continue;
       if (now < job->due())
         schedule_check(shard, job->due());
-      else if (deps_.state->devices_of(key.user).empty())
+      else if (deps_.state->devices_of(key.user).empty()
+               && !deps_.state->queued_push(key.user, key.conv))
         erase_job(key);
     }
   }
@@ -427,6 +441,10 @@ private:
         schedule_check(key.shard, at->second->due());
         return true;
       }
+    }
+    if (key.conv == digest_task && !take_digest_slot(key)) {
+      wait_for_capacity(key.shard);
+      return true;
     }
     if (held.busy >= limits::push_user_requests_max
         || (at == jobs_.end() && held.all >= limits::push_user_jobs_max)) {
@@ -454,6 +472,17 @@ private:
     return true;
   }
 
+  /// Only a few digests run at a time, so that a slow SMTP server cannot use up
+  /// the capacity for push notifications.
+  bool take_digest_slot(const job_key& key) {
+    std::erase_if(running_digests_, [this](const job_key& other) {
+      const auto at = jobs_.find(other);
+      return at == jobs_.end() || !at->second->busy();
+    });
+    return running_digests_.size() < limits::smtp_connections_max
+           && running_digests_.insert(key).second;
+  }
+
   void start_try(const job_key& key, const job_ptr& job,
                  const storage::push_row& row) {
     if (job->seq() == message_seq{})
@@ -461,7 +490,9 @@ private:
     if (std::exchange(job->row, row) != row)
       job->skipped_shards.clear();
     job->begin(mono_now(self_));
-    (key.conv.value().empty() ? check_all(key, job) : check_one(key, job))
+    (key.conv.value().empty()  ? check_all(key, job)
+     : key.conv == digest_task ? check_digest(key, job)
+                               : check_one(key, job))
       .then([this, key, job](const caf::expected<void>& result) {
         if (!result && is_current(key, job)) // a shard has no leader
           postpone(key, job, retry_time());
@@ -475,7 +506,7 @@ private:
       deps_.now(),
       deps_.state->pushes_since(user) - in_ms(limits::push_backdate),
       deps_.state->blocks_of(user, {}, limits::blocks_max),
-      deps_.state->user(user).value_or(user_row{}).groups};
+      default_level_of(user)};
     return ask(self_, deps_.actors.router, std::move(query),
                limits::command_timeout);
   }
@@ -531,11 +562,15 @@ private:
       const auto began = mono_now(self_);
       const auto rows = AWAIT(read_alerts(key.user, checkable));
       const std::chrono::milliseconds took{mono_now(self_) - began};
+      if (!rows.empty())
+        AWAIT(digests_.queue(key.user));
+      const bool has_devices = !deps_.state->devices_of(key.user).empty();
       std::vector<task<apply_result>> commits;
       for (const auto& row : rows)
-        if (row.news->cause
-            > std::max(row.news->pushed,
-                       deps_.state->pushed(key.user, row.conv.conv).seq))
+        if (has_devices
+            && row.news->cause
+                 > std::max(row.news->pushed,
+                            deps_.state->pushed(key.user, row.conv.conv).seq))
           commits.push_back(members_.commit(
             key.shard,
             queue_push{key.user, row.conv.conv, row.news->cause, deps_.now()}));
@@ -582,11 +617,37 @@ private:
     send_all(key, job, named[0].notice);
   }
 
+  /// Each retry plans the digest again, so it omits what was read or deleted.
+  task<> check_digest(job_key key, job_ptr job) {
+    const push_device mailbox{.device = "email"};
+    if (job->digest.mail && !job->wants(mailbox.device))
+      co_return settle(key, job); // only recording the digest has failed
+    auto plan = AWAIT(digests_.plan(key.user));
+    if (!is_current(key, job))
+      co_return;
+    if (plan.mail && (!has_room(key.user) || !knows_keys()))
+      co_return postpone(key, job, retry_time());
+    job->digest = std::move(plan);
+    job->digest_round = job->row.round;
+    if (!job->digest.mail)
+      co_return finish(key, job);
+    job->asked();
+    add_request({key, job, mailbox, {}});
+    send_waiting();
+  }
+
   [[nodiscard]] notify_level
   current_level(const job_key& key, const frame::conv_summary& row) const {
     return effective_level(
       key.conv, row.notify,
-      deps_.state->user(key.user).value_or(user_row{}).groups, deps_.now());
+      default_in_group(default_level_of(key.user), row.conv.by_backend),
+      deps_.now());
+  }
+
+  [[nodiscard]] std::optional<default_level>
+  default_level_of(const user_id& user) const {
+    return deps_.settings.default_level_of(
+      deps_.state->user(user).value_or(user_row{}));
   }
 
   [[nodiscard]] bool shows_text(const std::optional<user_row>& user) const {
@@ -612,6 +673,7 @@ private:
   explain_recipients(const read_recipients& query) const {
     auto list = load_recipients(*deps_.state, query, deps_.now());
     for (auto& facts : list.users) {
+      facts.groups = default_level_of(facts.user);
       if (const auto user = deps_.state->user(facts.user))
         facts.lacks_two_factor = !user->disabled && is_locked_out(*user);
       if (knows_keys())
@@ -836,7 +898,27 @@ private:
                                has_phone_text ? phone_text_of(notice) : "");
   }
 
+  /// The mailer reports its own failures, so the response only steers retries.
+  void send_digest(std::uint64_t number, const request_row& row) {
+    const auto& mail = *row.job->digest.mail;
+    const auto recipient = digests_.find_recipient(row.key.user);
+    if (!recipient || recipient->address != mail.to)
+      return self_->send(self_, push_done{number, {.status = 200, .text = {}}});
+    ask(self_, deps_.actors.mailer, send_mail{mail, row.key.user, true})
+      .then([this, number](const caf::expected<frame::reply>& sent) {
+        const int status = sent                             ? 200
+                           : code_of(sent) == errc::refused ? 400
+                                                            : 0;
+        self_->send(self_,
+                    push_done{number,
+                              {.status = status,
+                               .text = sent ? "" : text_of(sent.error())}});
+      });
+  }
+
   void send_one(std::uint64_t number, request_row& row) {
+    if (row.key.conv == digest_task)
+      return send_digest(number, row);
     auto allowed = authorize(row);
     if (!allowed) {
       row.is_withheld = true;
@@ -867,7 +949,7 @@ private:
     queue_.finish(row.key.user, row.is_to_vendor);
     auto why = done.response.status == 0 ? done.response.text
                                          : std::to_string(done.response.status);
-    if (!row.is_withheld)
+    if (!row.is_withheld && row.key.conv != digest_task)
       record_response(row, done.response, why);
     else if (row.test)
       row.test->fail(
@@ -982,15 +1064,26 @@ private:
       erase_job(key);
   }
 
+  [[nodiscard]] command make_finish(const job_key& key, const tracked_job& job,
+                                    unix_ms paused_until_ms) const {
+    if (key.conv == digest_task) {
+      finish_digest change{key.user, job.digest_round, {}, job.digest.next_ms};
+      if (job.digest.mail)
+        change.sent = digest_state{job.digest.covered_ms, deps_.now()};
+      return change;
+    }
+    finish_push change{key.user,     key.conv,      job.row.seq,
+                       job.failures, job.row.round, paused_until_ms};
+    if (job.pushed != pushed_row{})
+      change.pushed = job.pushed;
+    return change;
+  }
+
   /// Deletes the completed notification from the `push` queue table. If its row
   /// has changed meanwhile, it is processed again.
   void finish(const job_key& key, const job_ptr& job,
               unix_ms paused_until_ms = 0) {
-    finish_push command{key.user,      key.conv,       job->row.seq,
-                        job->failures, job->row.round, paused_until_ms};
-    if (job->pushed != pushed_row{})
-      command.pushed = job->pushed;
-    members_.commit(key.shard, command)
+    members_.commit(key.shard, make_finish(key, *job, paused_until_ms))
       .then([this, key, job](const caf::expected<apply_result>& result) {
         if (!is_current(key, job))
           return;
@@ -1056,11 +1149,22 @@ private:
   pusher_deps deps_;
   member_pushes members_{
     self_, deps_, [this](shard_id shard) { return led_.contains(shard); }};
+  digests digests_{
+    self_,
+    deps_,
+    members_,
+    {[this](const user_row& user) { return is_locked_out(user); },
+     [this](const user_id& user, std::uint64_t session) {
+       return knows_keys()
+              && access_of(user, {.session = session}).state
+                   == access_state::valid;
+     }}};
   std::minstd_rand rng_;
   std::map<shard_id, led_shard> led_;
   tick_timer timer_;
   std::set<conv_id> unpushed_; // conversations in progress or in cooldown
   std::map<job_key, job_ptr> jobs_;
+  std::set<job_key> running_digests_; // may include some that have ended
   /// The devices whose `login_required` notice or subsequent removal is in
   /// flight. Other conversations' jobs must not send that notice again.
   std::set<std::pair<user_id, std::string>> asked_to_log_in_;

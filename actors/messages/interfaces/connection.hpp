@@ -57,6 +57,8 @@ using accounts_actor = caf::typed_actor<
   caf::result<net::account_response>(read_two_factor),
   caf::result<net::account_response>(change_two_factor),
   caf::result<net::account_response>(remove_users_two_factor),
+  // Returns the user's address in `email`, if the request has a token.
+  caf::result<net::account_response>(net::email_request),
   // Returns the operator whom the token belongs to.
   caf::result<net::account_response>(identify_operator),
   // Returns a new token. Fails with errc::bad_credentials if the old password

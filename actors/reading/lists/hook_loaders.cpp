@@ -1,10 +1,12 @@
-// Lists a group's incoming webhooks, or looks one up by its token.
+// Lists a group's or a user's incoming webhooks, or looks one up by its token.
 #include "actors/reading/lists/loaders.hpp"
 #include "auth/stored_secrets.hpp"
 
 namespace caucus {
 
 list_ranges ranges_of(const hooks_query& query) {
+  if (!query.creator.value().empty())
+    return {{storage::data_table::hook}};
   if (query.token.empty())
     return {{storage::data_table::hook_index, query.conv.value() + '\0'}};
   return {{storage::data_table::hook, {}, query.token.substr(0, hook_id_size)}};
@@ -15,6 +17,7 @@ std::optional<frame::hook_info> load_row(list_source source,
                                          const std::string& position) {
   auto hook = source.store.hook(position);
   if (!hook
+      || (!query.creator.value().empty() && hook->creator != query.creator)
       || (!query.token.empty()
           && !auth::matches_secret(query.token, hook->secret, hook->token)))
     return std::nullopt;

@@ -4,6 +4,7 @@
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/admin/dialogue.hpp"
+#include "apps/caucus/admin/email.hpp"
 #include "apps/caucus/admin/erasures.hpp"
 #include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/admin/recover.hpp"
@@ -605,6 +606,25 @@ CLI::App& add_request(CLI::App& parent, admin_options& into, const char* name,
   return command;
 }
 
+void add_email_commands(CLI::App& admin, admin_options& into) {
+  auto& all = add_request(admin, into, "invite-all", invite_all,
+                          "Print activation links for all unclaimed accounts "
+                          "as CSV, or send them by email");
+  all.add_flag(
+    "--email", into.by_email,
+    "Send the links by email, and print only those that were not sent");
+  all.add_option("--days", into.days, "Link lifetime in days")
+    ->capture_default_str()
+    ->check(CLI::Range(1L, long{limits::activation_max.count()}));
+  auto& test = add_request(admin, into, "test-email", send_test_email,
+                           "Send a test email");
+  test.add_option("address", into.address, "Recipient")->required();
+  for (auto* command : {&all, &test})
+    command->add_option(
+      "--language", into.language,
+      "Language of the email: ar, de, es, ja or zh-Hans (default: English)");
+}
+
 /// Like `add_request`, but also adds `--json`.
 CLI::App& add_query(CLI::App& parent, admin_options& into, const char* name,
                     int (*run)(const admin_options&), const char* help) {
@@ -631,6 +651,7 @@ void add_tokens(CLI::App& admin, admin_options& into) {
   activation.add_option(
     "--url", into.url,
     "URL of the web client. Without it, only the token is printed");
+  add_email_commands(admin, into);
   auto& setup
     = add_verb(admin, into, "setup-link", print_setup_link,
                "Print a link that creates the first operator account");

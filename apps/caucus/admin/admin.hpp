@@ -33,6 +33,10 @@ struct admin_options {
   long minutes = limits::admin_token_default.count();
   std::string user{};
   long days = limits::activation_default.count();
+  // -- options of `invite-all`, which also uses `days`, and of `test-email`
+  bool by_email = false;
+  std::string language{};
+  std::string address{};
   // -- options of `sso`, which also uses `user`
   std::string subject{};
   std::string issuer{};

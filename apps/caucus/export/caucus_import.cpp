@@ -205,7 +205,11 @@ private:
   void create(json_view row) {
     const auto user = row["user"].text();
     auto put = make_op("user.put");
-    put.set("origin", origin_of(row)).copy(row, {"user", "restricted"});
+    put.set("origin", origin_of(row))
+      .copy(row, {"user", "restricted", "guest"});
+    if (new_.contains(user) && !row["email"].is_null())
+      put.copy(row, {"email"})
+        .set("email_digests", row["email_digests"].is_true());
     if (new_.contains(user) || row["role"].text() != "admin")
       put.copy(row, {"role"}); // never undo a demotion
     try {
@@ -522,7 +526,11 @@ private:
       call_node(context_.node, put);
       return;
     }
-    put.set("restore", true).copy(row_, {"public"});
+    put.set("restore", true).copy(row_, {"public", "group_dm"});
+    // Exports before 1.2 lack `by_backend`, so the id must decide too.
+    put.set("team", !row_["by_backend"].is_true()
+                      && (!is_named(conv_id{conv_})
+                          || row_["data"]["imported"].is_true()));
     if (!opens_last())
       put.copy(row_, {"open"});
     try {

@@ -203,8 +203,8 @@ private:
       return has_content ? std::optional{row} : std::nullopt;
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
-      row.copy(info.ok(),
-               {"topic", "open", "public", "data", "keep_messages_s"});
+      row.copy(info.ok(), {"topic", "open", "public", "data", "keep_messages_s",
+                           "group_dm", "by_backend"});
       add_picture(row, info.ok(), "avatar");
       row.set_list("bans", read_bans(conv));
     }
@@ -309,8 +309,9 @@ private:
     auto row = json_object{}.set("user", user);
     if (!account["removal"].is_null())
       return row.set("removed", true);
-    row.copy(account, {"name", "about", "role", "disabled", "data",
-                       "restricted", "right_overrides"});
+    row.copy(account,
+             {"name", "about", "role", "disabled", "data", "restricted",
+              "guest", "right_overrides", "email", "email_digests"});
     if (!user_.empty())
       row.copy(account, {"created", "last_seen"});
     else if (!account["origin"].is_null())

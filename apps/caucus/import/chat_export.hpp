@@ -43,6 +43,7 @@ struct old_room {
   std::string topic{};
   /// Whether `members` may be incomplete, even if it is not empty.
   bool may_lack_members = false;
+  bool is_archived = false;
 };
 
 struct old_reaction {
@@ -74,6 +75,7 @@ struct old_post {
   // -- fields that plain text messages leave empty
   std::string body{}; // a JSON object
   std::vector<old_file> files{};
+  bool is_edited = false;
 };
 
 /// A skipped message. The import summary shows the reason.
@@ -98,6 +100,8 @@ inline constexpr const char* files = "files (only their names are imported)";
 inline constexpr const char* bodies
   = "oversized or invalid message bodies (their text is imported)";
 inline constexpr const char* rejected = "rejected by the node";
+inline constexpr const char* profiles
+  = "profile pictures, job titles and status texts";
 } // namespace reasons
 
 /// Lines for the import summary. Stores at most `limits::summary_lines_max`,

@@ -72,6 +72,7 @@ std::string import_summary::to_text() const {
          + write_left_out(rooms, "conversation")
          + write_left_out(messages, "message")
          + write_counts("details skipped:", extras_left_out)
+         + write_counts("imported in another form:", changes)
          + write_lines("renamed users:", changed_ids)
          + write_lines("nobody can read these groups until you add members:",
                        without_members)

@@ -26,6 +26,7 @@ struct import_summary {
   record_counts rooms{};
   record_counts messages{};
   reason_counts extras_left_out{}; // such as reactions
+  reason_counts changes{};         // imported, but in another form
   line_list changed_ids{};
   line_list without_members{}; // groups with messages but no members
   line_list inferred{};        // private groups with inferred members

@@ -8,6 +8,7 @@
 #include "apps/caucus/import/message_bodies.hpp"
 #include "apps/caucus/import/room_plan.hpp"
 #include "model/accounts/display_name.hpp"
+#include "model/accounts/email.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
 #include "model/limits/files.hpp"
@@ -101,13 +102,18 @@ public:
       }));
     const auto accounts = node_.ask_all(commands);
     std::vector<const source_user*> changed;
+    std::vector<std::string> additions;
     commands.clear();
     for (std::size_t i = 0; i < users.size(); ++i)
       if (needs_put(users[i], accounts[i])) {
         changed.push_back(&users[i]);
         commands.push_back(write_put(users[i]));
+      } else if (lacks_email(users[i], accounts[i].ok())) {
+        additions.push_back(write_email(users[i]));
       }
     stop_for_foreign_accounts();
+    for (const auto& response : node_.ask_all(additions))
+      node_.is_done(response, "an email address");
     const auto responses = node_.ask_all(commands);
     for (std::size_t i = 0; i < changed.size(); ++i) {
       const auto& user = changed[i]->user;
@@ -153,17 +159,42 @@ private:
     return false;
   }
 
-  static std::string write_put(const source_user& imported) {
+  /// True for an unclaimed account that 1.1 imported without its address.
+  static bool lacks_email(const source_user& imported, json_view account) {
+    return account["origin"].text() == imported.origin
+           && !account["claimed"].is_true() && account["email"].is_null()
+           && imported.state == source_user_state::active
+           && valid_email(imported.email);
+  }
+
+  static std::string write_email(const source_user& imported) {
+    return json_of([&](json_fields& put) {
+      put("op", "user.put");
+      put("user", imported.user);
+      put("origin", imported.origin);
+      put("email", imported.email);
+    });
+  }
+
+  std::string write_put(const source_user& imported) {
+    const bool is_active = imported.state == source_user_state::active;
+    const bool has_email = is_active && valid_email(imported.email);
+    if (is_active && !has_email && !imported.email.empty())
+      ++extras_left_out_["invalid email addresses"];
+    if (is_active && imported.is_admin)
+      ++extras_left_out_["admin roles (assign them again in /admin)"];
     return json_of([&](json_fields& put) {
       put("op", "user.put");
       put("user", imported.user);
       put("origin", imported.origin);
       if (const auto name = make_display_name(imported.name); !name.empty())
         put("name", name);
-      if (imported.state != source_user_state::active)
+      if (!is_active)
         put("disabled", true);
       if (imported.is_guest)
-        put("restricted", true);
+        put("guest", true);
+      if (has_email)
+        put("email", imported.email);
       if (!imported.password_hash.empty())
         put("password_hash", imported.password_hash);
     });
@@ -297,9 +328,20 @@ private:
     for (std::size_t part = 0; part < bodies.size(); ++part)
       is_new |= queue_part(from, post, part, bodies[part], uploads);
     parents_.emplace(root_cid, key_of(from, post.cid));
-    if (!is_new)
+    if (is_new)
+      count_changes(post, bodies.size());
+    else
       ++summary_.messages.known;
     return {};
+  }
+
+  void count_changes(const old_post& post, std::size_t parts) {
+    if (parts > 1)
+      ++summary_.changes["long messages that were split"];
+    if (!post.program.empty())
+      ++summary_.changes["messages of bots, whose authors have no account"];
+    if (post.is_edited)
+      ++summary_.extras_left_out["edit times (the last version is imported)"];
   }
 
   /// Uploads the attachments, and removes their `[name]` placeholders from the
@@ -523,6 +565,8 @@ private:
       if (response.error("code") == "conv_not_found")
         continue;
       known_groups_.insert(groups[i]);
+      if (response.ok()["group_dm"].is_true())
+        known_group_dms_.insert(groups[i]);
       if (!response.ok()["data"]["imported"].is_true())
         foreign += "  " + groups[i] + '\n';
     }
@@ -541,6 +585,7 @@ private:
     const auto& room = from_.rooms[position];
     auto plan = plan_room(room, from_, names_teams_);
     if (known_groups_.contains(plan.conv)) {
+      plan.is_group_dm = known_group_dms_.contains(plan.conv);
       leave_out_banned(plan);
       leave_out_demoted(plan);
     }
@@ -632,7 +677,25 @@ private:
     for (auto first = members_at_once; first < plan.members.size();
          first += members_at_once)
       node_.is_done(put_conversation(plan, first), "members of " + plan.conv);
+    if (is_new && plan.is_archived)
+      move_to_archive(plan);
     return true;
+  }
+
+  /// Takes the group out of each member's main list.
+  void move_to_archive(const room_plan& plan) {
+    ++summary_.changes
+        ["archived channels, which are read-only and in the Archive folder"];
+    std::vector<std::string> commands;
+    for (const auto& user : plan.members)
+      commands.push_back(json_of([&](json_fields& put) {
+        put("op", "conv.move");
+        put("as", user);
+        put("conv", plan.conv);
+        put("folder", "archive");
+      }));
+    for (const auto& response : node_.ask_all(commands))
+      node_.is_done(response, "the folder of " + plan.conv);
   }
 
   node_response put_conversation(const room_plan& plan, std::size_t first) {
@@ -641,16 +704,23 @@ private:
       put("conv", plan.conv);
       if (plan.is_direct)
         return;
+      const bool is_new = !known_groups_.contains(plan.conv);
+      if (plan.is_group_dm && !is_new) // it cannot gain members
+        return;
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
-      const bool is_new = !known_groups_.contains(plan.conv);
       if (is_new || !plan.is_open) { // an admin may have made it private
         put("open", plan.is_open);
         put("public", plan.is_open);
       }
-      if (is_new)
+      if (is_new) {
         put("data", raw_json{imported_data});
-      if (!plan.title.empty())
+        put("group_dm", plan.is_group_dm);
+        put("team", true);
+      }
+      if (is_new && plan.is_archived)
+        put("read_only", "all");
+      if (!plan.title.empty() && !plan.is_group_dm)
         put("title", plan.title);
       if (!plan.topic.empty())
         put("topic", plan.topic);
@@ -688,7 +758,8 @@ private:
   import_summary summary_;
   node_commands node_;
   bool names_teams_;
-  std::set<std::string> known_groups_; // from an earlier run
+  std::set<std::string> known_groups_;    // from an earlier run
+  std::set<std::string> known_group_dms_; // a subset of `known_groups_`
 };
 
 } // namespace

@@ -148,7 +148,10 @@ private:
                           : source_user_state::active,
                .origin = make_origin("mattermost", name + ' ' + email),
                .is_admin = has_role(entry, "system_admin"),
-               .is_guest = has_role(entry, "system_guest")});
+               .is_guest = has_role(entry, "system_guest"),
+               .email = email});
+    if (!first_text({entry["profile_image"], entry["position"]}).empty())
+      ++extras_left_out[reasons::profiles];
     for (const auto team : entry["teams"]) {
       const auto team_name = team["name"];
       for (const auto channel : team["channels"]) {
@@ -165,6 +168,7 @@ private:
     room.title = first_text({entry["display_name"], entry["name"]});
     if (entry["type"].text() == "O")
       room.kind = room_kind::public_channel;
+    room.is_archived = entry["deleted_at"].number().value_or(0) > 0;
     choose_topic(room, entry["header"].text(), entry["purpose"].text());
   }
 
@@ -248,6 +252,7 @@ private:
     post.ts = entry["create_at"].number().value_or(0);
     post.text = net::replace_emoji_codes(message.text());
     post.mentions = find_mentioned(post.text);
+    post.is_edited = entry["edit_at"].number().value_or(0) > 0;
     // The export has no message IDs, so derive the idempotency key from the
     // timestamp and text.
     post.cid = "mm-" + std::to_string(post.ts) + '-'

@@ -118,7 +118,12 @@ room_plan plan_room(const old_room& room, const chat_export& from,
   room_plan plan{.conv = choose_group_id(room.name),
                  .title = choose_title(room, listed, names_team),
                  .topic = room.topic,
-                 .is_open = room.kind == room_kind::public_channel};
+                 .is_open = room.kind == room_kind::public_channel,
+                 .is_group_dm
+                 = room.is_titled_by_members
+                   && only_active(listed).size() <= limits::group_dm_members_max
+                   && room.owners.empty() && !from.adds_authors,
+                 .is_archived = room.is_archived};
   plan.members_left_out["memberships of deactivated and external users"]
     = listed.size() - only_active(listed).size();
   auto members = choose_members(room, from);

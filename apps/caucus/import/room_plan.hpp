@@ -12,6 +12,8 @@ struct room_plan {
   std::string title{};
   std::string topic{};
   bool is_open = false;
+  bool is_group_dm = false;
+  bool is_archived = false;
   std::vector<std::string> members{}; // ids in Caucus, the owners first
   std::vector<std::string> owners{};
   /// Whether the source leaves open if some authors are still members.

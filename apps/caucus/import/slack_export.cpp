@@ -212,7 +212,12 @@ private:
                           : source_user_state::active,
                .origin = make_origin("slack", id),
                .is_admin = is("is_admin") || is("is_owner"),
-               .is_guest = is("is_restricted") || is("is_ultra_restricted")});
+               .is_guest = is("is_restricted") || is("is_ultra_restricted"),
+               .email = profile["email"].text()});
+    if (!first_text({profile["image_original"], profile["title"],
+                     profile["status_text"]})
+           .empty())
+      ++extras_left_out[reasons::profiles];
   }
 
   void add_room(json_view entry, room_kind kind, std::string base) {
@@ -241,6 +246,7 @@ private:
       = kind == room_kind::direct || kind == room_kind::chat;
     if (room.is_titled_by_members)
       return;
+    room.is_archived = entry["is_archived"].is_true();
     room.title = make_label(name, limits::title_bytes_max);
     if (!base.empty())
       base.pop_back();
@@ -336,6 +342,7 @@ private:
     post.text = std::move(content.text);
     post.mentions = std::move(content.mentions);
     post.files = find_files(message);
+    post.is_edited = !message["edited"].is_null();
     extras_left_out[reasons::files] += content.files - post.files.size();
     for (const auto reaction : message["reactions"])
       for (const auto user : reaction["users"])

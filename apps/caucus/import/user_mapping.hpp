@@ -27,7 +27,8 @@ struct source_user {
   std::string origin{};
   bool is_admin = false;       // in the source
   std::string password_hash{}; // Argon2id, as auth/password.cpp makes it
-  bool is_guest = false;       // gets a restricted account
+  bool is_guest = false;
+  std::string email{};
 };
 
 /// Which source field becomes the user ID.

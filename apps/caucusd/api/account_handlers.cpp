@@ -20,7 +20,8 @@ entry_points serve(const api_context& at, const registration_info&) {
   return {at.services().settings.get().invites.mode,
           at.frontend->awaits_setup(),
           {at.frontend->sso_login().label},
-          at.services().settings.welcome.get().server_name};
+          at.services().settings.welcome.get().server_name,
+          at.services().settings.get().has_mail};
 }
 
 task<net::account_response> serve(const api_context& at,

@@ -148,6 +148,8 @@ task<explained_delivery> serve(api_context at, msg_explain op) {
       row.verdict.is_read = member.read >= op.seq;
     if (report->recipients.contains(member.user)) {
       row.facts = report->recipients.at(member.user);
+      row.facts.groups
+        = default_in_group(row.facts.groups, report->page.by_backend);
       if (row.facts.groups && is_under_default(op.conv, member, op.seq, row.now)
           && !level_allows(row.facts.groups->strictest_since(report->page.ts),
                            row.verdict.reason))

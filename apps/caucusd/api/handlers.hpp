@@ -69,6 +69,12 @@ net::account_response serve(const api_context&, const node_route&);
 node_urls serve(const api_context&, const node_fallbacks&);
 public_push_key serve(const api_context&, const push_key&);
 
+// Defined in email_handlers.cpp.
+task<net::account_response> serve(const api_context&,
+                                  const net::email_request&);
+task<net::account_response> serve(api_context, email_test);
+task<invitation_page> serve(api_context, invitation_create);
+
 // Defined in access_handlers.cpp.
 task<admin_response> serve(const api_context&, const key_list&);
 task<new_key> serve(api_context, key_add);

@@ -198,6 +198,10 @@ void node_settings::update() {
   next.is_single = is_single(known);
   if (const auto mode = find_initial_registration(here_, next))
     next.options.push_back({"registration", *mode});
+  // Only a new server starts quiet, because the users of an older one rely on
+  // the default, `all`.
+  if (!next.stored && !find_row(next.options, "group-notifications"))
+    next.options.push_back({"group-notifications", "team"});
   if (next.is_single)
     next.stored = with_choices(known, next.options);
   if (next.stored)

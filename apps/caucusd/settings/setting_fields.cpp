@@ -114,4 +114,10 @@ std::vector<setting_field> apns_fields() {
     advanced_text("url", tr("Service URL"))};
 }
 
+std::vector<setting_field> smtp_login_fields() {
+  return {
+    {"user", tr("Username"), field_use::required},
+    {"secret", tr("Password"), field_use::required, control_kind::secret}};
+}
+
 } // namespace caucus::node

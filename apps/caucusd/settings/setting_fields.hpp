@@ -11,5 +11,6 @@ namespace caucus::node {
 [[nodiscard]] std::vector<setting_field> issuer_fields();
 [[nodiscard]] std::vector<setting_field> fcm_fields();
 [[nodiscard]] std::vector<setting_field> apns_fields();
+[[nodiscard]] std::vector<setting_field> smtp_login_fields();
 
 } // namespace caucus::node

@@ -5,6 +5,7 @@
 #include "model/accounts/display_name.hpp"
 #include "model/limits/retention.hpp"
 #include "model/limits/sso.hpp"
+#include "support/parsed_url.hpp"
 #include "support/suggestion.hpp"
 #include "support/text.hpp"
 
@@ -381,6 +382,40 @@ account_fields(std::string_view text, const std::vector<setting_field>& known) {
   return fields;
 }
 
+void read_smtp_url(const setting_input& input, parsed_settings& into) {
+  const auto url = parse_url(input.text);
+  // Do not quote the value, which may hold a password.
+  if (!url || (url->scheme != "smtp" && url->scheme != "smtps"))
+    throw bad_setting{
+      "must be smtps://HOST[:PORT], or smtp://HOST[:PORT] for STARTTLS"};
+  if (url->has_credentials)
+    throw bad_setting{
+      "must not contain a username or password: use the setting smtp-login"};
+  into.mail.smtp_url = input.text;
+  into.has_mail = !into.mail.from.empty();
+}
+
+void read_smtp_login(const setting_input& input, parsed_settings& into) {
+  into.mail.user = account_fields(input.text, smtp_login_fields())["user"];
+  const auto& file = input.files.at(0);
+  into.mail.password = file.substr(0, file.find_last_not_of("\r\n") + 1);
+}
+
+/// Accepts `ADDRESS` or `NAME <ADDRESS>`.
+void read_mail_from(const setting_input& input, parsed_settings& into) {
+  std::string_view address = input.text;
+  std::string_view name;
+  if (address.ends_with('>')) {
+    address.remove_suffix(1);
+    name = trimmed(take_part(address, '<'));
+  }
+  if (!valid_email(address))
+    throw bad_setting{input.text + " is not an email address"};
+  into.mail.from = address;
+  into.mail.from_name = name;
+  into.has_mail = !into.mail.smtp_url.empty();
+}
+
 void read_fcm(const setting_input& input, parsed_settings& into) {
   auto fields = account_fields(input.text, fcm_fields());
   into.push_accounts.fcm
@@ -414,6 +449,7 @@ const auto sso = tr("Single sign-on");
 const auto retention = tr("Data retention");
 const auto messages = tr("Messages and files");
 const auto notifications = tr("Notifications");
+const auto email = tr("Email");
 const auto cluster = tr("Cluster");
 const auto rate_limits = tr("Rate limits");
 const auto network = tr("Network access");
@@ -553,12 +589,15 @@ const std::vector<setting> setting_table = {
      strictest::first)},
   {.name = "group-notifications",
    .section = section::notifications,
-   .label = tr("Group notifications for new users"),
-   .description = tr("Default notification level in groups for new users. "
-                     "Existing users keep their level"),
-   .type = choice_type(&server_settings::group_level, {"all", "mentions"},
-                       {tr("All messages"), tr("Mentions and threads")},
-                       strictest::first),
+   .label = tr("Default for groups"),
+   .description = tr("Notification level in groups for users who have not "
+                     "chosen their own default"),
+   .type
+   = choice_type(&server_settings::group_level, {"all", "team", "mentions"},
+                 {tr("All messages"),
+                  tr("Mentions and threads, except in backends' groups"),
+                  tr("Mentions and threads")},
+                 strictest::first),
    .added_in = 4},
   {"push-text", section::notifications, tr("Show message text"),
    tr("Include the start of the message in Web Push notifications, which are "
@@ -626,6 +665,35 @@ const std::vector<setting> setting_table = {
    tr("Apple credentials for mobile push notifications through APNs"),
    record_type(read_apns, apns_fields()),
    "Format: key=FILE,id=ID,team=ID,topic=BUNDLE"},
+  {.name = "smtp-url",
+   .section = section::email,
+   .label = tr("SMTP server"),
+   .description = tr("Server that sends email, such as "
+                     "smtps://mail.example.com, or smtp://mail.example.com:587 "
+                     "for STARTTLS. Its TLS certificate must be valid"),
+   .type = optional_type(read_smtp_url, "URL"),
+   .usage = "See docs/guides/email.md",
+   .added_in = 5},
+  {.name = "smtp-login",
+   .section = section::email,
+   .label = tr("SMTP login"),
+   .description = tr("Username and password for the SMTP server"),
+   .type = record_type(read_smtp_login, smtp_login_fields()),
+   .usage = "Format: user=NAME,secret=FILE",
+   .added_in = 5},
+  {.name = "mail-from",
+   .section = section::email,
+   .label = tr("Sender address"),
+   .description = tr("Address that the server's email comes from"),
+   .type = optional_type(read_mail_from, "ADDRESS"),
+   .added_in = 5},
+  {.name = "mail-text",
+   .section = section::email,
+   .label = tr("Show message text in email"),
+   .description = tr("Include the start of missed messages in email to "
+                     "confirmed addresses. Mail providers can read it"),
+   .type = switch_type(&server_settings::has_mail_text, setting_form::word),
+   .added_in = 5},
   {"allow-origin",
    section::network,
    tr("Allowed origins"),

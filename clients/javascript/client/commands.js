@@ -7,11 +7,11 @@ import { randomId } from "./timers.js";
 
 /** Paginated commands. The server allows only a few of them in flight at a time. */
 export const PAGE_OPS = new Set([
-  "sync", "msg.history", "msg.get", "conv.pins", "msg.votes", "conv.list",
-  "conv.members", "conv.bans", "contact.list", "block.list", "profile.get",
-  "user.search", "group.list", "msg.search", "mention.list", "file.list",
-  "file.link", "invite.list", "report.list", "report.count", "user.list",
-  "event.list", "thread.list"]);
+  "sync", "msg.history", "msg.get", "conv.pins", "conv.preview", "msg.votes",
+  "conv.list", "conv.members", "conv.bans", "contact.list", "block.list",
+  "profile.get", "user.search", "group.list", "msg.search", "mention.list",
+  "file.list", "file.link", "invite.list", "user.hooks", "report.list",
+  "report.count", "user.list", "event.list", "thread.list"]);
 
 /** The idempotency key is the same for all attempts. */
 const withCid = options => ({ ...options, cid: options.cid ?? randomId() });
@@ -101,6 +101,11 @@ export class Commands {
     return this._write("typing", { conv, on });
   }
 
+  async preview(conv, options = {}) {
+    return this._read("conv.preview", { conv },
+      checkedOptions(options, "before", "limit"));
+  }
+
   async append(conv, seq, offset, text, options = {}) {
     return this._write("msg.append", { conv, seq, offset, text },
       checkedOptions(options, "id", "from"));
@@ -123,7 +128,7 @@ export class Commands {
 
   async create(options = {}) {
     return this._write("conv.create", {},
-      withCid(checkedOptions(options, "kind", "members", "title", "topic", "open", "cid", "data")));
+      withCid(checkedOptions(options, "kind", "members", "title", "topic", "open", "cid", "data", "group_dm")));
   }
 
   async addMembers(conv, members) {
@@ -288,7 +293,7 @@ export class Commands {
 
   async createInvite(options = {}) {
     return this._write("invite.create", {},
-      withCid(checkedOptions(options, "conv", "expires_s", "max_uses", "cid")));
+      withCid(checkedOptions(options, "conv", "expires_s", "max_uses", "cid", "guest")));
   }
 
   async invites(options = {}) {
@@ -314,6 +319,15 @@ export class Commands {
 
   async revokeHook(conv, id) {
     return this._write("hook.revoke", { conv, id });
+  }
+
+  async adoptHook(conv, id) {
+    return this._write("hook.adopt", { conv, id });
+  }
+
+  async userHooks(user, options = {}) {
+    return this._read("user.hooks", { user },
+      checkedOptions(options, "after"));
   }
 
   async report(conv, seq, reason, options = {}) {
@@ -347,7 +361,7 @@ export class Commands {
 
   async putUser(user, options = {}) {
     return this._write("user.put", { user },
-      checkedOptions(options, "data", "name", "role", "disabled", "restricted", "rights", "operator", "password_hash", "origin"));
+      checkedOptions(options, "data", "name", "role", "disabled", "restricted", "guest", "email", "email_digests", "rights", "operator", "password_hash", "origin"));
   }
 
   async user(user) {
@@ -374,7 +388,7 @@ export class Commands {
 
   async putConversation(conv, options = {}) {
     return this._write("conv.put", { conv },
-      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "rights", "check", "read_only", "history"));
+      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "group_dm", "team", "rights", "check", "read_only", "history"));
   }
 
   async deleteConversation(conv) {
@@ -428,6 +442,7 @@ export const COMMAND_SIGNATURES = {
   markDelivered: { conv: "string", seq: "number" },
   markRead: { conv: "string", seq: "number" },
   typing: { conv: "string", on: "boolean" },
+  preview: { conv: "string", options: "object?" },
   append: { conv: "string", seq: "number", offset: "number", text: "string", options: "object?" },
   closeMessage: { conv: "string", seq: "number", status: "string?", options: "object?" },
   act: { conv: "string", seq: "number", action: "string", options: "object?" },
@@ -476,6 +491,8 @@ export const COMMAND_SIGNATURES = {
   createHook: { conv: "string", name: "string" },
   hooks: { conv: "string" },
   revokeHook: { conv: "string", id: "string" },
+  adoptHook: { conv: "string", id: "string" },
+  userHooks: { user: "string", options: "object?" },
   report: { conv: "string", seq: "number", reason: "string?", options: "object?" },
   reports: { options: "object?" },
   countReports: {},

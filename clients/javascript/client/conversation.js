@@ -18,6 +18,7 @@ const ROW_FIELDS = [
   "public",
   "role",
   "members",
+  "participants",
   "data",
 ];
 
@@ -48,6 +49,11 @@ export class Conversation {
    * Joining also requires `open`.
    */
   public = false;
+  /** Whether this is a group direct message. `participants` then lists its members, including the user. */
+  groupDm = false;
+  participants = [];
+  /** Whether a backend created the group for its own product. */
+  byBackend = false;
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   keepMessagesS = 0;
   members = 0;
@@ -76,6 +82,8 @@ export class Conversation {
   notifyAll = false;
   /** The user's default notification level for groups. */
   groupLevel = "all";
+  /** Whether `groupLevel` does not apply to groups with `byBackend`. */
+  teamOnly = false;
   /** The folder in which the user keeps this conversation: "main", "favourites" or "archive". */
   folder = "main";
   /** The draft saved with `setDraft`, or null. */
@@ -123,12 +131,17 @@ export class Conversation {
 
   /** Returns the notification level at server time `ms`: "all", "mentions" or "nothing". */
   levelAt(ms) {
-    if (this.followsDefaultAt(ms)) return this.groupLevel;
+    if (this.followsDefaultAt(ms)) return this.defaultLevel;
     const { level = "all", until = Infinity, then } = this.notify ?? {};
     return ms < until ? level : then;
   }
 
-  /** Whether `groupLevel` applies at server time `ms`. */
+  /** The user's default notification level as it applies to this group. */
+  get defaultLevel() {
+    return this.teamOnly && this.byBackend ? "all" : this.groupLevel;
+  }
+
+  /** Whether `defaultLevel` applies at server time `ms`. */
   followsDefaultAt(ms) {
     const { level = "all", until = 0, then = level } = this.notify ?? {};
     return !this.conv.startsWith("d:") && !this.notifyAll && then === "all" && ms >= until;
@@ -213,6 +226,8 @@ export class Conversation {
       this.topic = row.topic ?? "";
       this.readOnly = row.read_only ?? "off";
       this.history = row.history ?? "shared";
+      this.groupDm = row.group_dm ?? false;
+      this.byBackend = row.by_backend ?? false;
       this.#asOf = row.head;
     }
     const last = row.last ?? row.messages?.findLast(isMessage);
@@ -281,6 +296,7 @@ export class Conversation {
         break;
       case "conv.member_removed":
         this.members = entry.remaining ?? this.members - entry.members.length;
+        this.participants = this.participants.filter(user => !entry.members.includes(user));
         break;
       case "conv.updated":
         this.avatar = (entry.avatar ?? this.avatar) || null;
@@ -300,13 +316,12 @@ export class Conversation {
   }
 
   /**
-   * Decrements the unread count for a deleted message. If the message is not loaded, assumes that it was counted. The
-   * next conversation summary from the server corrects a wrong guess, and is requested immediately if the count drops
-   * to zero.
+   * Decrements the unread count for a deleted message. If the message is not loaded, it may have been a thread reply or
+   * the user's own, so this guesses that it was counted and requests the conversation summary from the server.
    */
   #uncount(message, seq) {
     const isKnown = message?.seq === seq;
-    this.#unsure ||= !isKnown && this.#counted.unread === 1;
+    this.#unsure ||= !isKnown && this.#counted.unread > 0;
     if (!isKnown || this.#counts(message)) this.#counted.unread = Math.max(0, this.#counted.unread - 1);
   }
 

@@ -42,7 +42,7 @@ export class Inbox {
   /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
   #asked = new Map();
   #rechecked = new Set();
-  #groupLevel = "all";
+  #groupDefault = { groupLevel: "all", teamOnly: false };
 
   /**
    * `emit(name, detail)` emits the events listed in caucus.js.
@@ -97,16 +97,18 @@ export class Inbox {
 
   #add(conv, start) {
     const one = new Conversation(conv, start, this.me);
-    one.groupLevel = this.#groupLevel;
+    Object.assign(one, this.#groupDefault);
     this.conversations.set(conv, one);
     return one;
   }
 
   /** Applies the user's default notification level for groups. */
-  takeGroupLevel(level = "all") {
-    this.#groupLevel = level;
-    const changed = [...this.conversations.values()].filter(one => one.groupLevel !== level);
-    for (const one of changed) one.groupLevel = level;
+  takeGroupLevel({ group_level: groupLevel = "all", team_only: teamOnly = false }) {
+    this.#groupDefault = { groupLevel, teamOnly };
+    const changed = [...this.conversations.values()].filter(
+      one => one.groupLevel !== groupLevel || one.teamOnly !== teamOnly,
+    );
+    for (const one of changed) Object.assign(one, this.#groupDefault);
     for (const one of changed) if (!one.unknown) this.#emit("conversation", one);
   }
 

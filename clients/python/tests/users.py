@@ -44,7 +44,8 @@ async def quarrel(ann: CaucusClient, bob: CaucusServer, conv: str) -> None:
     await ann.unblock("bob")
     await ann.set_active(True)
     await ann.set_notifications(hide_text=True)
-    assert await ann.notifications() == {"hide_text": True}
+    default = {"group_level": "mentions", "team_only": True}
+    assert await ann.notifications() == {"hide_text": True, **default}
 
 
 async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:

@@ -61,6 +61,7 @@ struct previewed_invite : net::account_response {
     d.required("creator_name", invite.creator_name);
     d.optional("title", invite.title);
     d.optional("members", invite.members);
+    d.optional("guest", invite.for_guests, api::guest_invite);
     d.required("may_register", invite.may_register,
                "True if the link can be used to register a new account.");
   }
@@ -81,6 +82,7 @@ struct entry_points {
   bool awaits_setup = false;
   sso_provider oidc{};
   std::string server_name{};
+  bool has_mail = false;
 
   void describe(auto& d) const {
     d.object("Registration",
@@ -89,6 +91,7 @@ struct entry_points {
                "Who may register: anyone (`open`), only users with an invite "
                "or activation link (`invite`), or no one (`closed`).");
     d.optional("server_name", server_name, api::display_name);
+    d.optional("email", has_mail, "True if the server sends email.");
     d.optional(
       "setup", awaits_setup,
       "True if the server's initial setup link has not been used yet.");

@@ -14,6 +14,7 @@ namespace {
 struct operation_kind {
   declaration declared;
   void (*decode)(net::field_reader&, call&);
+  bool ignores_body;
 };
 
 template <class Op>
@@ -24,9 +25,13 @@ void decode_operation(net::field_reader& in, call& into) {
     op.audit(into.line);
 }
 
+template <class Op>
+concept ignores_request_body = Op::ignores_body;
+
 template <class... Ops>
 constexpr auto kinds_of(type_list<Ops...>) {
-  return std::array{operation_kind{Ops::declared, decode_operation<Ops>}...};
+  return std::array{operation_kind{Ops::declared, decode_operation<Ops>,
+                                   ignores_request_body<Ops>}...};
 }
 
 constexpr auto operation_kinds = kinds_of(operation::types{});
@@ -92,6 +97,8 @@ std::shared_ptr<const call> read_call(const net::http_request& request,
   const auto target = escape_plus(request.target);
   auto escaped = request;
   escaped.target = target;
+  if (operation_kinds.at(route.index).ignores_body)
+    escaped.body = {};
   auto json = net::read_route_fields(escaped, route, true);
   if (json && !valid_utf8(*json))
     json = unexpected{"the path or the query is not UTF-8"};

@@ -5,6 +5,7 @@
 #include "net/http/operations/access.hpp"
 #include "net/http/operations/accounts.hpp"
 #include "net/http/operations/cluster.hpp"
+#include "net/http/operations/email.hpp"
 #include "net/http/operations/identities.hpp"
 #include "net/http/operations/sessions.hpp"
 #include "net/http/operations/two_factor.hpp"
@@ -24,7 +25,8 @@ using operation = large_variant<type_list<
   webhook_rotate, webhook_retire, webhook_rewind, two_factor_info,
   two_factor_start, two_factor_enable, two_factor_disable, two_factor_renew,
   two_factor_list, two_factor_remove, sso_link, sso_unlink, scrub_start,
-  scrub_status>>;
+  scrub_status, email_info, email_set, email_confirm, email_unsubscribe,
+  password_forgot, invite_send, email_test, invitation_create>>;
 
 struct call {
   operation op;

@@ -187,7 +187,8 @@ TEST_CASE("an rc.1 cluster deletes only data that the options of all nodes "
   CHECK(here.get().values.keep_messages == 0s);
   std::map<node_id, setting_rows> reported{{node_id{0}, here.get().options}};
   CHECK(here.find_update(reported).empty());
-  reported[node_id{1}] = {{"feed-days", "1"}, {"search", "on"}};
+  reported[node_id{1}]
+    = start({{"feed-days", "1"}, {"search", "on"}}, map_of(2)).get().options;
   const auto after = start(given, map_of(2, here.find_update(reported))).get();
   CHECK(after.stored.value().undecided
         == std::vector<std::string>{"keep-messages"});

@@ -36,7 +36,7 @@ withNode(
       assert.equal(await save("registration"), "invite");
       await checkScreen(page, "admin_settings");
       await row("registration").getByText("Reset to default").click();
-      assert.equal(await save("registration"), "open");
+      assert.equal(await save("registration", () => button("Open registration").click()), "open");
       await page.getByRole("switch", { name: "Show message text", exact: true }).click();
       assert.equal(await save("push-text"), "off");
       await page.getByLabel("Pin messages").check();

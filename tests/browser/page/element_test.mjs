@@ -28,7 +28,7 @@ const hasStyle = (page, ...wanted) =>
       wanted,
     );
 
-withClub("<caucus-chat>", ["--allow-origin", site.origin], club => {
+withClub("<caucus-chat>", ["--allow-origin", site.origin, "--group-notifications", "all"], club => {
   let visitor;
   after(() => site.stop());
   afterEach(() => visitor.leave());

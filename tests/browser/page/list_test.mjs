@@ -15,7 +15,7 @@ async function choose(user, name, item) {
 const hasDraft = ({ page }, text) =>
   page.waitForFunction(wanted => document.querySelector("#composer").value === wanted, text);
 
-withClub("the list of conversations", [], club => {
+withClub("the list of conversations", ["--group-notifications", "all"], club => {
   const convs = {};
   let mention;
 

@@ -27,6 +27,7 @@ const {
   bundle: true,
   write: false,
   external: ["emoji-table"],
+  loader: { ".css": "empty" },
   globalName: "window.view",
   define: { "import.meta.url": "location.href" },
 });

@@ -8,7 +8,7 @@ import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
 import { checkScreen } from "../support/screens.mjs";
 import { waitUntilStored } from "../support/storage.mjs";
 
-withClub("the web client offline", [], club => {
+withClub("the web client offline", ["--group-notifications", "all"], club => {
   it("messages that arrived in the meantime stay unread until they are seen", async () => {
     const conv = await club.group("ben", "News", ["olga"]);
     const { page } = await club.visit("olga", `#/c/${encodeURIComponent(conv)}`);

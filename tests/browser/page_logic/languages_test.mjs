@@ -25,6 +25,7 @@ const KEY = /^(Arrow\w+|Page(Up|Down)|Enter|Esc(ape)?|Home|End|Tab|Backspace|Shi
 const CSS = /^(quiet|primary) danger$|^icon icon-|\.icon-|system-ui|color-mix|px solid/;
 /** Strings that need no translation: names, protocol keywords, and errors that users never see. */
 const NOT_SHOWN = [
+  ".composer textarea",
   "Caucus",
   "CaucusError",
   "Bearer ",

@@ -7,6 +7,8 @@ import { toJson } from "../../../clients/javascript/client/json.js";
 import { visibleText } from "../../../clients/javascript/client/visible_text.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
 import { closeSpans } from "../../../web/editing/formatting.js";
+import { tableOf } from "../../../web/editing/pasted_table.js";
+import { widen } from "../../../web/search/scope.js";
 import { withIds } from "../../../web/mentions/resolver.js";
 import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
@@ -31,6 +33,8 @@ const isUser = name => USERS.includes(name);
 
 const FORMATTERS = {
   closeSpans,
+  tableOf,
+  widen,
   linkParts,
   initialsOf,
   hueOf,

@@ -77,6 +77,7 @@ withNode("replies", scene => {
 
   it("of a long thread come in pages; on a phone, the list behind stays unread", LIMIT, async () => {
     const club = await GroupScene.found(scene);
+    await club.ask("anna", "conv.notify", { level: "all" }); // so that the page's title counts every message
     const first = await club.say("ben", "Count");
     await club.fill("number", 60, () => ({ reply_to: first }));
     await club.ask("anna", "mark.read", { seq: first + 60 });

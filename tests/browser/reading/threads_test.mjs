@@ -109,6 +109,7 @@ withNode("threads", scene => {
 
   it("open at the first unread reply; sending does not mark off-screen replies as read", LIMIT, async () => {
     const club = await GroupScene.found(scene);
+    await club.ask("anna", "conv.notify", { level: "all" }); // so that the page's title counts every message
     const first = await club.say("anna", "Count");
     const read = await club.fill("read", 50, () => ({ reply_to: first, thread_only: true }));
     await club.ask("anna", "mark.thread", { thread: first, seq: read.at(-1) });

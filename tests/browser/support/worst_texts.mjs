@@ -5,6 +5,10 @@ export const MESSAGE_LENGTH = 16_000;
 
 /** [start, repeated part, end] of each text. */
 export const TEXTS = [
+  [`${"|".repeat(200)}\n${"|-".repeat(199)}\n`, "|\n", ""],
+  ["a|b\n-|-\n", "1|2\n", "1|2|3"],
+  ["", '"a\t', "\n"],
+  ["", 'in:"', ""],
   ["http://a", ".", "x"],
   ["http://a", ")", "x"],
   ["http://a", "(", "x"],

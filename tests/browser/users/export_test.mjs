@@ -31,7 +31,8 @@ withNode("a user's data export", scene => {
     const message = JSON.parse(files[JSON.parse(files["conversations.jsonl"]).messages]);
     assert.deepEqual([message.number, message.body.text, files[message.files[0].path]], [2, "Mine", "tea"]);
     const { user, sessions, notifications } = JSON.parse(files["users.jsonl"]);
-    assert.deepEqual([user, sessions.some(({ current }) => current), notifications], [scene.name("ann"), true, {}]);
+    assert.deepEqual([user, sessions.some(({ current }) => current)], [scene.name("ann"), true]);
+    assert.deepEqual(notifications, { group_level: "mentions", team_only: true });
     await checkScreen(ann.page, "own_data");
     await scene.leave(ann, bob);
   });

@@ -467,6 +467,21 @@ struct meaning {
             {"id", request.id}};
   }
 
+  json operator()(const frame::hook_adopt& request) const {
+    return {
+      {"op", "hook.adopt"}, {"conv", request.conv.value()}, {"id", request.id}};
+  }
+
+  json operator()(const frame::user_hooks& request) const {
+    return {{"op", "user.hooks"}, {"user", request.user.value()}};
+  }
+
+  json operator()(const frame::conv_preview& request) const {
+    return {{"op", "conv.preview"},
+            {"conv", request.conv.value()},
+            {"limit", request.limit}};
+  }
+
   json operator()(const frame::invite_list& request) const {
     json result{{"op", "invite.list"}};
     put(result, "conv", request.conv.value());

@@ -188,6 +188,7 @@ frame::history_page history_page(const json& from) {
   if (from.contains("from_seq"))
     result.range = frame::seq_range{seq(from, "from_seq"), seq(from, "to_seq")};
   result.first_seq = seq(from, "first_seq");
+  result.title = text(from, "title");
   if (from.contains("changed"))
     result.changed = entries(from["changed"]);
   return result;
@@ -374,6 +375,7 @@ frame::hook_info hook(const json& from) {
   return {{.token = from.contains("path")
                       ? text(from, "path").substr(hooks_prefix.size())
                       : text(from, "id"),
+           .conv = conv_id{text(from, "conv")},
            .name = text(from, "name"),
            .creator = user(from, "creator"),
            .created_ms = from.at("created")},
@@ -394,9 +396,9 @@ frame::invite_info invite(const json& from) {
 
 std::optional<frame::reply> hosting_reply(const std::string& op,
                                           const json& from) {
-  if (op == "hook.create")
+  if (op == "hook.create" || op == "hook.adopt")
     return hook(from);
-  if (op == "hook.list")
+  if (op == "hook.list" || op == "user.hooks")
     return frame::hook_page{{hook(from.at("hooks").at(0))}};
   if (op == "msg.votes") {
     const auto& row = from.at("votes").at(0);
@@ -568,7 +570,8 @@ frame::reply reply_of(const std::string& op, const json& from) {
     return frame::stream_reply{stream(from, "status")};
   if (op == "msg.send")
     return frame::msg_sent{conv(from), seq(from), id(from)};
-  if (op == "msg.history" || op == "msg.get" || op == "conv.pins")
+  if (op == "msg.history" || op == "msg.get" || op == "conv.pins"
+      || op == "conv.preview")
     return history_page(from);
   if (op == "conv.create" || op == "conv.put")
     return frame::conv_created{conv(from), from.at("created")};

@@ -59,7 +59,7 @@ async function compareCommands(kind, index) {
   const scene = await newScene(kind);
   for (const { op, name, sender, fields } of [...commands, ...removals]) {
     const run = client => outcome(client.ask(op, fields(scene)));
-    const isForbidden = sender !== "all users" || ["conv.join", "account.remove"].includes(op);
+    const isForbidden = sender !== "all users" || ["conv.join", "conv.preview", "account.remove"].includes(op);
     const [result, expected] = await Promise.all([run(bot), isForbidden ? { error: "forbidden" } : run(user)]);
     assert.equal(result.error, expected.error, name);
     assert(!JSON.stringify(result).includes(SECRET), name);

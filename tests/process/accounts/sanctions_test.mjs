@@ -120,6 +120,13 @@ async function beginUpload(token) {
   return reply.headers.get("location").split("/").at(-1);
 }
 
+/// The required fields of requests that are validated before their token.
+const bodies = {
+  "/api/v1/password": { password, new_password: password },
+  "/api/v1/email/confirm": { address: "a@example.com", code: "1" },
+  "/api/v1/invites/{code}/email": { address: "a@example.com" },
+};
+
 async function checkAllReject(user, token, upload) {
   const values = { user, conv: `d:${user}:${user}`, id: upload, period: "day" };
   const operations = readOperations();
@@ -134,10 +141,7 @@ async function checkAllReject(user, token, upload) {
           ...headersOf(token),
           ...(method === "PATCH" && { "content-type": "application/offset+octet-stream" }),
         },
-        body:
-          method === "GET"
-            ? undefined
-            : JSON.stringify(path.endsWith("/password") ? { password, new_password: password } : {}),
+        body: method === "GET" ? undefined : JSON.stringify(bodies[path] ?? {}),
       },
     );
     const text = await reply.text();

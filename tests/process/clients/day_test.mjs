@@ -28,8 +28,8 @@ const [DIRECT, SMALL, LARGE] = ["d:@-000:@-001", "a:@-4-0", "a:@-300-0"];
 /// Each step is [action, ...commands to wait for]. The leading digit identifies the user.
 const STORY = {
   "the first visit": [
-    ["0 connect", "0 mark.delivered"],
-    ["1 connect", "1 mark.delivered"],
+    ["0 connect", "0 conv.list"],
+    ["1 connect", "1 conv.list"],
   ],
   "writing to one person": [
     [`0 open ${DIRECT}`, "0 msg.history"],
@@ -53,7 +53,7 @@ const STORY = {
     [`1 open ${SMALL}`, "1 mark.read"],
   ],
   "an unknown author": [
-    ["5 connect", "5 mark.delivered"],
+    ["5 connect", "5 conv.list"],
     [`5 open ${LARGE}`, "5 msg.history"],
     ["5 send welcome", "5 msg.send", "0 notifications.get"],
   ],
@@ -65,7 +65,16 @@ const STORY = {
   ],
   scrolling: [["0 scroll", "0 msg.history"]],
   searching: [["0 search tea", "0 msg.search"]],
-  "a checkpoint": [["0 wait", "0 sync"]],
+  // A checkpoint is due once five conversations have changed.
+  "a checkpoint": [
+    ...["d:@-000:@-002", "d:@-000:@-003"].flatMap(conv => [
+      [`0 open ${conv}`, "0 msg.history"],
+      ["0 type", "0 typing"],
+      ["0 send hello", "0 msg.send"],
+    ]),
+    [`0 open ${LARGE}`, "0 presence.watch"],
+    ["0 wait", "0 sync"],
+  ],
   "a second look": [
     [`0 open ${SMALL}`, "0 presence.watch"],
     [`0 open ${LARGE}`, "0 presence.get"],

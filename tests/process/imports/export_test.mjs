@@ -471,7 +471,11 @@ test("a user's export has their votes, drafts, folders and notification settings
   assert.deepEqual(direct.votes, [{ number: 1, action: "1", label: "Yes" }]);
   assert.deepEqual(group.votes, [{ number: 2, action: "2", label: "No" }]);
   assert.deepEqual([group.draft, group.folder], [{ text: "unsent" }, "archive"]);
-  assert.deepEqual(linesOf("bob/users.jsonl")[0].notifications, { hide_text: true });
+  assert.deepEqual(linesOf("bob/users.jsonl")[0].notifications, {
+    hide_text: true,
+    group_level: "mentions",
+    team_only: true,
+  });
 });
 
 test("an import gives nothing to accounts and groups that it has not created", async () => {

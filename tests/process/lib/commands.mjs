@@ -75,6 +75,7 @@ const cases = {
   "msg.votes": { fields: ({ conv, seq }) => ({ conv, seq }) },
   "msg.pin": { fields: ({ conv, seq }) => ({ conv, seq }), takesAway: ({ conv, seq }) => ({ conv, seq, on: false }) },
   "msg.history": { fields: ({ conv }) => ({ conv, limit: 100 }) },
+  "conv.preview": { fields: ({ conv }) => ({ conv, limit: 100 }) },
   "msg.import": {
     fields: s => ({ conv: s.conv, messages: [{ from: "old", ts: 1, cid: s.cid ?? randomUUID(), body: text(s) }] }),
   },
@@ -131,6 +132,7 @@ const cases = {
   "mark.unread": { fields: ({ conv, seq }) => ({ conv, seq }), undo: "mark.read" },
   "hook.create": { fields: ({ conv }) => ({ conv, name: "CI" }) },
   "hook.list": { fields: ({ conv }) => ({ conv }) },
+  "hook.adopt": { fields: ({ conv, hook }) => ({ conv, id: hook?.id ?? "none" }), needsHook: true },
   "hook.revoke": { fields: ({ conv, hook }) => ({ conv, id: hook?.id ?? "none" }), needsHook: true },
   "invite.create": { fields: ({ conv, cid }) => ({ conv, cid }) },
   "invite.list": { fields: () => ({}) },
@@ -174,6 +176,7 @@ const cases = {
   "group.list": { fields: s => ({ text: s.crowd ? "" : "no such title" }) },
   "user.info": { fields: ({ user }) => ({ user }) },
   "user.list": { fields: () => ({}) },
+  "user.hooks": { fields: ({ user }) => ({ user }) },
   "user.reset": { fields: () => ({ user: forgetful.user }) },
   "user.logout": { fields: () => ({ user: forgetful.user }) },
   "user.remove": { fields: ({ user }) => ({ user, messages: "erase" }), removes: true },

@@ -138,8 +138,9 @@ export class Node {
     realHashes = false,
     program = binary,
     bare,
+    pushesAll = args.includes("--push-private"),
   }) {
-    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program, bare });
+    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program, bare, pushesAll });
   }
 
   get http() {
@@ -193,6 +194,8 @@ export class Node {
     ];
     const env = environment();
     if (!this.bare && this.#defaultsToInvite()) env.CAUCUS_INITIAL_REGISTRATION = "open";
+    // A new server is quiet in groups, but most push tests and the benchmarks need a push for every message.
+    if (this.pushesAll) env.CAUCUS_GROUP_NOTIFICATIONS = "all";
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
     if (env.TEST_CORES) env.LD_PRELOAD = `${env.LD_PRELOAD ?? ""} ${preload("many_cores")}`;
     const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });

@@ -130,6 +130,16 @@ export const attacks = {
     probe: () => expect(404, bystander.ask("GET", "/api/v1/invites/unknown")),
   }),
 
+  email: ({ bystander }) => ({
+    flood: who =>
+      times(10, async () => {
+        await who.ask("POST", "/api/v1/resets", { user: bystander.user });
+        await who.ask("POST", "/api/v1/email", { address: "victim@example.com" }, who.bearer);
+        await who.ask("POST", "/api/v1/email/unsubscribe/forged");
+      }),
+    probe: () => expect(200, bystander.ask("GET", "/api/v1/email", undefined, bystander.bearer)),
+  }),
+
   async "single sign-on"({ attackers, bystander }) {
     await holdSlots(attackers, 25, who => who.stall("POST", "/api/v1/oidc/finish", 100));
     return {

@@ -64,7 +64,12 @@ for (const isProxied of [false, true])
       node = await Node.start({
         ulimit: "-n 2000",
         wrap: [...(await startProvider()), ...sites.wrap],
-        args: [...visitorArgs, ...ssoArgs, "--registration", "open", "--push-private", "--io-threads", "4"],
+        args: [
+          ...visitorArgs,
+          ...ssoArgs,
+          ...["--registration", "open", "--push-private", "--io-threads", "4"],
+          ...["--smtp-url", "smtp://127.0.0.1:1", "--mail-from", "chat@example.com"],
+        ],
       });
       shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
     });

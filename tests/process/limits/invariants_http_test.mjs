@@ -16,6 +16,7 @@ const tokens = { stranger: "" };
 let count = 0;
 const newName = () => `name-${++count}`;
 const url = "http://127.0.0.1:9/";
+const address = "ann@example.com";
 const sso = { redirect_uri: url, verifier: "v".repeat(43) };
 
 async function newUser(fields) {
@@ -58,11 +59,13 @@ const cases = {
     "push.key": {},
     "node.route": { user: "root" },
     "invite.preview": () => ({ code: invite }),
+    "email.unsubscribe": { code: "forged", status: 403 },
   },
   visitor: {
     "account.register": () => ({ user: newName(), password, status: 201 }),
     "account.login": { user: "root", password },
     "reset.check": withReset(),
+    "password.forgot": { user: "root", status: 403 }, // the node sends no email
     "password.reset": withReset({ password }),
     "second_factor.start": { user: "root" },
     // Use the next TOTP code, which stays valid while the node restarts.
@@ -76,6 +79,10 @@ const cases = {
     "token.refresh": withToken(),
     "second_factor.info": withToken(),
     "login.list": withToken(),
+    "email.info": withToken(),
+    "email.set": withToken({ digests: false }),
+    "email.confirm": withToken({ address, code: "forged", status: 403 }),
+    "invite.send": () => withToken({ address, code: invite, status: 403 })(),
     "login.end": withTwoSessions,
     "account.logout": withToken({ everywhere: true }),
     "password.change": withToken({ password: "password", new_password: password }),
@@ -116,6 +123,8 @@ const cases = {
     "files.move": { to: "nowhere", status: 400 },
     "msg.explain": { conv: "a:room", seq: 1 },
     "reset.create": withUser(),
+    "email.test": { address, status: 403 },
+    "invitation.create": {},
     "sso.link": async () => ({ ...(await withUser()()), issuer: "https://id.example", sub: newName() }),
     "sso.unlink": async () => ({ ...(await withUser()()), remove_password: true }),
     "second_factor.remove": async () => ({ user: (await withTwoFactor()).user }),
@@ -219,7 +228,8 @@ test("an unknown field, or one of another type, is rejected by its name", async 
       name => operation.method !== "GET" && !operation.path.includes(`{${name}}`),
     );
     for (const change of [
-      { more: { expires: 60 } },
+      // Mail providers send a form body to the unsubscribe URL (RFC 8058), so its body is ignored.
+      ...(operation.name === "email.unsubscribe" ? [] : [{ more: { expires: 60 } }]),
       { query: { conversation: "a:room" } },
       { query: { force: "" } },
       ...inBody.flatMap(name => [{ more: { [name]: {} } }, { query: { [name]: fields[name] } }]),

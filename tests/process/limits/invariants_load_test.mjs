@@ -134,7 +134,12 @@ async function prepare({ op, needsStream, needsLink, needsHook, needsFile, undo,
   if (needsLink)
     // Another owner creates the link, so that it stays valid after `whale` leaves.
     scene.link = await shop.ask("invite.create", { conv, as: crowd[0] });
-  if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
+  if (op === "hook.adopt") {
+    // A webhook becomes inactive when its creator is demoted.
+    await shop.ask("conv.update", { conv, members: [crowd[2]], role: "admin" });
+    scene.hook = await shop.ask("hook.create", { conv, name: `Orphan ${prepare.count}`, as: crowd[2] });
+    await shop.ask("conv.update", { conv, members: [crowd[2]], role: "member" });
+  } else if (needsHook) scene.hook = await shop.ask("hook.create", { conv, name: "Old" });
   // Apply `conv.mute` to only one member, because the others must still be able to add reactions.
   if (op === "conv.mute") scene.members = [crowd[1]];
   if (needsFile) scene.file = (await whale.ask("file.begin", { conv, size: 1 })).id;

@@ -49,6 +49,10 @@ async function newScene(right, op) {
       ...{ invite: { open: true }, custom: { data: { price: 1 } } }[right],
     }),
     "conv.join": () => ({ conv }),
+    "conv.preview": async () => {
+      await shop.ask("conv.put", { conv, open: true });
+      return { conv };
+    },
     "conv.leave": () => ({ conv }),
     "conv.add": () => ({ conv, members: ["guest"] }),
     "conv.remove": () => ({ conv, members: [user] }),
@@ -64,6 +68,15 @@ async function newScene(right, op) {
     "invite.create": () => ({ conv }),
     "invite.accept": async () => ({ code: (await shop.ask("invite.create", { conv })).code }),
     "hook.create": () => ({ conv, name: "Alerts" }),
+    "hook.adopt": async () => {
+      const creator = `former-${user}`;
+      await shop.ask("user.put", { user: creator, restricted: false });
+      await shop.ask("conv.put", { conv, members: [creator] });
+      await shop.ask("conv.update", { conv, members: [creator], role: "admin" });
+      const { id } = await shop.ask("hook.create", { as: creator, conv, name: "Alerts" });
+      await shop.ask("conv.leave", { as: creator, conv });
+      return { conv, id };
+    },
     "group.list": () => ({}),
     "user.search": () => ({}),
     "contact.add": () => ({ user: "guest" }),

@@ -77,10 +77,19 @@ async function newScene(group = {}) {
   return { ...made, user, members: ["victim"], outsiders: ["guest"], cid: "c1" };
 }
 
+/// A webhook becomes inactive when its creator is demoted.
+async function newInactiveHook(conv) {
+  await shop.ask("conv.update", { conv, members: ["victim"], role: "admin" });
+  const hook = await shop.ask("hook.create", { conv, name: "Old", as: "victim" });
+  await shop.ask("conv.update", { conv, members: ["victim"], role: "member" });
+  return hook;
+}
+
 /// Adds an incoming webhook, or an invite link created by `as`, to the test data (`scene`) if a command in `list` needs
 /// it.
 async function withLink(scene, list, as = "owner") {
-  if (list.some(({ needsHook }) => needsHook))
+  if (list.some(({ op }) => op === "hook.adopt")) scene = { ...scene, hook: await newInactiveHook(scene.conv) };
+  else if (list.some(({ needsHook }) => needsHook))
     scene = { ...scene, hook: await shop.ask("hook.create", { conv: scene.conv, name: "Old" }) };
   if (!list.some(({ needsLink }) => needsLink)) return scene;
   await shop.ask("conv.join", { conv: scene.conv, as });
@@ -118,7 +127,7 @@ function rejection(command, { as, who }, open) {
   const may = {
     member: true,
     author: who === "author",
-    "none if public": open || isAdmin,
+    "none if public": open || isAdmin || command.effect === "reads",
     "admin, or member if public": open || isAdmin,
     "author or admin": who === "author" || isAdmin,
     admin: isAdmin,
@@ -127,7 +136,15 @@ function rejection(command, { as, who }, open) {
   return may ? undefined : "forbidden";
 }
 
-const grants = ["conv.add", "conv.update by owner", "conv.unban", "invite.create", "invite.accept", "hook.create"];
+const grants = [
+  "conv.add",
+  "conv.update by owner",
+  "conv.unban",
+  "invite.create",
+  "invite.accept",
+  "hook.create",
+  "hook.adopt",
+];
 
 /// How many lines the command must leave in the audit log.
 function linesFor(command, { by, as, who }, open) {
@@ -135,7 +152,7 @@ function linesFor(command, { by, as, who }, open) {
   if (command.op === "report.count") return 0; // reads no user's data
   if (grants.includes(command.name)) return 1;
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
-  const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.op === "conv.join" && open));
+  const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.rank === "none if public" && open));
   if (by !== "shop") return who === "root" && (needsRole || command.sender !== "all users") ? 1 : 0;
   const isOwn = !as && !isAboutOthersLinks && ["caller's shard", "connection"].includes(command.site);
   const actsForUser = as && command.effect !== "reads" && !["msg.append", "typing"].includes(command.op);
@@ -181,7 +198,10 @@ for (const command of commands)
         }),
       );
       for (const [i, { by, as }] of senders.entries()) {
-        const own = lines.filter(line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as);
+        const own = lines
+          .filter(line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as)
+          .filter(line => command.op !== "hook.adopt" || !line.includes(" op=hook.list")) // its first step
+          .map(line => (command.op === "conv.preview" ? line.replace("msg.history", command.op) : line)); // its only step
         assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
         const { conv, user } = command.fields(scenes[i]);
         for (const line of own) assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);

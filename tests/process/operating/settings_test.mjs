@@ -189,6 +189,8 @@ describe("a cluster whose third node has other options", () => {
       "keep-messages": "9d",
       "session-max-age": "9d",
       "push-contact": "mailto:a@b.example",
+      "smtp-url": "smtps://mail.example",
+      "mail-from": "chat@example.com",
     };
     for (const { name, value: old, choices } of settings.filter(one => !one.takes_files)) {
       const value =

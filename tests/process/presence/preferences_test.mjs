@@ -17,7 +17,8 @@ async function arrive(user) {
 }
 
 before(async () => {
-  node = await Node.start({ args: ["--push-private"] });
+  node = await Node.start({ args: ["--push-private"], pushesAll: false });
+  await setSetting("group-notifications", "all");
   receiver = await Receiver.start();
   [ann, bob, troll] = await Promise.all(["ann", "bob", "troll"].map(arrive));
 });
@@ -110,12 +111,12 @@ test("a row names a mention until it is read or deleted", async () => {
 
 const setSetting = (name, value) => backEnd(node, adminToken(node))("PUT", `admin/settings/${name}`, { value });
 
-test("a new user copies the server's default for groups, which a group can override", async () => {
+test("a user's own default for groups outlasts the server's, and a group can override it", async () => {
   await setSetting("group-notifications", "mentions");
   const eve = await arrive("eve");
-  assert.equal((await ann.ask("notifications.get")).group_level, undefined);
-  await setSetting("group-notifications", "all");
   assert.equal(eve.session.group_level, "mentions");
+  await eve.ask("notifications.set", { group_level: "mentions" });
+  await setSetting("group-notifications", "all");
   await eve.ask("notifications.set", { hide_text: true }); // as a client of 1.0.0 does
   assert.equal((await eve.ask("notifications.get")).group_level, "mentions");
 

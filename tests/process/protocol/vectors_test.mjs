@@ -110,6 +110,9 @@ describe("the examples in tests/vectors", () => {
     ]);
     const ofInvites = ["code", "conv", "title", "expires", "max_uses"];
     const optionalIn = {
+      "hook.adopt": ["conv"],
+      "user.hooks": ["conv"],
+      "conv.preview": ["title"],
       hello: ["role", "may_invite", "operator", "password_reset", "by"],
       "invite.create": ofInvites,
       "invite.list": ofInvites,

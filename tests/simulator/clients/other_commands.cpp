@@ -74,8 +74,11 @@ void remove_account(turn& t) {
 
 void manage_hook(turn& t) {
   t.run_in_conv({{"name", t.all.make_name("hook")}}, [t](const operation& op) {
-    if (op.result)
-      t.self.call("hook.revoke", {{"conv", op.conv}, {"id", op.result["id"]}});
+    if (!op.result)
+      return;
+    const json hook{{"conv", op.conv}, {"id", op.result["id"]}};
+    t.self.call("hook.adopt", hook);
+    t.self.call("hook.revoke", hook);
   });
 }
 
@@ -94,7 +97,7 @@ const std::vector<generator> other_commands{
   {{"msg.import"}, 3, import_message},
   {{"conv.delete"}, 2, recreate_group, {"conv.put"}},
   {{"user.remove", "account.remove"}, 1, remove_account},
-  {{"hook.create"}, 3, manage_hook, {"hook.revoke"}},
+  {{"hook.create"}, 3, manage_hook, {"hook.adopt", "hook.revoke"}},
   {{"msg.report"}, 3, report_message, {"report.close"}},
   {{"conv.update"},
    1,
@@ -106,6 +109,13 @@ const std::vector<generator> other_commands{
    6,
    [](turn& t) {
      t.run_in_conv({{"thread", t.pick_message()}});
+   }},
+  {{"user.put"},
+   3,
+   [](turn& t) {
+     t.all.backend.call(t.op, {{"user", t.other},
+                               {"email", "someone@example.com"},
+                               {"email_digests", t.random.percent(70)}});
    }},
   {{"conv.move"},
    3,
@@ -144,7 +154,7 @@ const std::vector<generator> other_commands{
      if (t.self.is_ready())
        t.self.call_once(t.op, {{"token", t.self.login()->token}});
    }},
-  {{"conv.bans", "hook.list", "invite.list", "user.search"},
+  {{"conv.bans", "conv.preview", "hook.list", "invite.list", "user.search"},
    4,
    [](turn& t) { t.run_in_conv({}); }},
   {{"block.list", "contact.list", "group.list", "notifications.get",
@@ -154,7 +164,7 @@ const std::vector<generator> other_commands{
   {{"report.list", "report.count", "user.list", "event.list"},
    2,
    [](turn& t) { t.all.backend.call(t.op, {}); }},
-  {{"user.info", "user.reset"},
+  {{"user.info", "user.reset", "user.hooks"},
    2,
    [](turn& t) {
      t.all.backend.call(t.op, {{"user", t.other}});

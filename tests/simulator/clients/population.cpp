@@ -279,6 +279,8 @@ http_response population::serve(const outbound_request& request) {
             cluster.random().one_of(
               {R"({"action":"allow"})", R"({"action":"refuse"})",
                R"({"action":"replace","body":{"text":"***"}})", "not JSON"})};
+  if (request.url.starts_with("smtps:"))
+    return {cluster.random().one_of({200, 400})};
   const auto body = json::parse(request.body);
   const bool refuses = cluster.random().percent(refusal_percent_)
                        && ++refusals_[body["user"].text()] <= refusals_max;

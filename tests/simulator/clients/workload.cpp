@@ -35,6 +35,8 @@ public:
     return {{"registration", "open"},
             {"directory", "all"},
             {"group-notifications", "all"},
+            {"smtp-url", "smtps://mail.example"},
+            {"mail-from", "chat@example.com"},
             {"logins-per-minute", "0"},
             {"commands-per-second", random_.percent(15) ? "40" : "2000"}};
   }

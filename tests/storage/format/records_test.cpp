@@ -216,7 +216,7 @@ TEST_CASE("the encoding of a row never changes") {
   std::string all;
   for (const auto& one : samples())
     all += one.value;
-  CHECK(stable_hash(all) == 0x899e9c6ecb272fd1);
+  CHECK(stable_hash(all) == 0x20177fcb490b6738);
 }
 
 TEST_CASE("a log entry can be encoded in parts") {

@@ -2,7 +2,7 @@
 
 import { t } from "../../i18n/i18n.js";
 import { ask } from "../../ui/ask.js";
-import { problemLine, textButton } from "../../ui/dialog.js";
+import { actionForm, field, problemLine, textButton } from "../../ui/dialog.js";
 import { h } from "../../ui/dom.js";
 import { noteDefaultGroups } from "../default_groups.js";
 import { declaredText } from "./parts.js";
@@ -14,8 +14,17 @@ async function encodeFile(file) {
   return { base64: btoa(Array.from(bytes, byte => String.fromCharCode(byte)).join("")) };
 }
 
-/** Saves a setting and returns all settings. Returns undefined if the operator cancels a change that deletes data. */
+function confirmOpenRegistration() {
+  return ask({
+    title: t("Let anyone register?"),
+    text: t("Anyone who can reach this server can then create an account, and read all public groups."),
+    button: t("Open registration"),
+  });
+}
+
+/** Saves a setting and returns all settings. Returns undefined if the operator cancels a risky change. */
 async function putSetting(name, { value, files = [] }, operate) {
+  if (name === "registration" && value === "open" && !(await confirmOpenRegistration())) return;
   const path = `admin/settings/${name}`;
   const change = { value, files: await Promise.all(files.map(encodeFile)) };
   try {
@@ -27,6 +36,24 @@ async function putSetting(name, { value, files = [] }, operate) {
     if (await ask({ title: t("Permanently delete data?"), text: error.message, button: t("Remove") }))
       return operate("PUT", path, { ...change, confirm: true });
   }
+}
+
+function testEmailForm(operate) {
+  const input = h("input", { type: "email", required: true, maxlength: 254, autocomplete: "email", dir: "ltr" });
+  const status = h("p", { class: "hint", role: "status" });
+  async function send() {
+    const address = input.value.trim();
+    status.textContent = "";
+    await operate("POST", "admin/email/test", { address, language: document.documentElement.lang });
+    status.textContent = t("Sent to {address}.", { address });
+  }
+  const form = actionForm(
+    { button: t("Send a test email"), action: send, style: "quiet" },
+    field(t("Recipient"), input),
+    status,
+  );
+  form.classList.add("setting-test");
+  return form;
 }
 
 function sectionLinks(sections) {
@@ -59,6 +86,7 @@ function formOf(settings, { client, operate }) {
     rows.set(name, new SettingRow(setting, { client, save: change => save(name, change) }));
     sections.get(title).append(rows.get(name).element);
   }
+  rows.get("smtp-url")?.element.parentElement.append(testEmailForm(operate));
   return [sectionLinks([...sections.values()]), ...sections.values()];
 }
 

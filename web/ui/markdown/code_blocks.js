@@ -61,7 +61,7 @@ export function codeBlockAt(text, caret) {
   return [...findBlocks(text)].find(({ start, typed }) => start <= caret && caret <= start + typed.length);
 }
 
-/** Returns {prose, blocks}: the text with each code block replaced by BLOCK_MARK, and the blocks' contents. */
+/** Returns {prose, blocks}: the text with each code block replaced by BLOCK_MARK, and each block as {code, language}. */
 export function takeCodeBlocks(text) {
   const blocks = [];
   let prose = "";
@@ -73,7 +73,9 @@ export function takeCodeBlocks(text) {
     const code = readCode(typed, before);
     end = to;
     prose += before + (code.trim() ? BLOCK_MARK : text.slice(from, to));
-    if (code.trim()) blocks.push(code);
+    const [header] = typed.split("\n", 1);
+    const language = isHeader(header) && typed.includes("\n") ? header.trim().toLowerCase() : "";
+    if (code.trim()) blocks.push({ code, language });
   }
   return { prose: prose + text.slice(end), blocks };
 }

@@ -98,6 +98,7 @@ const parser = new MarkdownIt("zero", { maxNesting: NESTING_MAX }).enable([
   "blockquote",
   "list",
   "heading",
+  "table",
   "backticks",
   "emphasis",
   "strikethrough",
@@ -123,7 +124,10 @@ parser.inline.ruler.after("text", "marks", keepMarksWhole);
 parser.inline.ruler.after("marks", "literal", keepLiteral);
 // Disables CommonMark's lazy continuation, so that a reply on the line below a quote or list is not absorbed by it.
 // These rules come after "paragraph", so they run only as block terminators.
-parser.block.ruler.push("quote_end", () => true, { alt: ["blockquote"] });
+// A table has the same terminators as a quote, and ends at the first line without a pipe.
+const endsQuoteOrTable = ({ parentType, src, bMarks, eMarks }, line) =>
+  parentType !== "table" || !src.slice(bMarks[line], eMarks[line]).includes("|");
+parser.block.ruler.push("quote_end", endsQuoteOrTable, { alt: ["blockquote"] });
 parser.block.ruler.push("list_end", (state, line) => state.sCount[line] < state.blkIndent, { alt: ["paragraph"] });
 // Disables link titles, as in [a](http://b "a title"), because their text would be hidden.
 parser.helpers.parseLinkTitle = () => ({ ok: false });
@@ -151,8 +155,38 @@ const LINE_MARK = "\ufdd1";
 
 /** Returns a paragraph's tokens with its leading whitespace restored, so that pasted code keeps its indentation. */
 function withIndent({ children, level, map }, lines) {
-  const [content] = /^[ \t]*/.exec(lines[map[0]]);
-  return level === 1 && content ? [{ type: "text", content }, ...children] : children;
+  const [content] = /^[ \t]*/.exec(level === 1 ? lines[map[0]] : "");
+  return content ? [{ type: "text", content }, ...children] : children;
+}
+
+/** The parser pads short rows, so a few pipes can make very many cells. */
+function hasTooManyCells(lines) {
+  const pipes = lines.map(line => line.split("|").length - 1).filter(count => count > 0);
+  return pipes.length * pipes.reduce((most, count) => Math.max(most, count), 0) > 2 * ELEMENTS_MAX;
+}
+
+const countLetters = text => text.replace(/[^\p{L}\p{N}\p{So}]/gu, "").length;
+
+/** Whether each table has a body and shows all its text. The parser drops the cells that a header has no column for. */
+function areWholeTables(tokens, lines) {
+  let missing = 0;
+  let rows = 0;
+  return tokens.every(({ type, map, content }) => {
+    if (type === "table_open") [missing, rows] = [countLetters(lines.slice(...map).join("")), 0];
+    if (type === "tr_open") ++rows;
+    missing -= countLetters(content);
+    return type !== "table_close" || (missing <= 0 && rows > 1);
+  });
+}
+
+function parseBlocks(source, env, lines) {
+  const tokens = !hasTooManyCells(lines) && parser.parse(source, env);
+  if (tokens && areWholeTables(tokens, lines)) return tokens;
+  try {
+    return parser.disable("table").parse(source, env);
+  } finally {
+    parser.enable("table");
+  }
 }
 
 /** Returns {tokens, blocks}, or null if the text must be shown as it was typed. Text
@@ -162,9 +196,9 @@ export function readTokens(text, env) {
   const { prose, blocks } = takeCodeBlocks(text.replace(/\r\n?/g, "\n"));
   const lines = prose.split("\n");
   const plainLine = env.isTranslated ? PLAIN_LINE : TYPED_PLAIN_LINE;
-  const tokens = parser
-    .parse(prose.replace(plainLine, `${LINE_MARK}$&`), env)
-    .flatMap(token => (token.children ? withIndent(token, lines) : token));
+  const tokens = parseBlocks(prose.replace(plainLine, `${LINE_MARK}$&`), env, lines).flatMap(token =>
+    token.children ? withIndent(token, lines) : token,
+  );
   let placedBlocks = 0; // excludes placeholders that ended up in inline code or a link target
   for (const token of tokens) {
     token.content = token.content.replaceAll(LINE_MARK, "");

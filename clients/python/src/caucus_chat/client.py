@@ -394,6 +394,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             self.rights = event["rights"]
         elif event["ev"] == "notifications.changed":
             self.hello["group_level"] = event["group_level"]
+            self.hello["team_only"] = event.get("team_only", False)
         elif event["ev"] == "goaway":
             self._reconnect_delay_s = event.get("delay_ms", 0) / 1000
         elif event["ev"] == "resync":

@@ -10,11 +10,11 @@ from .checks import author_field, checked_list, given, scope
 from .sender import Sender, cid_or_new
 
 PAGE_OPS = {
-    "sync", "msg.history", "msg.get", "conv.pins", "msg.votes", "conv.list",
-    "conv.members", "conv.bans", "contact.list", "block.list", "profile.get",
-    "user.search", "group.list", "msg.search", "mention.list", "file.list",
-    "file.link", "invite.list", "report.list", "report.count", "user.list",
-    "event.list", "thread.list"}
+    "sync", "msg.history", "msg.get", "conv.pins", "conv.preview", "msg.votes",
+    "conv.list", "conv.members", "conv.bans", "contact.list", "block.list",
+    "profile.get", "user.search", "group.list", "msg.search", "mention.list",
+    "file.list", "file.link", "invite.list", "user.hooks", "report.list",
+    "report.count", "user.list", "event.list", "thread.list"}
 """Paginated commands. The server allows only a few of them in flight at a time."""
 
 
@@ -450,6 +450,28 @@ class Commands(Sender):
             "on": on,
         }))
 
+    async def preview(
+        self,
+        conv: str,
+        *,
+        before: int | None = None,
+        limit: int | None = None,
+    ) -> types.Page:
+        """Retrieves a page of a public group's messages, without joining it.
+
+        The caller must be allowed to join the group, and the group must share its history
+        with new members. The caller receives no events from the group.
+
+        `conv`: A conversation id. Clients must treat it as opaque.
+        `before`: Returns only messages before this seq.
+        `limit`: The maximum number of messages per page. Defaults to 50. Values above 100
+        are treated as 100."""
+        return cast(types.Page, await self._persist("conv.preview", **{
+            "conv": conv,
+            **given(before=before),
+            **given(limit=limit),
+        }))
+
     async def append(
         self,
         conv: str,
@@ -601,12 +623,14 @@ class Commands(Sender):
         open: bool | None = None,
         cid: str | None = None,
         data: dict[str, Any] | None = None,
+        group_dm: bool | None = None,
     ) -> types.ConvCreated:
         """Creates a conversation.
 
         The caller always becomes a member. Each pair of users has only one direct
-        conversation, whereas each call for a group creates a new group. `title`, `topic`,
-        `open` and `data` are valid only for groups.
+        conversation, whereas each call for a group creates a new group. With `group_dm`, an
+        existing group direct message is returned if it has exactly these members. `title`,
+        `topic`, `open` and `data` are valid only for groups.
 
         Fails with `user_not_found`: A user in `members` does not exist.
         Fails with `too_many_members`: The group would exceed the member limit.
@@ -620,7 +644,9 @@ class Commands(Sender):
         `open`: If true, any user who knows the group's id may join.
         `cid`: An idempotency key. A retry with the same key returns the original response.
         `data`: Custom application data: a JSON object of at most 4 KiB. Pass `{}` or `null`
-        to clear it."""
+        to clear it.
+        `group_dm`: True for a group direct message: a private group that is named by its
+        members, notifies like a direct conversation, and cannot gain members."""
         return cast(types.ConvCreated, await self._persist("conv.create", **{
             "kind": kind,
             **given(members=None if members is None else checked_list(members, "members")),
@@ -629,6 +655,7 @@ class Commands(Sender):
             **given(open=open),
             **given(cid=cid_or_new(cid)),
             **given(data=data),
+            **given(group_dm=group_dm),
         }))
 
     async def add_members(
@@ -1265,6 +1292,7 @@ class Commands(Sender):
         expires_s: int | None = None,
         max_uses: int | None = None,
         cid: str | None = None,
+        guest: bool | None = None,
     ) -> types.Invite:
         """Creates an invite link to the server or to a group.
 
@@ -1273,12 +1301,15 @@ class Commands(Sender):
 
         `conv`: The group to invite users to. Omit it to invite users to the server.
         `expires_s`: Seconds until the link expires. By default, the link never expires.
-        `cid`: An idempotency key. A retry with the same key returns the original response."""
+        `cid`: An idempotency key. A retry with the same key returns the original response.
+        `guest`: If true, a user who registers through the link becomes a guest. Existing
+        users keep their permissions."""
         return cast(types.Invite, await self._persist("invite.create", **{
             **scope(conv),
             **given(expires_s=expires_s),
             **given(max_uses=max_uses),
             **given(cid=cid_or_new(cid)),
+            **given(guest=guest),
         }))
 
     def invites(
@@ -1362,6 +1393,39 @@ class Commands(Sender):
             "conv": conv,
             "id": id,
         }))
+
+    async def adopt_hook(
+        self,
+        conv: str,
+        id: str,
+    ) -> types.Hook:
+        """Makes the caller the creator of an inactive incoming webhook.
+
+        The webhook becomes active again, and keeps its URL, which its former creator still
+        knows.
+
+        Fails with `conflict`: The webhook is still active, or depends on a revoked API key.
+
+        `conv`: A conversation id. Clients must treat it as opaque."""
+        return cast(types.Hook, await self._persist("hook.adopt", **{
+            "conv": conv,
+            "id": id,
+        }))
+
+    def user_hooks(
+        self,
+        user: str,
+    ) -> AsyncIterator[types.Hook]:
+        """Lists the incoming webhooks that a user has created.
+
+        These webhooks stop working if the user is disabled.
+
+        Paginates automatically, and yields each item.
+
+        `user`: A case-sensitive user id. `.` and `..` are not allowed."""
+        return self._rows("user.hooks", "hooks", **{
+            "user": user,
+        })
 
     async def report(
         self,
@@ -1473,6 +1537,9 @@ class Commands(Sender):
         role: types.UserRole | None = None,
         disabled: bool | None = None,
         restricted: bool | None = None,
+        guest: bool | None = None,
+        email: str | None = None,
+        email_digests: bool | None = None,
         rights: types.RightsPatch | None = None,
         operator: bool | None = None,
         password_hash: str | None = None,
@@ -1495,6 +1562,13 @@ class Commands(Sender):
         `disabled`: If true, the user cannot log in.
         `restricted`: If true, the user has only the `send` permission by default, and is
         hidden from the user directory.
+        `guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
+        `find` and `invite` permissions.
+        `email`: The user's email address, which counts as unconfirmed. An empty string
+        removes it. The caller must be allowed to set or reset the user's password.
+        `email_digests`: Whether the user receives email about missed messages. The default
+        for a new address is false if a service sets it without `origin`, and otherwise
+        true.
         `rights`: Grants (`true`) or denies (`false`) permissions. `null` restores the
         default.
         `operator`: Whether the user is an operator, who can manage API keys, webhooks and
@@ -1510,6 +1584,9 @@ class Commands(Sender):
             **given(role=role),
             **given(disabled=disabled),
             **given(restricted=restricted),
+            **given(guest=guest),
+            **given(email=email),
+            **given(email_digests=email_digests),
             **given(rights=rights),
             **given(operator=operator),
             **given(password_hash=password_hash),
@@ -1609,6 +1686,8 @@ class Commands(Sender):
         title: str | None = None,
         topic: str | None = None,
         open: bool | None = None,
+        group_dm: bool | None = None,
+        team: bool | None = None,
         rights: types.RightsPatch | None = None,
         check: str | None = None,
         read_only: types.ReadOnly | None = None,
@@ -1636,6 +1715,10 @@ class Commands(Sender):
         `topic`: A group's topic. In a command or in `conv.updated`, an empty string clears
         the topic.
         `open`: If true, any user who knows the group's id may join.
+        `group_dm`: True for a group direct message: a private group that is named by its
+        members, notifies like a direct conversation, and cannot gain members.
+        `team`: If true, a new group belongs to a team, like an imported channel, and is not
+        marked as `by_backend`.
         `rights`: Permission overrides for the conversation. `start`, `find`, `profile` and
         `account` cannot be set per conversation.
         `check`: The name of the conversation's moderation webhook. An empty string removes
@@ -1652,6 +1735,8 @@ class Commands(Sender):
             **given(title=title),
             **given(topic=topic),
             **given(open=open),
+            **given(group_dm=group_dm),
+            **given(team=team),
             **given(rights=rights),
             **given(check=check),
             **given(read_only=read_only),

@@ -585,6 +585,8 @@ ConvAddedEvent = TypedDict("ConvAddedEvent", {
     "check": NotRequired[str],
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
+    "group_dm": NotRequired[Literal[True]],
+    "by_backend": NotRequired[Literal[True]],
     "members": NotRequired[list[str]],
     "avatar": NotRequired[str],
     "data": NotRequired[Data],
@@ -611,6 +613,9 @@ write.
 the webhook from the conversation.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
+`group_dm`: True for a group direct message: a private group that is named by its
+members, notifies like a direct conversation, and cannot gain members.
+`by_backend`: True if a backend created the group, and did not set `team`.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB."""
@@ -754,6 +759,10 @@ UserChangedEvent = TypedDict("UserChangedEvent", {
     "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
+    "guest": NotRequired[Literal[True]],
+    "email": NotRequired[str],
+    "email_confirmed": NotRequired[Literal[True]],
+    "email_digests": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
     "created": int,
@@ -782,6 +791,11 @@ not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
+`guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
+`find` and `invite` permissions.
+`email_confirmed`: True if the user or their identity provider has confirmed the
+address.
+`email_digests`: True if the user receives email about missed messages.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
 or denied.
 `origin`: A label for the system that created the account. If set, `user.put`
@@ -949,12 +963,14 @@ NotificationsChangedEvent = TypedDict("NotificationsChangedEvent", {
     "ev": Literal["notifications.changed"],
     "cursor": NotRequired[str],
     "group_level": NotifyLevel,
+    "team_only": NotRequired[Literal[True]],
 })
-"""The user changed their default notification level for groups.
+"""The user's default notification level for groups changed.
 
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
-`group_level`: Which messages trigger a notification for the user."""
+`group_level`: Which messages trigger a notification for the user.
+`team_only`: If true, `group_level` does not apply to groups with `by_backend`."""
 
 ThreadFollowedEvent = TypedDict("ThreadFollowedEvent", {
     "ev": Literal["thread.followed"],
@@ -1159,6 +1175,7 @@ Hello = TypedDict("Hello", {
     "server_name": NotRequired[str],
     "default_groups": NotRequired[list[str]],
     "group_level": NotRequired[NotifyLevel],
+    "team_only": NotRequired[Literal[True]],
     "uploads": NotRequired[UploadTerms],
     "search": NotRequired[Literal[True]],
     "operator": NotRequired[Literal[True]],
@@ -1190,6 +1207,7 @@ deleted. In `conv.update`, 0 removes the group's own retention period.
 `default_groups`: The groups that new users join automatically. Present only if the
 user has the `find` permission.
 `group_level`: The user's default notification level for groups. Omitted if `all`.
+`team_only`: If true, `group_level` does not apply to groups with `by_backend`.
 `uploads`: The server's upload limits. If uploads are disabled, the `off` field
 gives the reason.
 `search`: True if message search (`msg.search`) is enabled.
@@ -1324,6 +1342,9 @@ SyncRow = TypedDict("SyncRow", {
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
     "role": NotRequired[MemberRole],
+    "group_dm": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
+    "by_backend": NotRequired[Literal[True]],
     "start": NotRequired[int],
     "joined_after": NotRequired[int],
     "first_seq": int,
@@ -1372,6 +1393,10 @@ the topic.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
+`group_dm`: True for a group direct message: a private group that is named by its
+members, notifies like a direct conversation, and cannot gain members.
+`participants`: The members of a group direct message, including the caller.
+`by_backend`: True if a backend created the group, and did not set `team`.
 `start`: Present if the id was reused after a conversation was deleted. Sequence
 numbers below this value belonged to the deleted conversation.
 `joined_after`: The conversation's latest seq just before the caller became a
@@ -1448,6 +1473,7 @@ NotificationSettings = TypedDict("NotificationSettings", {
     "quiet_hours": NotRequired[QuietHours],
     "hide_text": NotRequired[Literal[True]],
     "group_level": NotRequired[NotifyLevel],
+    "team_only": NotRequired[Literal[True]],
     "paused": NotRequired[Literal[True]],
 })
 """The response to `notifications.get`.
@@ -1455,6 +1481,7 @@ NotificationSettings = TypedDict("NotificationSettings", {
 `quiet_hours`: A daily period during which notifications are deferred.
 `hide_text`: If true, notifications omit the message text.
 `group_level`: The user's default notification level for groups. Omitted if `all`.
+`team_only`: If true, `group_level` does not apply to groups with `by_backend`.
 `paused`: True if notifications are currently paused by quiet hours or the `busy`
 status."""
 
@@ -1528,6 +1555,7 @@ Page = TypedDict("Page", {
     "from_seq": int,
     "to_seq": int,
     "first_seq": int,
+    "title": NotRequired[str],
     "more": bool,
 })
 """The response to `msg.history`. It covers the messages and events from `from_seq` to
@@ -1544,6 +1572,7 @@ Present only when reading forward with `after`.
 as an edit, in its conversation.
 `to_seq`: A sequence number, or 0 for none.
 `first_seq`: The oldest seq that is still available in the conversation.
+`title`: The group's title. Present only for `conv.preview`.
 `more`: True if more messages exist in the requested direction."""
 
 MessageList = TypedDict("MessageList", {
@@ -1608,6 +1637,9 @@ ConversationRow = TypedDict("ConversationRow", {
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
     "role": NotRequired[MemberRole],
+    "group_dm": NotRequired[Literal[True]],
+    "participants": NotRequired[list[str]],
+    "by_backend": NotRequired[Literal[True]],
     "start": NotRequired[int],
     "joined_after": NotRequired[int],
     "first_seq": int,
@@ -1647,6 +1679,10 @@ the topic.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
+`group_dm`: True for a group direct message: a private group that is named by its
+members, notifies like a direct conversation, and cannot gain members.
+`participants`: The members of a group direct message, including the caller.
+`by_backend`: True if a backend created the group, and did not set `team`.
 `start`: Present if the id was reused after a conversation was deleted. Sequence
 numbers below this value belonged to the deleted conversation.
 `joined_after`: The conversation's latest seq just before the caller became a
@@ -2085,6 +2121,7 @@ Invite = TypedDict("Invite", {
     "created": int,
     "expires": NotRequired[int],
     "max_uses": NotRequired[int],
+    "guest": NotRequired[Literal[True]],
     "uses": int,
     "state": InviteState,
     "suspended": NotRequired[bool],
@@ -2099,6 +2136,8 @@ creator. A server admin may need a recent login.
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
 `created`: Unix time in milliseconds.
 `expires`: Unix time in milliseconds.
+`guest`: If true, a user who registers through the link becomes a guest. Existing
+users keep their permissions.
 `state`: The link's state. A link also counts as `revoked` if its group was deleted,
 or if its creator may no longer invite users.
 `suspended`: True if the state is `revoked` without a call of `invite.revoke`. The
@@ -2122,6 +2161,7 @@ InviteAccepted = TypedDict("InviteAccepted", {
 Hook = TypedDict("Hook", {
     "id": str,
     "name": str,
+    "conv": NotRequired[str],
     "path": NotRequired[str],
     "creator": str,
     "created": int,
@@ -2131,6 +2171,7 @@ Hook = TypedDict("Hook", {
 })
 """An incoming webhook: a secret URL for posting messages to a group.
 
+`conv`: The group that the webhook posts to.
 `path`: The secret URL path, `/hooks/TOKEN`. Returned only to the webhook's creator.
 A server admin may need a recent login.
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
@@ -2143,8 +2184,11 @@ rejected. The `refused` field holds that time."""
 
 HookList = TypedDict("HookList", {
     "hooks": list[Hook],
+    "next": NotRequired[str],
 })
-"""The response to `hook.list`."""
+"""The response to `hook.list` and `user.hooks`.
+
+`next`: The pagination cursor: the `next` value from the previous page."""
 
 Report = TypedDict("Report", {
     "conv": str,
@@ -2195,6 +2239,10 @@ UserInfo = TypedDict("UserInfo", {
     "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
+    "guest": NotRequired[Literal[True]],
+    "email": NotRequired[str],
+    "email_confirmed": NotRequired[Literal[True]],
+    "email_digests": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
     "created": int,
@@ -2222,6 +2270,11 @@ not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
+`guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
+`find` and `invite` permissions.
+`email_confirmed`: True if the user or their identity provider has confirmed the
+address.
+`email_digests`: True if the user receives email about missed messages.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
 or denied.
 `origin`: A label for the system that created the account. If set, `user.put`
@@ -2246,6 +2299,10 @@ User = TypedDict("User", {
     "jwt_only": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "restricted": NotRequired[Literal[True]],
+    "guest": NotRequired[Literal[True]],
+    "email": NotRequired[str],
+    "email_confirmed": NotRequired[Literal[True]],
+    "email_digests": NotRequired[Literal[True]],
     "right_overrides": NotRequired[RightsOverrides],
     "origin": NotRequired[str],
     "created": int,
@@ -2272,6 +2329,11 @@ not linked to an SSO identity.
 `bot`: True for a bot with a member key.
 `restricted`: If true, the user has only the `send` permission by default, and is
 hidden from the user directory.
+`guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
+`find` and `invite` permissions.
+`email_confirmed`: True if the user or their identity provider has confirmed the
+address.
+`email_digests`: True if the user receives email about missed messages.
 `right_overrides`: Permission overrides: the permissions that a backend has granted
 or denied.
 `origin`: A label for the system that created the account. If set, `user.put`
@@ -2393,6 +2455,7 @@ SignOnProvider = TypedDict("SignOnProvider", {
 Registration = TypedDict("Registration", {
     "registration": Literal["open", "invite", "closed"],
     "server_name": NotRequired[str],
+    "email": NotRequired[Literal[True]],
     "setup": NotRequired[Literal[True]],
     "oidc": NotRequired[SignOnProvider],
 })
@@ -2401,6 +2464,7 @@ Registration = TypedDict("Registration", {
 `registration`: Who may register: anyone (`open`), only users with an invite or
 activation link (`invite`), or no one (`closed`).
 `server_name`: A display name.
+`email`: True if the server sends email.
 `setup`: True if the server's initial setup link has not been used yet.
 `oidc`: The single sign-on (SSO) provider, if one is configured."""
 
@@ -2464,12 +2528,15 @@ InvitePreview = TypedDict("InvitePreview", {
     "creator_name": str,
     "title": NotRequired[str],
     "members": NotRequired[int],
+    "guest": NotRequired[Literal[True]],
     "may_register": bool,
 })
 """Public details of an invite link. `title` and `members` are present only for an
 active group invite.
 
 `creator`: A case-sensitive user id. `.` and `..` are not allowed.
+`guest`: If true, a user who registers through the link becomes a guest. Existing
+users keep their permissions.
 `may_register`: True if the link can be used to register a new account."""
 
 Address = TypedDict("Address", {
@@ -2954,7 +3021,7 @@ TracedWebhook = TypedDict("TracedWebhook", {
 
 TracedAccount = TypedDict("TracedAccount", {
     "user": str,
-    "made": list[Literal["claim", "tokens", "password", "role", "enabled", "reset"]],
+    "made": list[Literal["claim", "tokens", "password", "role", "enabled", "reset", "email"]],
     "devices": list[str],
 })
 """An account for which the API key created credentials or other access.
@@ -3127,3 +3194,42 @@ Scrub = TypedDict("Scrub", {
 """The progress and the findings of each node's scrub.
 
 `unconfirmed`: Shards whose replicas have not been found equal."""
+
+Email = TypedDict("Email", {
+    "user": str,
+    "email": NotRequired[str],
+    "email_confirmed": NotRequired[Literal[True]],
+    "email_digests": NotRequired[Literal[True]],
+})
+"""The caller's email address, if any.
+
+`user`: A case-sensitive user id. `.` and `..` are not allowed.
+`email_confirmed`: True if the user or their identity provider has confirmed the
+address.
+`email_digests`: True if the user receives email about missed messages."""
+
+Accepted = TypedDict("Accepted", {
+})
+"""An empty object."""
+
+InvitedUser = TypedDict("InvitedUser", {
+    "user": str,
+    "name": str,
+    "email": NotRequired[str],
+    "link": NotRequired[str],
+    "error": NotRequired[str],
+})
+"""An account that nobody has claimed.
+
+`user`: A case-sensitive user id. `.` and `..` are not allowed.
+`name`: A display name.
+`link`: The activation link. Omitted if it was sent by email.
+`error`: Why the link was not sent by email."""
+
+InvitationPage = TypedDict("InvitationPage", {
+    "users": list[InvitedUser],
+    "next": NotRequired[str],
+})
+"""One page of invited users, which may be empty.
+
+`next`: Pass it as `after` to continue."""

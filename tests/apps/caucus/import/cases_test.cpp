@@ -76,6 +76,13 @@ TEST_CASE("the authors of an archived channel are its members") {
   CHECK(node.conversations.at(general).members == names{"ann", "bob"});
 }
 
+TEST_CASE("an archived channel is read-only, and in its members' archive") {
+  const auto channel
+    = imported{"slack-archived-channel"}.conversations.at(general);
+  CHECK(channel.read_only == "all");
+  CHECK(channel.archived_by == channel.members);
+}
+
 TEST_CASE("the creator of a channel owns it") {
   const imported node{"slack-no-owner"};
   CHECK(node.conversations.at("a:slack-G1").owners == texts{"ann"});
@@ -164,9 +171,11 @@ TEST_CASE("emoji codes become emoji") {
                  "`:tada:`"});
 }
 
-TEST_CASE("a direct conversation of three has their names as its title") {
+TEST_CASE("a direct conversation of three becomes a group direct message") {
   const imported node{"slack-group-title"};
-  CHECK(node.conversations.at("a:slack-G1").title == "ann, bob, cyd");
+  CHECK(node.conversations.at("a:slack-G1").is_group_dm);
+  CHECK(node.conversations.at("a:slack-G1").members
+        == names{"ann", "bob", "cyd"});
   CHECK(node.conversations.at("a:slack-G1").owners.empty());
 }
 

@@ -74,7 +74,9 @@ TEST_CASE_FIXTURE(with_node, "a second import changes nothing") {
         == "in the source: 2 users and 3 messages, in 2 conversations\n"
            "new: 2 users and 3 messages, in 2 conversations\n"
            "details skipped:\n"
-           "  1  memberships of deactivated and external users\n");
+           "  1  memberships of deactivated and external users\n"
+           "imported in another form:\n"
+           "  1  long messages that were split\n");
   CHECK(users.at("bob").disabled);
   CHECK(history("d:ann:bob") == texts{"ann: hi"});
   const auto again = run(from);

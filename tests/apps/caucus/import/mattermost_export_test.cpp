@@ -75,7 +75,9 @@ TEST_CASE("two users get a direct conversation, three a group") {
   CHECK(node.history("d:ann@x.org:bob") == texts{"ann@x.org: hi"});
   const auto& [conv, group] = *node.conversations.begin();
   CHECK(conv.starts_with("a:mm-group-"));
-  CHECK(group.title == "ann@x.org, bob, eve");
+  CHECK(group.is_group_dm);
+  CHECK(group.members
+        == std::set<std::string>{"ann@x.org"}); // the only active user
 }
 
 TEST_CASE("a file that is not a Mattermost export is rejected") {

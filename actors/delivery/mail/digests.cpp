@@ -1,0 +1,146 @@
+// Collects a user's missed messages into one email.
+#include "actors/delivery/mail/digests.hpp"
+
+#include "actors/delivery/push/notices.hpp"
+#include "actors/services/mail.hpp"
+#include "actors/services/requests.hpp"
+#include "auth/signed_codes.hpp"
+#include "model/limits/mail.hpp"
+#include "model/snowflake.hpp"
+
+namespace caucus {
+
+namespace {
+
+unix_ms time_of_missed(const frame::conv_summary& row) {
+  return snowflake::display_time(row.last->id, row.last->ts);
+}
+
+} // namespace
+
+task<> digests::queue(user_id user) {
+  if (!deps_.settings.get().has_mail || !deps_.state->digest_of(user))
+    co_return;
+  // A check that has not begun will find the message, so a burst costs one
+  // write.
+  const auto now = deps_.now();
+  const auto queued = deps_.state->queued_push(user, digest_task);
+  if (queued && queued->paused_until_ms > now + in_ms(limits::command_timeout))
+    co_return;
+  const command change = queue_digest{user, now + in_ms(limits::digest_delay)};
+  AWAIT(members_.commit(shard_of(user), change));
+}
+
+std::optional<account_email>
+digests::find_recipient(const user_id& user) const {
+  const auto row = deps_.state->user(user);
+  const auto credentials = deps_.state->credentials(user);
+  if (!deps_.settings.get().has_mail || !row || !credentials
+      || !deps_.state->digest_of(user) || access_.is_locked_out(*row))
+    return std::nullopt;
+  return credentials->email;
+}
+
+task<digest_plan> digests::plan(user_id user) {
+  const auto now = deps_.now();
+  const auto row = deps_.state->user(user).value_or(user_row{});
+  const auto paused_ms = paused_until(row, now);
+  // The pusher queues another check when the user becomes inactive, or ends
+  // "Do not disturb".
+  if (!find_recipient(user) || row.is_active || paused_ms == paused_for_ever)
+    co_return digest_plan{};
+  const auto state = *deps_.state->digest_of(user);
+  if (const auto earliest
+      = std::max(paused_ms, state.sent_ms + in_ms(limits::digest_interval));
+      earliest > now)
+    co_return digest_plan{.next_ms = earliest};
+  alert_filter filter{
+    .now_ms = now,
+    .since_ms
+    = std::max(state.covered_ms + 1, now - in_ms(limits::digest_age_max)),
+    .blocked = deps_.state->blocks_of(user, {}, limits::blocks_max),
+    .groups = deps_.settings.default_level_of(row),
+    .only_addressed = true,
+    .until_ms = now};
+  auto missed = AWAIT(read_missed(user, filter));
+  if (missed.empty())
+    co_return digest_plan{};
+  std::ranges::sort(missed, {}, time_of_missed);
+  // A conversation shows only its latest message, which may hide an older one.
+  filter.until_ms = now - in_ms(limits::digest_delay);
+  if (const auto oldest = time_of_missed(missed.front());
+      oldest > filter.until_ms) {
+    const auto overdue = AWAIT(read_missed(user, filter));
+    if (overdue.empty())
+      co_return digest_plan{.next_ms
+                            = std::min(oldest + in_ms(limits::digest_delay),
+                                       now + in_ms(limits::digest_delay) / 3)};
+  }
+  auto mail = AWAIT(write(user, std::move(missed)));
+  // A message with an earlier time may still be on its way through Raft.
+  co_return digest_plan{std::move(mail), now - in_ms(limits::command_timeout)};
+}
+
+task<digests::summaries> digests::read_missed(user_id user,
+                                              alert_filter filter) {
+  summaries missed;
+  for (std::string after;;) {
+    read_summaries query{
+      user, deps_.state->conversations_of(user, after, limits::push_page)};
+    if (query.memberships.empty())
+      co_return missed;
+    after = query.memberships.back().conv.value();
+    query.alerts = filter;
+    auto rows = AWAIT(ask(self_, deps_.actors.router, std::move(query),
+                          limits::command_timeout));
+    // The response is size-limited, so it may not cover the whole page.
+    if (!rows.empty())
+      after = rows.back().conv.conv.value();
+    for (auto& row : rows)
+      if (missed.size() < limits::digest_search_max)
+        missed.push_back(std::move(row));
+  }
+}
+
+/// Whether the user could still log in, as far as this server knows. An
+/// identity provider or a backend does not report that it has removed a user,
+/// so their users lose access like their push devices do.
+bool digests::has_access(const user_row& user) const {
+  const auto credentials
+    = deps_.state->credentials(user.user).value_or(storage::credentials_row{});
+  if (!credentials.password_hash.empty())
+    return true;
+  if (credentials.identity.empty())
+    return deps_.now()
+           < user.last_seen_ms + in_ms(deps_.settings.session_lifetime());
+  return std::ranges::any_of(
+    deps_.state->sessions_of(user.user).all, [&](const auto& listed) {
+      return access_.is_valid_session(user.user, listed.session.id);
+    });
+}
+
+task<outbound::mail> digests::write(user_id user, summaries missed) {
+  const auto listed = std::min(missed.size(), limits::digest_conversations_max);
+  std::vector<push_offer> offers;
+  for (std::size_t i = 0; i < listed; ++i)
+    offers.push_back({make_notice(user, missed[i], true)});
+  const auto named = AWAIT(members_.add_names(std::move(offers)));
+  const auto row = deps_.state->user(user).value_or(user_row{});
+  const auto email = find_recipient(user).value_or(account_email{});
+  const bool shows_text = deps_.settings.get().has_mail_text
+                          && email.is_confirmed() && !hides_text(row);
+  std::vector<outbound::digest_item> items;
+  if (has_access(row))
+    for (const auto& offer : named) {
+      const auto& notice = offer.notice;
+      items.push_back(
+        {notice.conv, notice.thread, notice.title,
+         notice.from_name.empty() ? notice.from.value() : notice.from_name,
+         shows_text ? phone_text_of(notice) : ""});
+    }
+  co_return make_mail_writer(deps_.settings, email.language)
+    .digest(email.address, items, items.empty() ? 0 : missed.size() - listed,
+            auth::make_unsubscribe_code(*deps_.tokens, user, deps_.now()));
+}
+
+} // namespace caucus

@@ -1,0 +1,92 @@
+// Writes an email in the Internet Message Format.
+#include "net/outbound/mail/mail.hpp"
+
+#include "model/limits/mail.hpp"
+#include "support/encoding/base64.hpp"
+#include "support/encoding/utf8.hpp"
+#include "support/text.hpp"
+#include "support/utc_time.hpp"
+
+namespace caucus::outbound {
+
+namespace {
+
+/// Writes a header's text as it is if it has no special characters, and
+/// otherwise as encoded words, one per line.
+std::string encode_words(std::string_view unsafe) {
+  constexpr std::size_t word_bytes_max
+    = 39; // keeps a line within 76 characters
+  const auto text = one_line(unsafe);
+  if (text.size() <= word_bytes_max && std::ranges::all_of(text, [](char c) {
+        return is_letter_or_digit(c) || c == ' ';
+      }))
+    return text;
+  std::string words;
+  for (std::string_view rest = text; !rest.empty();) {
+    std::size_t size = 0; // a word must hold whole characters
+    while (size < rest.size()
+           && size + first_piece(rest.substr(size)).size <= word_bytes_max)
+      size += first_piece(rest.substr(size)).size;
+    words += (words.empty() ? "" : "\r\n ")
+             + ("=?UTF-8?B?" + to_base64(rest.substr(0, size)) + "?=");
+    rest.remove_prefix(size);
+  }
+  return words;
+}
+
+std::string encode_body(std::string_view text) {
+  constexpr std::size_t line_bytes = 57; // 76 characters of base64
+  std::string canonical;
+  while (!text.empty())
+    canonical += std::string{take_part(text, '\n')} + "\r\n";
+  std::string lines;
+  for (std::size_t at = 0; at < canonical.size(); at += line_bytes)
+    lines += to_base64(canonical.substr(at, line_bytes)) + "\r\n";
+  return lines;
+}
+
+} // namespace
+
+std::string one_line(std::string_view text) {
+  std::string line;
+  while (!text.empty()) {
+    const auto piece = first_piece(text);
+    const auto point = piece.point;
+    const bool is_control = point < 0x20 || (point >= 0x7f && point < 0xa0)
+                            || point == 0x2028 || point == 0x2029;
+    append_utf8(line, is_control ? U' ' : point);
+    text.remove_prefix(piece.size);
+  }
+  return line;
+}
+
+request make_smtp_request(const mail& content, const mail_settings& settings,
+                          unix_ms now) {
+  std::string message;
+  const auto add
+    = [&message](const std::string& name, const std::string& value) {
+        message += name + ": " + value + "\r\n";
+      };
+  add("Date", format_utc(now, "%a, %d %b %Y %H:%M:%S +0000"));
+  add("From", encode_words(settings.from_name) + " <" + settings.from + '>');
+  add("To", '<' + content.to + '>');
+  add("Subject", encode_words(content.subject));
+  add("Message-ID", '<' + std::to_string(now) + '.'
+                      + std::to_string(stable_hash(content.to + content.text))
+                      + settings.from.substr(settings.from.find('@')) + '>');
+  add("Auto-Submitted", "auto-generated"); // RFC 3834: no vacation replies
+  if (!content.unsubscribe_url.empty()) {
+    add("List-Unsubscribe", '<' + one_line(content.unsubscribe_url) + '>');
+    add("List-Unsubscribe-Post", "List-Unsubscribe=One-Click");
+  }
+  add("MIME-Version", "1.0");
+  add("Content-Type", "text/plain; charset=UTF-8");
+  add("Content-Transfer-Encoding", "base64");
+  return {.url = settings.smtp_url,
+          .body = message + "\r\n" + encode_body(content.text),
+          .timeout = limits::smtp_timeout,
+          .smtp = smtp_envelope{settings.from, content.to, settings.user,
+                                settings.password}};
+}
+
+} // namespace caucus::outbound

@@ -1,0 +1,273 @@
+// Tests when a user gets an email about missed messages, and what it shows.
+#include "actors/delivery/mail/mailer.hpp"
+#include "model/limits/mail.hpp"
+#include "support/encoding/base64.hpp"
+#include "tests/actors/delivery/push/pusher_fixture.hpp"
+
+#include <random>
+
+namespace digests_test {
+
+using namespace caucus;
+using namespace caucus::test;
+using namespace std::chrono_literals;
+
+/// Bob has a password and a confirmed address, and no push device.
+struct mailbox : pusher_fixture {
+  mailbox() {
+    set_text_shown(true);
+    services->settings.mail.set(
+      {.smtp_url = "smtps://mail.example", .from = "chat@example.com"});
+    services->actors.mailer = keep(spawn_mailer(system(), services, smtp));
+    run_at(shard_of(bob), put_user{.user = bob, .password_hash = "hash"});
+    run_at(shard_of(bob), set_email{bob, "bob@example.com"});
+    settle();
+  }
+  ~mailbox() { kill(services->actors.mailer); }
+
+  void set_text_shown(bool is_shown) {
+    auto settings = services->settings.get();
+    settings.has_mail = true;
+    settings.has_mail_text = is_shown;
+    services->settings.set(settings);
+  }
+
+  /// Sends "secret" from Ann, after `change` has adapted the message.
+  message_seq post(
+    const conv_id& conv,
+    const std::function<void(append_message&)>& change = [](auto&) {}) {
+    ++said;
+    append_message message{conv,
+                           ann,
+                           std::to_string(said),
+                           R"({"text":"secret"})",
+                           {},
+                           message_id{said},
+                           wall_ms};
+    change(message);
+    const auto seq
+      = run_at(shard_of(conv), message).as<entry_result>()->entry.seq;
+    pass(3s);
+    return seq;
+  }
+
+  message_seq mention() {
+    return post(tea, [](auto& message) { message.mentions = {bob}; });
+  }
+
+  /// Advances both clocks.
+  void pass(std::chrono::seconds time) {
+    for (const auto step = time > 1min ? 30s : 1s; time > 0s; time -= step) {
+      wall_ms += in_ms(step);
+      advance(step);
+      wake(shard_of(bob));
+    }
+  }
+
+  /// Answers the waiting emails, and returns their texts.
+  std::vector<std::string> receive(int status = 200) {
+    std::vector<std::string> texts;
+    for (auto& [request, done] : std::exchange(smtp->requests, {})) {
+      auto body = request.body.substr(request.body.find("\r\n\r\n"));
+      std::erase_if(body, [](char c) { return c == '\r' || c == '\n'; });
+      texts.push_back(from_base64(body).value());
+      done({.status = status, .text = {}});
+    }
+    run();
+    return texts;
+  }
+
+  std::size_t count_after(std::chrono::seconds time) {
+    pass(time);
+    return receive().size();
+  }
+
+  std::shared_ptr<fake_sender> smtp = std::make_shared<fake_sender>();
+};
+
+bool has(const std::string& text, std::string_view part) {
+  return text.find(part) != std::string::npos;
+}
+
+TEST_CASE_FIXTURE(
+  mailbox,
+  "a digest follows after 15 minutes, and the next one after an hour") {
+  mention();
+  mention();
+  CHECK(count_after(14min) == 0);
+  pass(2min);
+  const auto texts = receive();
+  REQUIRE(texts.size() == 1);
+  CHECK(has(texts[0], "ann in Tea\r\n> secret"));
+  mention();
+  CHECK(count_after(59min) == 0);
+  CHECK(count_after(2min) == 1);
+  CHECK(count_after(3h) == 0);
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(mailbox,
+                  "a message that was read does not make a newer one overdue") {
+  const auto first = mention();
+  pass(10min);
+  run_at(home, advance_mark{tea, bob, first, first});
+  mention();
+  CHECK(count_after(14min) == 0);
+  CHECK(count_after(2min) == 1);
+}
+
+TEST_CASE_FIXTURE(mailbox,
+                  "a stream of messages does not postpone the digest") {
+  for (int i = 0; i < 4; ++i) {
+    mention();
+    pass(4min);
+  }
+  CHECK(receive().size() == 1);
+}
+
+TEST_CASE_FIXTURE(mailbox, "what ends a push notification also ends a digest") {
+  const auto seq = mention();
+  const auto own = shard_of(bob);
+  SUBCASE("read") {
+    run_at(home, advance_mark{tea, bob, seq, seq});
+  }
+  SUBCASE("deleted") {
+    run_at(home, delete_message{tea, ann, seq, message_id{++said}});
+  }
+  SUBCASE("blocked") {
+    run_at(own, set_block{bob, ann, true});
+  }
+  SUBCASE("muted") {
+    run_at(home, set_notify{tea, bob, notify_level::nothing});
+  }
+  SUBCASE("left") {
+    run_at(home, remove_group_members{tea, bob, {bob}, message_id{++said}});
+  }
+  SUBCASE("do not disturb") {
+    run_at(own, choose_status{bob, presence_status::busy});
+  }
+  SUBCASE("active") {
+    run_at(own, set_last_seen{bob, wall_ms, presence_status::online, true});
+  }
+  SUBCASE("unsubscribed") {
+    run_at(own, set_email{.user = bob, .wants_digests = false});
+  }
+  SUBCASE("address removed") {
+    run_at(own, set_email{bob, ""});
+  }
+  SUBCASE("disabled") {
+    run_at(own, put_user{.user = bob, .disabled = true});
+  }
+  SUBCASE("erased") {
+    run_at(own, remove_user{.user = bob, .now_ms = wall_ms});
+  }
+  SUBCASE("lacks the required 2FA") {
+    auto settings = services->settings.get();
+    settings.two_factor = two_factor_rule::all;
+    services->settings.set(settings);
+  }
+  CHECK(count_after(20min) == 0);
+  CHECK_FALSE(disk.db->state().queued_push(bob, digest_task));
+}
+
+TEST_CASE_FIXTURE(mailbox,
+                  "a digest waits for the end of quiet hours, or of activity") {
+  SUBCASE("quiet hours") {
+    mention();
+    run_at(shard_of(bob), set_notifications{bob, {quiet_hours{0, 120, "UTC"}}});
+    CHECK(count_after(35min) == 0); // 01:58
+    CHECK(count_after(20min) == 1);
+  }
+  SUBCASE("activity") {
+    run_at(shard_of(bob),
+           set_last_seen{bob, wall_ms, presence_status::online, true});
+    mention();
+    CHECK(count_after(20min) == 0);
+    run_at(shard_of(bob),
+           set_last_seen{bob, wall_ms, presence_status::offline, false});
+    CHECK(count_after(16min) == 1);
+  }
+}
+
+TEST_CASE_FIXTURE(
+  mailbox,
+  "text needs the setting, a confirmed address and the user's consent") {
+  const auto own = shard_of(bob);
+  SUBCASE("setting") {
+    set_text_shown(false);
+  }
+  SUBCASE("address") {
+    run_at(
+      own,
+      put_user{.user = bob, .by_operator = true, .email = "new@example.com"});
+  }
+  SUBCASE("password replaced") {
+    run_at(own, put_user{.user = bob,
+                         .password_hash = "other",
+                         .by_operator = true,
+                         .wants_digests = true});
+  }
+  SUBCASE("consent") {
+    run_at(own, set_notifications{bob, {.hides_text = true}});
+  }
+  mention();
+  pass(16min);
+  const auto texts = receive();
+  REQUIRE(texts.size() == 1);
+  CHECK(has(texts[0], "ann in Tea"));
+  CHECK_FALSE(has(texts[0], "secret"));
+}
+
+TEST_CASE_FIXTURE(
+  mailbox, "an SSO user without a session learns nothing about the messages") {
+  run_at(shard_of(bob),
+         set_identity{.user = bob, .after = "identity", .now_ms = wall_ms});
+  run_at(shard_of(bob),
+         set_email{bob, "bob@example.com", confirmed_by::provider, true});
+  mention();
+  pass(16min);
+  const auto texts = receive();
+  REQUIRE(texts.size() == 1);
+  for (const auto* part : {"secret", "Tea", "ann"})
+    CHECK_FALSE(has(texts[0], part));
+}
+
+TEST_CASE_FIXTURE(
+  mailbox,
+  "a digest survives an SMTP outage and a failover, but not a rejection") {
+  mention();
+  pass(16min);
+  SUBCASE("outage") {
+    CHECK(receive(0).size() == 1);
+    CHECK(count_after(2min) == 1);
+  }
+  SUBCASE("failover") {
+    kill(pusher);
+    start();
+    CHECK(count_after(2min) == 2); // the first attempt had no result yet
+  }
+  SUBCASE("rejection") {
+    CHECK(receive(400).size() == 1);
+  }
+  CHECK(count_after(2h) == 0);
+  CHECK(waiting() == 0);
+}
+
+TEST_CASE_FIXTURE(
+  mailbox, "logging out everywhere removes push devices, but keeps digests") {
+  set_device("phone");
+  run_at(shard_of(bob), end_all_tokens{bob, wall_ms});
+  settle();
+  mention();
+  CHECK(count_after(16min) == 1);
+  CHECK(sender->requests.empty());
+}
+
+TEST_CASE_FIXTURE(mailbox,
+                  "a plain message causes no digest, even at the level `all`") {
+  run_at(home, set_notify{tea, bob, notify_level::all});
+  post(tea);
+  CHECK(count_after(20min) == 0);
+}
+
+} // namespace digests_test

@@ -1,0 +1,78 @@
+// Invites all accounts that nobody has claimed, such as imported ones, by email or with a CSV file of links.
+
+import { serverInfo } from "../../api.js";
+import { t } from "../../i18n/i18n.js";
+import { actionForm, showDialog } from "../../ui/dialog.js";
+import { h } from "../../ui/dom.js";
+
+/** Follows RFC 4180. A leading apostrophe stops spreadsheets from running a name as a formula, and a byte order
+ * mark makes them read UTF-8. */
+function csvOf(users) {
+  const quote = (text = "") => `"${text.replace(/^[=+\-@]/, "'$&").replaceAll('"', '""')}"`;
+  const lines = users.map(({ user, name, email, link }) => [user, name, email, link].map(quote).join(","));
+  return ["\ufeffuser,name,email,link", ...lines, ""].join("\n");
+}
+
+/** Yields the accounts page by page. */
+async function* invite(operate, email) {
+  let after;
+  do {
+    const page = await operate("POST", "admin/invitations", { email, after, language: document.documentElement.lang });
+    yield page.users;
+    after = page.next;
+  } while (after);
+}
+
+export async function showInvitations(operate) {
+  const server = await serverInfo();
+  const status = h("p", { role: "status" });
+  const failures = h("ul", { class: "hint" });
+  async function run(byEmail) {
+    const unsent = [];
+    let sent = 0;
+    failures.replaceChildren();
+    try {
+      for await (const users of invite(operate, byEmail)) {
+        unsent.push(...users.filter(({ link }) => link));
+        sent += users.filter(({ link }) => !link).length;
+        failures.append(
+          ...users.filter(({ error }) => error).map(({ user, error }) => h("li", {}, `@${user}: ${error}`)),
+        );
+        status.textContent = t("Sent by email: {sent}. Links to pass on yourself: {unsent}.", {
+          sent,
+          unsent: unsent.length,
+        });
+      }
+    } finally {
+      if (unsent.length > 0) offerFile(unsent, !byEmail);
+    }
+  }
+  function offerFile(unsent, startsDownload) {
+    const file = h(
+      "a",
+      { href: URL.createObjectURL(new Blob([csvOf(unsent)], { type: "text/csv" })), download: "invitations.csv" },
+      "invitations.csv",
+    );
+    dialog.addEventListener("close", () => URL.revokeObjectURL(file.href));
+    status.append(" ", file);
+    if (startsDownload) file.click();
+  }
+  const dialog = showDialog(
+    t("Invite unclaimed accounts"),
+    h(
+      "p",
+      {},
+      t(
+        "Each enabled account that nobody has claimed gets an activation link, valid for 7 days. Anyone who has a link can take over its account.",
+      ),
+    ),
+    server.email && actionForm({ button: t("Send by email"), action: () => run(true) }),
+    actionForm({
+      button: t("Download links as CSV"),
+      action: () => run(false),
+      style: server.email ? "quiet" : "primary",
+    }),
+    status,
+    failures,
+  );
+}

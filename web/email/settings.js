@@ -1,0 +1,52 @@
+// The user's email address and digests, on the settings page.
+
+import { serverInfo } from "../api.js";
+import { t } from "../i18n/i18n.js";
+import { actionForm, field, problemLine } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
+import { readEmail, requestEmail } from "./api.js";
+
+function statusOf({ email, email_confirmed }) {
+  if (!email) return t("Only you and the admins can see your address.");
+  return email_confirmed
+    ? t("Confirmed. It can reset your password.")
+    : t("Not confirmed. Save it to get a confirmation link.");
+}
+
+/** Returns the section's content, or null if the server sends no email and the account has no address. */
+export async function emailSettings(store, session) {
+  const [server, stored] = await Promise.all([serverInfo(), readEmail(session)]);
+  if (!server.email && !stored.email) return null;
+  const change = fields => store.withRecentLogin(() => requestEmail("email", fields, session));
+  const input = h("input", {
+    type: "email",
+    autocomplete: "email",
+    maxlength: 254,
+    dir: "ltr",
+    ".value": stored.email ?? "",
+  });
+  const status = h("p", { class: "hint", role: "status" });
+  const problem = problemLine();
+  const digests = h("input", {
+    type: "checkbox",
+    onChange: () => problem.attempt(async () => draw(await change({ digests: digests.checked }))),
+  });
+  function draw(state) {
+    status.textContent = statusOf(state);
+    digests.checked = Boolean(state.email_digests);
+    digests.disabled = !state.email;
+  }
+  async function save() {
+    const address = input.value.trim();
+    draw(await change({ address }));
+    if (address) status.textContent = t("Open the link that was sent to {address} to confirm it.", { address });
+  }
+  draw(stored);
+  return h(
+    "div",
+    { class: "settings-fields" },
+    actionForm({ button: t("Save"), action: save, style: "quiet" }, field(t("Email address"), input), status),
+    h("label", { class: "check-row" }, digests, t("Email me about direct messages and mentions that I miss")),
+    problem.element,
+  );
+}
