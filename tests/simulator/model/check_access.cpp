@@ -57,7 +57,7 @@ void check_membership(const model& facts, const conversation_log& log,
                       const operation& op) {
   if (op.user == backend_user
       || is_among(op.name, "conv.join invite.accept invite.list typing "
-                           "presence.unwatch"))
+                           "presence.unwatch conv.preview"))
     return;
   const auto& last = op.attempts.back();
   const auto& member = facts.get("member", op.user, op.conv);

@@ -14,7 +14,20 @@ struct reader {
   std::string source; // for failure messages
   micros time;
   seq_number floor = 0; // the content must include the entries up to this seq
+  bool is_preview = false;
 };
+
+/// A non-member may preview a public group with shared history. The model does
+/// not track when a group becomes private again.
+bool may_see(const reader& by, const conversation_log& log, seq_number seq) {
+  const auto made_public = [&](const auto* op) {
+    return op->args["open"] && !op->attempts.empty()
+           && op->attempts.front().sent <= by.time;
+  };
+  return log.may_read(by.user, seq, by.time)
+         || (by.is_preview && !log.plan.hides_history
+             && std::ranges::any_of(log.operations, made_public));
+}
 
 /// Applies a change with the content of its command, because the log keeps only
 /// the current text. If no response named the entry, any command with an
@@ -63,9 +76,8 @@ void check_content(const reader& by, const conversation_log& log,
     if (log.at(change).earliest > by.time
         || (change > floor && std::ranges::any_of(states, matches)))
       break;
-    require(change <= floor || log.may_read(by.user, change, by.time),
-            by.source, " may not read seq ", change, ", but saw its effect in ",
-            seen);
+    require(change <= floor || may_see(by, log, change), by.source,
+            " may not read seq ", change, ", but saw its effect in ", seen);
     states = apply_change(log, log.at(change), states);
   }
   require(std::ranges::any_of(states, matches), "wrong content of ", log.conv,
@@ -86,9 +98,9 @@ void check_entry(const reader& by, const conversation_log& log,
   require(is_placeholder ? log.plan.hides_history && target > 0 : is_same,
           "wrong entry: expected ", stored, ", saw ", seen, " in ", by.source);
   for (const auto shown : {seq, is_placeholder || target == 0 ? seq : target})
-    require(log.may_read(by.user, shown, by.time), "leak: ", by.user,
-            " may not read ", log.conv, " seq ", shown, ", but saw ", seen,
-            " at ", at_time{by.time}, " in ", by.source);
+    require(may_see(by, log, shown), "leak: ", by.user, " may not read ",
+            log.conv, " seq ", shown, ", but saw ", seen, " at ",
+            at_time{by.time}, " in ", by.source);
   if (type_of(seen) == "message")
     check_content(by, log, seq, seen);
   else if (type_of(seen) == "message.edited" && !is_placeholder)
@@ -215,8 +227,12 @@ void check_reads(const model& facts) {
       check_head(op, op.result);
       for (const auto& row : op.result["conversations"].items())
         check_head(op, row);
-      reader by{facts, op.user, describe(op), op.acknowledged(),
-                find_floor(facts, op)};
+      reader by{facts,
+                op.user,
+                describe(op),
+                op.acknowledged(),
+                find_floor(facts, op),
+                op.name == "conv.preview"};
       check_value(by, op.result, op.args);
     }
   for (const auto& link : facts.record.connections) {
