@@ -32,7 +32,7 @@ jobs:
       options: --privileged --init
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
@@ -44,7 +44,7 @@ jobs:
         if: endsWith(matrix.name, 'simulator')
         run: echo "CAUCUS_SEED=${GITHUB_RUN_NUMBER}000000" >>"$GITHUB_ENV"
       - if: matrix.name == 'fuzz'
-        uses: actions/cache/restore@v4
+        uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: build/fuzz/corpus
           key: corpus-${{ github.run_id }}-${{ github.run_attempt }}
@@ -52,14 +52,14 @@ jobs:
       - run: ./dev ${{ matrix.command }}
       # A separate step, because actions/cache saves nothing after a failure.
       - if: always() && matrix.name == 'fuzz'
-        uses: actions/cache/save@v4
+        uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: build/fuzz/corpus
           key: corpus-${{ github.run_id }}-${{ github.run_attempt }}
       - if: failure() && matrix.name == 'soak'
         run: mkdir -p build/soak && cp -r /tmp/caucus-soak-* build/soak
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: logs-${{ matrix.name }}
           path: |

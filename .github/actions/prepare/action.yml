@@ -19,7 +19,7 @@ runs:
         CCACHE_MAXSIZE=2G
         ENV
         apt-get install -y --no-install-recommends ccache
-    - uses: actions/cache@v4
+    - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
       with:
         path: |
           ~/.cache/ccache
