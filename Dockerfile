@@ -22,8 +22,10 @@ RUN CAF_ROOT=later scripts/deps/install.sh $MORE_TOOLS
 # ./dev package image overrides this stage with an already built, unpacked tarball.
 FROM tools AS unpacked
 COPY . .
+# The tarball bundles the base image's libraries, so packaging fails unless they are up to date.
 # Both variables normally come from Git. The tarball does not contain the email address.
-RUN DEBEMAIL=nobody@localhost SOURCE_DATE_EPOCH=$(date +%s) ./dev package tarball \
+RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y \
+ && DEBEMAIL=nobody@localhost SOURCE_DATE_EPOCH=$(date +%s) ./dev package tarball \
  && mkdir /empty /tarball && tar -xf build/packages/*.tar.xz -C /tarball
 
 FROM scratch

@@ -41,7 +41,8 @@ function(install_licence name path)
   install(FILES "${file}" DESTINATION "${licences}" RENAME "${name}.txt")
 endfunction()
 
-# Installs the copyright file of the Debian package that owns PATH.
+# Installs the copyright file of the Debian package that owns PATH, and records
+# that package as bundled.
 function(install_licence_of path)
   # Debian 12 still lists some files of /usr/lib under /lib.
   string(REGEX REPLACE "^/usr" "*" pattern "${path}")
@@ -54,10 +55,11 @@ function(install_licence_of path)
   string(REGEX REPLACE "=.*" "" name "${source}")
   install_licence("${name}" "${copyright}")
   set_property(GLOBAL APPEND PROPERTY debian_sources "${source}")
+  set_property(GLOBAL APPEND PROPERTY debian_packages "${package}")
 endfunction()
 
 # Installs a list of the bundled Debian source packages and their versions, for
-# LGPL compliance and for checking against security advisories.
+# LGPL compliance.
 function(install_source_list)
   get_property(sources GLOBAL PROPERTY debian_sources)
   list(REMOVE_DUPLICATES sources)
@@ -66,4 +68,27 @@ function(install_source_list)
   file(WRITE "${PROJECT_BINARY_DIR}/SOURCES"
        "# Bundled Debian packages. Download a source with: apt-get source LINE\n${lines}\n")
   install(FILES "${PROJECT_BINARY_DIR}/SOURCES" DESTINATION "${licences}")
+endfunction()
+
+# Stops if a bundled Debian package has a pending update.
+function(require_current_libraries)
+  get_property(packages GLOBAL PROPERTY debian_packages)
+  execute_process(COMMAND_ERROR_IS_FATAL ANY
+                  COMMAND "${PROJECT_SOURCE_DIR}/pending_updates.py" ${packages})
+endfunction()
+
+# Installs the software bill of materials (SBOM).
+function(install_sbom)
+  get_property(arguments GLOBAL PROPERTY debian_packages)
+  list(TRANSFORM arguments PREPEND --debian=)
+  foreach(url ${caf_upstream} ${craft_upstream})
+    string(REGEX REPLACE ".*github.com/(.*)/archive/refs/tags/(.*)\\.tar\\.gz"
+           "--github=\\1@\\2" argument "${url}")
+    list(APPEND arguments "${argument}")
+  endforeach()
+  execute_process(COMMAND_ERROR_IS_FATAL ANY
+    OUTPUT_FILE "${PROJECT_BINARY_DIR}/sbom.cdx.json"
+    COMMAND python3 "${PROJECT_SOURCE_DIR}/sbom.py" "--version=${VERSION}"
+            "--lock=${tree}/web/package-lock.json" ${arguments})
+  install(FILES "${PROJECT_BINARY_DIR}/sbom.cdx.json" TYPE DOC)
 endfunction()

@@ -4,7 +4,7 @@
 # build/packages. Set CAUCUSD to use a prebuilt binary.
 
 . "$root/scripts/package/common.sh"
-choose_steps "install tarball lint deb image docker clients guide docker-dev" "$@"
+choose_steps "install tarball lint sbom deb image docker clients guide docker-dev" "$@"
 [ "$(id -u)" = 0 ] || fail "./dev check package requires root, because it starts containers"
 "$root/scripts/deps/install.sh" package-check
 [ $# != 0 ] || "$root/dev" package

@@ -72,10 +72,12 @@ packages_of() {
       command -v mvn >/dev/null || echo maven
       ;;
     package)
-      echo dpkg-dev fakeroot file xz-utils
-      echo podman uidmap python3-venv
+      echo dpkg-dev fakeroot file xz-utils python3-apt
       ;;
+    image) echo podman uidmap ;;
     package-check)
+      packages_of image
+      packages_of venv
       echo lintian man-db mmdebstrap procps systemd-container
       echo pebble openssl iproute2 iptables nftables netavark aardvark-dns
       echo tini libdevmapper1.02.1 # for docker.sh

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # ./dev package clients: builds the SDKs as an npm package and a Python wheel.
 
+"$root/scripts/deps/install.sh" venv
 # npm and hatchling include a LICENSE file if it is next to the package manifest.
 for client in javascript python; do
   cp -r "$root/clients/$client" "$work/"

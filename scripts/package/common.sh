@@ -12,10 +12,22 @@ choose_steps() {
   read -ra steps <<<"${*:-$all}"
 }
 
+# dpkg gives files their original timestamps, so Ninja can miss the update of a static or header-only
+# library. The SBOM would then name a version that the binaries do not contain.
+build_with_installed_libraries() {
+  local dir="$root/build/release" versions
+  versions=$(dpkg-query --show 'lib*-dev' '*-json3-dev')
+  [ ! -f "$dir/build.ninja" ] || [ "$versions" = "$(cat "$dir/libraries.txt" 2>/dev/null)" ] \
+    || ninja -C "$dir" -t clean >/dev/null
+  mkdir -p "$dir"
+  echo "$versions" >"$dir/libraries.txt"
+  "$root/dev" build release caucusd caucus
+}
+
 # Builds the binaries unless CAUCUSD is set, and defines the artifact paths.
 prepare_packaging() {
   "$root/scripts/deps/install.sh" package
-  [ -n "${CAUCUSD:-}" ] || "$root/dev" build release caucusd caucus
+  [ -n "${CAUCUSD:-}" ] || build_with_installed_libraries
   programs=$(realpath "$(dirname "${CAUCUSD:-$root/build/release/caucusd}")")
   version=$("$programs/caucusd" --version | awk 'NR == 1 { print $2 }')
   packages="$root/build/packages"
@@ -29,14 +41,17 @@ prepare_packaging() {
   trap 'rm -rf --one-file-system "$work"' EXIT
 }
 
-# Builds a package with the CPack project in deploy/packaging/. Usage: run_cpack deb|tarball FILE
+# Builds a package with the CPack project in deploy/packaging/, and saves its SBOM.
+# Usage: run_cpack deb|tarball FILE SBOM
 run_cpack() {
   local dir="$work/cpack-$1"
   cmake -G Ninja -S "$root/deploy/packaging" -B "$dir" "-DFORMAT=$1" "-DVERSION=$version" \
     "-DPROGRAMS=$programs" \
-    "-DMAINTAINER=The Caucus authors <${DEBEMAIL:-$(git_here log -1 --format=%ce)}>" >/dev/null
+    "-DMAINTAINER=The Caucus authors <${DEBEMAIL:-$(git_here log -1 --format=%ce)}>" >/dev/null \
+    || fail "cannot package the $1; the errors are above"
   cmake --build "$dir"
   # Without fakeroot, the files in a tarball would belong to whoever has built it.
   (cd "$dir" && fakeroot cpack)
   mv "$dir/${2##*/}" "$2"
+  mv "$dir/sbom.cdx.json" "$3"
 }

@@ -1,4 +1,6 @@
 # shellcheck shell=bash
 # ./dev package deb: builds the Debian package from deploy/packaging/deb/.
 
-run_cpack deb "$deb"
+rm -f "$packages"/caucus_*.deb{,.cdx.json} # install.sh needs exactly one
+run_cpack deb "$deb" "$deb.cdx.json"
+cp "$root/deploy/install.sh" "$packages/"

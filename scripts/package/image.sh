@@ -2,6 +2,7 @@
 # ./dev package image: builds the container image from the Dockerfile. Needs no daemon and no registry.
 
 [ -f "$tarball" ] || fail "the image is made from the tarball; run ./dev package tarball"
+"$root/scripts/deps/install.sh" image
 mkdir -p "$work"/unpacked/{empty,tarball}
 tar -xf "$tarball" -C "$work/unpacked/tarball"
 

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# ./dev check package guide: runs the commands from docs/guides/install.md in a minimal Debian
+# ./dev check package guide: runs deploy/install.sh as docs/guides/install.md says, in a minimal Debian
 # container. A network namespace simulates the internet, with test clients and with Pebble in place
 # of Let's Encrypt.
 . "$root/scripts/check/package/machine.sh"
@@ -8,7 +8,7 @@
 internet="caucus-internet-$$"
 server_address=192.0.2.1 ca_address=192.0.2.2 guesser_address=192.0.2.3
 site=https://chat.example
-echo "$server_address chat.example" >"$work/hosts"
+echo "$server_address chat.example shop.example" >"$work/hosts"
 in_internet=(ip netns exec "$internet" sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' "$work/hosts"
   env "NODE_EXTRA_CA_CERTS=$work/issuer.pem" "CURL_CA_BUNDLE=$work/issuer.pem" no_proxy='*')
 
@@ -53,14 +53,17 @@ TEXT
 [Service]
 ExecStart=
 ExecStart=/usr/bin/caddy run --config /opt/Caddyfile
+ExecReload=
+ExecReload=/usr/bin/caddy reload --config /opt/Caddyfile --force
 TEXT
+  install -D -m 644 "$work/issuer.pem" "$machine/usr/local/share/ca-certificates/pebble.crt"
 }
 
 add_operator() {
   in_machine apt-get -qq install sudo >/dev/null
   in_machine useradd --create-home anna
   printf '%s\n' 'anna ALL=NOPASSWD: ALL' 'Defaults !fqdn' >"$machine/etc/sudoers.d/anna"
-  cp "$deb" "$machine/home/anna/"
+  cp "$deb" "$packages/install.sh" "$machine/home/anna/"
   # The container is offline, so let `apt update` fail fast and keep its existing lists.
   echo 'Acquire::Retries "0";' >"$machine/etc/apt/apt.conf.d/99no-retries"
 }
@@ -72,16 +75,78 @@ stop_all() {
   stop_machine
 }
 
-five_commands_print_the_setup_link() {
-  local commands command output
-  mapfile -t commands < <(awk '/^```/ { fences++; next } fences == 1' "$root/docs/guides/install.md")
-  [ "${#commands[@]}" = 5 ] || fail "the guide has ${#commands[@]} commands"
-  for command in "${commands[@]}"; do
-    output=$(in_machine timeout 300 runuser --login anna --shell /bin/bash --command "$command" 2>&1 </dev/null) \
-      || fail "'$command' failed: $output"
+as_anna() { in_machine timeout 600 runuser --login anna --shell /bin/bash --command "$1" </dev/null; }
+
+# Runs the guide's first command, and prints its stdout.
+follow_guide() {
+  as_anna "$(awk '/^```/ { fences++; next } fences == 1' "$root/docs/guides/install.md")" 2>"$work/install.log" \
+    || fail "install.sh failed: $(tail -n 20 "$work/install.log")"
+}
+
+print_configuration() { cat "$machine/etc/caddy/Caddyfile" "$machine/etc/caucus/caucus.conf" 2>/dev/null || true; }
+
+# The script must fail, and change no configuration. Usage: expect_refusal PATTERN COMMAND
+expect_refusal() {
+  local before
+  before=$(print_configuration)
+  expect_error "$1" as_anna "$2"
+  [ "$(print_configuration)" = "$before" ] || fail "'$2' changed the configuration"
+}
+
+mistakes_install_nothing() {
+  local port
+  expect_refusal Usage 'bash install.sh'
+  expect_refusal 'not a domain name' 'bash install.sh https://chat.example'
+  expect_refusal 'put the package' 'mkdir alone && cp install.sh alone && bash alone/install.sh chat.example'
+  for port in 80 443 8080; do
+    in_machine systemd-run --quiet --unit "other-$port" --socket-property "ListenStream=$port" sleep infinity
+    expect_refusal "needs port $port" 'bash install.sh chat.example'
+    in_machine systemctl stop "other-$port.socket" "other-$port.service"
   done
-  link="$output"
-  [[ "$link" == "$site/#setup="* ]] || fail "the last command printed: $link"
+  expect_error '^$' in_machine sh -c 'command -v caddy caucusd'
+}
+
+one_command_prints_the_setup_link() {
+  link=$(follow_guide)
+  [[ "$link" =~ ^$site/#setup=[^[:space:]]+$ ]] || fail "install.sh printed: $link"
+}
+
+a_second_run_changes_nothing() {
+  local before
+  before=$(print_configuration)
+  expect_output '^$' follow_guide
+  grep -q "running at $site" "$work/install.log" || fail "install.sh said: $(tail "$work/install.log")"
+  [ "$(print_configuration)" = "$before" ] || fail "the second run changed the configuration"
+  "${in_internet[@]}" "${visit[@]}" again "$site"
+  expect_refusal 'another client-url' 'bash install.sh other.example'
+}
+
+# Starts again from a server on which Caddy serves another site.
+another_site_keeps_its_configuration() {
+  local caddyfile="$machine/etc/caddy/Caddyfile" text
+  in_machine apt-get -qq purge caucus >/dev/null
+  in_machine rm -r /var/lib/caucus
+  # A site with the same name, and a site without braces, which the new site would become part of.
+  for text in 'chat.example {\n respond old\n}\n' 'shop.example\nrespond shop\n'; do
+    printf '%b' "$text" >"$caddyfile"
+    expect_refusal 'Caddyfile is unchanged' 'bash install.sh chat.example'
+  done
+  expect_error '^$' in_machine sh -c 'command -v caucusd'
+  printf 'shop.example {\n respond shop\n}' | tee "$work/Caddyfile" >"$caddyfile"
+  in_machine systemctl reload caddy
+}
+
+# `dev` stands in for the build, which needs the internet. scripts/clean_root_test.sh can run the real one.
+a_clone_builds_the_package() {
+  as_anna 'mkdir -p clone/deploy && cp install.sh clone/deploy'
+  install /dev/stdin "$machine/home/anna/clone/dev" <<'TEXT'
+#!/bin/sh
+[ "$*" = "package deb" ] && mkdir -p ~/clone/build/packages && cp ~/*.deb ~/clone/build/packages
+TEXT
+  expect_output "$site/#setup=" as_anna 'clone/deploy/install.sh chat.example'
+  cmp -n "$(wc -c <"$work/Caddyfile")" "$work/Caddyfile" "$machine/etc/caddy/Caddyfile"
+  wait_until "${in_internet[@]}" curl -fsS https://shop.example
+  expect_output '^shop$' "${in_internet[@]}" curl -fsS https://shop.example
 }
 
 users_chat_over_https() {
@@ -106,15 +171,19 @@ rate_limits_apply_per_client_ip() {
 
 for suite in $(list_suites); do
   say "testing the installation guide on $suite"
-  boot_machine "$suite" caddy sudo
+  boot_machine "$suite" caddy curl sudo
   trap 'show_machine_logs; stop_all' EXIT
   connect_machine
   start_pebble
   point_caddy_to_pebble
   add_operator
-  run_test five_commands_print_the_setup_link
+  run_test mistakes_install_nothing
+  run_test one_command_prints_the_setup_link
   run_test users_chat_over_https
+  run_test a_second_run_changes_nothing
   run_test the_metrics_are_not_public
   run_test rate_limits_apply_per_client_ip
+  run_test another_site_keeps_its_configuration
+  run_test a_clone_builds_the_package
   stop_all
 done
