@@ -15,6 +15,7 @@ import { Cluster } from "../../lib/cluster.mjs";
 import { scrub } from "../../lib/damage.mjs";
 import { fileStates } from "../../lib/files.mjs";
 import { Node, run, tempDir } from "../../lib/node.mjs";
+import { Receiver } from "../../lib/receiver.mjs";
 import { adminToken } from "../../lib/token.mjs";
 import { LongHistory } from "../../lib/traffic/long_history.mjs";
 import { Traffic } from "../../lib/traffic/traffic.mjs";
@@ -25,15 +26,16 @@ import { SdkUser } from "./sdk_user.mjs";
 
 const messageCount = Number(process.argv[2]);
 const noRateLimits = ["--commands-per-second=0", "--user-commands-per-second=0"];
+const offlineUsers = Array.from({ length: 8 }, (_, i) => `offline${i}`);
 const work = tempDir();
 /// A token and a sync cursor from each stage of the upgrade.
 const issued = [];
-let cluster, nodes, history, traffic, sdkUsers, token, conv, message, version;
+let cluster, nodes, history, traffic, sdkUsers, token, conv, message, version, receiver;
 
 const ask = async (node, op, fields) => (await send(node, command(token, op, fields))).answer;
 
 before(async () => {
-  cluster = await Cluster.start(3, { program: previous.caucusd, args: noRateLimits });
+  cluster = await Cluster.start(3, { program: previous.caucusd, args: [...noRateLimits, "--push-private"] });
   nodes = cluster.nodes;
   version = (await cluster.status()).cluster_version;
   history = await LongHistory.create(nodes[0], 200);
@@ -41,6 +43,7 @@ before(async () => {
   [{ token }] = await nodes[0].accounts("ann");
   ({ conv } = (await ask(nodes[0], "conv.create", { kind: "group", members: [] })).ok);
   message = (await ask(nodes[0], "msg.send", { conv, cid: "1", body: { text: "Lunch?" } })).ok;
+  await registerDevices();
   await issueAt(nodes[0]);
   const key = await addKey(nodes[0], "shop");
   sdkUsers = await parallel([oldest, previous, current], 1, build => SdkUser.start(build, nodes, key));
@@ -51,6 +54,7 @@ after(async () => {
   sdkUsers?.forEach(user => user.close());
   await traffic?.close();
   await cluster?.remove();
+  await receiver?.stop();
   rmSync(work, { recursive: true });
 });
 
@@ -98,6 +102,23 @@ async function crash(node) {
   assert.deepEqual(earlier, []);
 }
 
+/// Registers devices under the previous release. The users' shards have different leaders, so that
+/// both releases send notifications.
+async function registerDevices() {
+  receiver = await Receiver.start();
+  for (const account of await nodes[0].accounts(...offlineUsers)) {
+    await send(nodes[0], command(account.token, "push.register", receiver.browser(account.user)));
+    await ask(nodes[0], "conv.create", { kind: "direct", members: [account.user] });
+  }
+}
+
+/// Checks that a message through this node reaches every device, with its text.
+async function expectPushes(node) {
+  const text = `Push ${randomInt(2 ** 40)}`;
+  for (const user of offlineUsers) await ask(node, "msg.send", { conv: `d:ann:${user}`, cid: text, body: { text } });
+  for (const user of offlineUsers) await receiver.hears(text, push => JSON.stringify(push).includes(text), user);
+}
+
 async function issueAt(node) {
   const { cursor } = (await ask(node, "sync")).ok;
   assert(cursor);
@@ -135,6 +156,7 @@ async function install(node, build, afterStart = () => {}) {
   await traffic.everyoneWrites();
   await issueAt(node);
   await expectCompatibility();
+  await expectPushes(node);
 }
 
 /// Returns the cluster version at which a node serves its clients.
@@ -184,7 +206,7 @@ test("the controller crashes during `upgrade finish`, and repeating the command 
   if (reached === version) assert.match(text, RegExp(`from version ${version} to ${version + 1}`));
 });
 
-test("after `upgrade finish`, every node has the new version, and nobody is logged out", async () => {
+test("after `upgrade finish`, every node has the new version, nobody is logged out, and pushes continue", async () => {
   for (const node of nodes)
     await until("the node to learn the new version", async () => (await servedVersion(node)) === version + 1);
   assert.ok((await ask(nodes[2], "device.list", {})).ok.devices);
