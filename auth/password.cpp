@@ -200,8 +200,8 @@ bool needs_rehash(const std::string& hash) {
 
 bool verify_password(std::string_view hash, std::string_view password) {
   std::array<char, crypto_pwhash_STRBYTES> text{}; // NUL-terminated
-  if (hash.empty() || hash.size() >= text.size())
-    hash = nobody;
+  if (!hash.starts_with('$') || hash.size() >= text.size())
+    hash = nobody; // the account has no password, or a locked one
   hash.copy(text.data(), hash.size());
   const auto gives_hash = [&text](std::string_view form) {
     if (crypto_pwhash_str_verify(text.data(), form.data(), form.size()) == 0)

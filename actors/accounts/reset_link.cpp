@@ -86,6 +86,10 @@ account_task follow_reset_link(account_steps& steps,
   const auto credentials = AWAIT(steps.require_credentials(link.user));
   const bool by_operator = AWAIT(check_reset_maker(steps, link, credentials));
   const auto row = AWAIT(steps.read_user(link.user));
+  if (row.disabled)
+    co_return error_with(errc::forbidden,
+                         "This account is disabled. Ask an admin to enable it, "
+                         "then open this link again.");
   if (!storage::check_pending_reset(row, credentials, by_operator))
     co_return reset_is_gone();
   if (!request.password) {

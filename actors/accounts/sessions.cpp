@@ -154,27 +154,34 @@ task<> end_own_session(account_steps& steps, auth::claims who,
                                        std::max(now, who.token.issued_ms)}));
 }
 
-account_task read_sessions(account_steps& steps, auth::claims who,
-                           storage::credentials_row row, net::caller from) {
-  AWAIT(require_listed(steps, who, row, from));
-  auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
-  const auto now = steps.services().now();
-  const auto max_age = steps.services().settings.get().session_max_age;
+std::vector<session_state>
+select_listed_sessions(user_sessions found, const auth::token_authority& tokens,
+                       const node_services& services) {
+  const auto now = services.now();
+  const auto max_age = services.settings.get().session_max_age;
   for (auto& [session, has_pushes] : found.all) {
     session.expires_ms
-      = steps.tokens().has_key_ended(session.key_id, now)
+      = tokens.has_key_ended(session.key_id, now)
           ? session.renewed_ms
           : cap_expiry(session.expires_ms, session.renewed_ms, max_age);
     // Time 0 finds only the keys that a forced rotation has revoked.
-    has_pushes = has_pushes && !steps.tokens().has_key_ended(session.key_id, 0);
+    has_pushes = has_pushes && !tokens.has_key_ended(session.key_id, 0);
   }
   std::erase_if(found.all, [now](const session_state& state) {
     return state.is_over(now);
   });
   for (auto& state : found.all)
     state.session = state.kept_at(now); // `expire_sessions` may lag by hours
+  return {found.all.rbegin(), found.all.rend()};
+}
+
+account_task read_sessions(account_steps& steps, auth::claims who,
+                           storage::credentials_row row, net::caller from) {
+  AWAIT(require_listed(steps, who, row, from));
+  auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
   auto response = account_success(who.user);
-  response.sessions.assign(found.all.rbegin(), found.all.rend());
+  response.sessions = select_listed_sessions(std::move(found), steps.tokens(),
+                                             steps.services());
   response.own_session = who.token.hash;
   co_return response;
 }

@@ -5,6 +5,12 @@
 
 namespace caucus {
 
+/// Returns the stored sessions that a session list shows, most recently renewed
+/// first.
+[[nodiscard]] std::vector<session_state>
+select_listed_sessions(user_sessions found, const auth::token_authority& tokens,
+                       const node_services& services);
+
 // In the functions below, the token `who` must already be validated against
 // `row`, the user's stored credentials.
 

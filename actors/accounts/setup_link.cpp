@@ -26,6 +26,16 @@ task<> finish_setup(account_steps& steps, std::string name) {
   AWAIT_RESULT(steps.change_setup(name, setup_finished));
 }
 
+/// Whether the setup link can create this account, or claim it. Whoever imports
+/// a team first finds their own account among the unclaimed ones.
+task<bool> is_free_for_setup(account_steps& steps, user_id user) {
+  const auto row = AWAIT_RESULT(steps.read_user(user));
+  if (!row && code_of(row) != errc::user_not_found)
+    co_return row.error();
+  co_return !row
+    || (row->unclaimed && !row->disabled && !row->restricted && !row->removal);
+}
+
 /// `state` is the state of the one-time setup link (`setting_setup`), as this
 /// node last saw it.
 account_task create_first_operator(account_steps& steps, net::credentials who,
@@ -34,8 +44,8 @@ account_task create_first_operator(account_steps& steps, net::credentials who,
                   .name = who.name.empty() ? who.user : who.name,
                   .role = user_role::admin,
                   .uses_setup = true};
-  auto owner = AWAIT(steps.find_credentials(row.user));
-  if (!owner) {
+  row.claims = AWAIT(is_free_for_setup(steps, row.user));
+  if (row.claims) {
     row.password_hash
       = AWAIT(steps.passwords().hash({who.from, who.user}, who.password));
     const auto reserved = AWAIT_RESULT(steps.change_setup(state, who.user));
@@ -54,8 +64,8 @@ account_task create_first_operator(account_steps& steps, net::credentials who,
       AWAIT(finish_setup(steps, who.user));
       co_return account_success(row.user);
     }
-    owner = AWAIT(steps.find_credentials(row.user));
   }
+  const auto owner = AWAIT(steps.find_credentials(row.user));
   if (!owner || !owner->used_setup)
     co_return error_with(errc::user_exists);
   AWAIT(finish_setup(steps, who.user));
@@ -81,22 +91,27 @@ account_task register_first_operator(account_steps& steps,
   const auto state = map ? map->setup : std::string{};
   if (state == setup_finished)
     co_return setup_is_used();
-  if (verdict != errc::none
-      || (is_from_log && map
-          && !logs_setup_links(*map, services.settings.get().has_issuers)))
+  if (verdict != errc::none)
     co_return error_with(errc::forbidden,
                          "This setup link has expired. Run `caucus admin "
                          "setup-link` to create a new one.");
+  if (is_from_log && map
+      && !logs_setup_links(*map, services.settings.get().has_issuers))
+    co_return error_with(
+      errc::forbidden, "Setup links from the log stop working once the server "
+                       "has an API key or a JWT issuer, or was restored. Run "
+                       "`caucus admin setup-link` to create a new one.");
   if (!state.empty() && state != setup_on_demand && state != who.user) {
     // The setup link is reserved for another username. Continue only if a
     // non-operator account has taken that name.
-    const auto holder = AWAIT(steps.find_credentials(user_id{state}));
-    if (!holder)
+    const bool is_free = AWAIT(is_free_for_setup(steps, user_id{state}));
+    if (is_free)
       co_return error_with(
         errc::forbidden, "This setup link is already reserved for the username "
                            + state
                            + ". If that was you, use the same username again.");
-    if (holder->used_setup) {
+    const auto holder = AWAIT(steps.find_credentials(user_id{state}));
+    if (holder && holder->used_setup) {
       AWAIT(finish_setup(steps, state));
       co_return setup_is_used();
     }

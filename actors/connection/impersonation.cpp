@@ -18,7 +18,8 @@ void look_up_acting_user(const client_context& client,
         waiting.rejection = {to_errc(why), text_of(why)};
       } else if (found->row.removal) {
         waiting.rejection = {errc::forbidden, "this user was deleted"};
-      } else if (found->row.disabled && !waiting.command.as.value().empty()) {
+      } else if (found->row.disabled && !waiting.command.as.value().empty()
+                 && !waiting.command.allows_disabled) {
         waiting.rejection = {errc::forbidden, "this user is disabled"};
       } else {
         waiting.by.role = found->row.role;

@@ -342,7 +342,12 @@ audit_step audit_of(user_role role, const frame::command& command) {
 }
 
 std::string audit_text(const frame::op& op, const user_id& as) {
-  auto text = "op=" + std::string{frame::declaration_of(op).name};
+  // A `conv.preview` reaches the conversation as a `msg.history`.
+  const auto* history = get_if<frame::msg_history>(&op);
+  const auto& declared = history != nullptr && history->is_preview
+                           ? frame::conv_preview::declared
+                           : frame::declaration_of(op);
+  auto text = "op=" + std::string{declared.name};
   const audit_fields put{text};
   put("as", as);
   visit(

@@ -123,7 +123,7 @@ struct read_users {
   bool only_ids = false;
   user_id adder{};
   conv_kind kind = conv_kind::group;
-  bool with_two_factor = false; // fills `user_row::has_two_factor`
+  bool with_two_factor = false; // fills `has_two_factor` and `email`
 
   static constexpr std::tuple added_fields{
     added_field{&read_users::with_two_factor, 4}};

@@ -22,7 +22,7 @@ struct all_users_query {
   static constexpr unsigned wire_id = 0;
   using page = frame::user_page;
 
-  bool with_two_factor = false; // fills `user_row::has_two_factor`
+  bool with_two_factor = false; // fills `has_two_factor` and `email`
 
   static constexpr std::tuple added_fields{
     added_field{&all_users_query::with_two_factor, 4}};
@@ -34,7 +34,7 @@ struct matching_users_query {
   using page = frame::user_page;
 
   std::string text{};
-  bool with_two_factor = false; // fills `user_row::has_two_factor`
+  bool with_two_factor = false; // fills `has_two_factor` and `email`
 
   static constexpr std::tuple added_fields{
     added_field{&matching_users_query::with_two_factor, 4}};
@@ -68,7 +68,11 @@ struct groups_query {
 
   std::string text{};
   bool with_closed = false;
-  bool with_direct = false; // list all conversations, ordered by id
+  bool with_direct = false;    // list all conversations, ordered by id
+  bool with_read_only = false; // fills `group_brief::read_only`
+
+  static constexpr std::tuple added_fields{
+    added_field{&groups_query::with_read_only, 5}};
 };
 
 /// Invite links, ordered by invite code. Each of the first three fields narrows

@@ -84,7 +84,7 @@ struct live_settings : synchronized<server_settings> {
   }
 
   /// The default notification level for the user's groups: the user's own
-  /// choice, or else the server's default. Nothing stands for `all`.
+  /// choice, or else the server's default. `std::nullopt` means `all`.
   [[nodiscard]] std::optional<default_level>
   default_level_of(const user_row& user) const {
     if (user.groups || cluster_version() < version_1_2)

@@ -683,8 +683,8 @@ export interface UserChangedEvent {
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
-  /** If true, the user has only the `send` permission by default, and is hidden from the user
-   * directory. */
+  /** If true, the user is hidden from the user directory. Unless the user is a guest, they have
+   * only the `send` permission by default. */
   restricted?: true;
   /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
    * `invite` permissions. */
@@ -807,6 +807,8 @@ export interface ProfileEvent {
   disabled?: true;
   /** True for a bot with a member key. Display a label next to the name. */
   bot?: true;
+  /** True for a guest. Display a label next to the name. */
+  guest?: true;
 }
 
 /** A conversation's old messages and events were deleted by the retention policy. */
@@ -2184,6 +2186,8 @@ export interface Profile {
   disabled?: true;
   /** True for a bot with a member key. Display a label next to the name. */
   bot?: true;
+  /** True for a guest. Display a label next to the name. */
+  guest?: true;
 }
 
 /** Retrieves the profiles of the given users. */
@@ -2241,6 +2245,11 @@ export interface ListedGroup {
   members: number;
   /** If true, any user who knows the group's id may join. */
   open: boolean;
+  /** Which members the conversation is read-only for. Services can always write. */
+  read_only?: ReadOnly;
+  /** True for a group direct message: a private group that is named by its members, notifies
+   * like a direct conversation, and cannot gain members. */
+  group_dm?: true;
   /** Unix time in milliseconds. */
   created: number;
 }
@@ -2782,8 +2791,8 @@ export interface UserInfo {
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
-  /** If true, the user has only the `send` permission by default, and is hidden from the user
-   * directory. */
+  /** If true, the user is hidden from the user directory. Unless the user is a guest, they have
+   * only the `send` permission by default. */
   restricted?: true;
   /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
    * `invite` permissions. */
@@ -2832,8 +2841,8 @@ export interface UserPutFields {
   role?: UserRole;
   /** If true, the user cannot log in. */
   disabled?: boolean;
-  /** If true, the user has only the `send` permission by default, and is hidden from the user
-   * directory. */
+  /** If true, the user is hidden from the user directory. Unless the user is a guest, they have
+   * only the `send` permission by default. */
   restricted?: boolean;
   /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
    * `invite` permissions. */
@@ -2902,8 +2911,8 @@ export interface User {
   jwt_only?: true;
   /** True for a bot with a member key. */
   bot?: true;
-  /** If true, the user has only the `send` permission by default, and is hidden from the user
-   * directory. */
+  /** If true, the user is hidden from the user directory. Unless the user is a guest, they have
+   * only the `send` permission by default. */
   restricted?: true;
   /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
    * `invite` permissions. */
@@ -3317,7 +3326,7 @@ export interface ListedLogin {
   pushes?: true;
 }
 
-/** The caller's sessions, most recently renewed first. */
+/** A user's sessions, most recently renewed first. */
 export interface LoginList {
   logins: ListedLogin[];
 }
@@ -4376,7 +4385,7 @@ export interface EmailTestFields {
 
 /** Creates activation links for the enabled accounts that nobody has claimed, such as
  * imported ones. */
-export interface InvitationCreateFields {
+export interface ActivationCreateFields {
   /** If true, sends each link to the account's email address. */
   email?: boolean;
   /** The language of the emails, such as `de`. An unknown language selects English. */
@@ -4401,10 +4410,16 @@ export interface InvitedUser {
 }
 
 /** One page of invited users, which may be empty. */
-export interface InvitationPage {
+export interface ActivationPage {
   users: InvitedUser[];
   /** Pass it as `after` to continue. */
   next?: string;
+}
+
+/** Lists a user's sessions, for example to export their data. */
+export interface UserLoginsFields {
+  /** A case-sensitive user id. `.` and `..` are not allowed. */
+  user: string;
 }
 
 /** The events that can appear in the event feed. */
@@ -5385,8 +5400,8 @@ export interface Methods<B = Body> {
     role?: UserRole;
     /** If true, the user cannot log in. */
     disabled?: boolean;
-    /** If true, the user has only the `send` permission by default, and is hidden from the user
-     * directory. */
+    /** If true, the user is hidden from the user directory. Unless the user is a guest, they have
+     * only the `send` permission by default. */
     restricted?: boolean;
     /** If true, the user is a guest: a restricted user who lacks only the `start`, `find` and
      * `invite` permissions. */
@@ -5441,7 +5456,7 @@ export interface Methods<B = Body> {
   /** Creates a password reset link for a user.
    *
    * The link can be used once, and expires after one day. Only operators may reset an admin's
-   * password.
+   * password. If the account is disabled, its old password stops working at once.
    *
    * Fails with `user_not_found`: The user does not exist.
    * @param user A case-sensitive user id. `.` and `..` are not allowed. */

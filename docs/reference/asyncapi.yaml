@@ -2025,7 +2025,7 @@ operations:
       $ref: "#/channels/client"
     summary: Creates a password reset link for a user.
     description: |-
-      The link can be used once, and expires after one day. Only operators may reset an admin's password.
+      The link can be used once, and expires after one day. Only operators may reset an admin's password. If the account is disabled, its old password stops working at once.
 
       - `user_not_found`: The user does not exist.
     x-errors:
@@ -3413,6 +3413,9 @@ components:
       maxLength: 64
       pattern: ^[^\u0000-\u001f\u007f]*$
       description: The `id` of a button. An empty string retracts the caller's vote in a poll.
+    AllowDisabled:
+      type: boolean
+      description: If true, `as` may name a disabled user.
     As:
       type: string
       minLength: 1
@@ -3521,6 +3524,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 64
@@ -3751,6 +3756,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 64
@@ -3934,6 +3941,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -4102,6 +4111,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
     ConvInfoReply:
@@ -4200,6 +4211,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -4343,6 +4356,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -4483,6 +4498,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -4551,6 +4568,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -5112,6 +5131,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     DeviceListReply:
@@ -5361,6 +5382,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           $ref: "#/components/schemas/Cursor"
           description: The cursor to resume from. Defaults to the current end of the feed. `@1790000000000` starts at that Unix time in milliseconds, and `@0` at the oldest event.
@@ -5578,6 +5601,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         id:
           $ref: "#/components/schemas/FileId"
     FileInfoReply:
@@ -5618,6 +5643,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         ids:
           type: array
           minItems: 1
@@ -5656,6 +5683,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -5740,6 +5769,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           type: string
           maxLength: 256
@@ -6067,6 +6098,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
     HookListReply:
@@ -6358,6 +6391,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -6573,6 +6608,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
           description: The conversation that the message will be sent to.
@@ -6633,6 +6670,12 @@ components:
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
+        read_only:
+          $ref: "#/components/schemas/ReadOnly"
+        group_dm:
+          type: boolean
+          const: true
+          description: "True for a group direct message: a private group that is named by its members, notifies like a direct conversation, and cannot gain members."
         created:
           $ref: "#/components/schemas/Time"
     ListedMessage:
@@ -7226,6 +7269,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         before:
           type: string
           maxLength: 512
@@ -8131,6 +8176,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         seqs:
@@ -8165,6 +8212,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -8363,6 +8412,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           type: string
           maxLength: 256
@@ -8507,6 +8558,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         seq:
@@ -8607,6 +8660,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     NotificationsGetReply:
@@ -8805,6 +8860,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         users:
           type: array
           maxItems: 100
@@ -8910,6 +8967,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         users:
           type: array
           minItems: 1
@@ -8973,6 +9032,10 @@ components:
           type: boolean
           const: true
           description: True for a bot with a member key. Display a label next to the name.
+        guest:
+          type: boolean
+          const: true
+          description: True for a guest. Display a label next to the name.
     ProfileEvent:
       type: object
       description: A user's profile changed.
@@ -9007,6 +9070,10 @@ components:
           type: boolean
           const: true
           description: True for a bot with a member key. Display a label next to the name.
+        guest:
+          type: boolean
+          const: true
+          description: True for a guest. Display a label next to the name.
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -9021,6 +9088,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         users:
           type: array
           maxItems: 100
@@ -9608,6 +9677,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     ReportCountReply:
@@ -9631,6 +9702,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -9849,6 +9922,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         since:
           type: object
           maxProperties: 1000
@@ -10208,6 +10283,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         thread:
@@ -10234,6 +10311,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         before:
           type: string
           maxLength: 512
@@ -10613,7 +10692,7 @@ components:
         restricted:
           type: boolean
           const: true
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           const: true
@@ -10695,7 +10774,7 @@ components:
         restricted:
           type: boolean
           const: true
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           const: true
@@ -10738,6 +10817,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         user:
           $ref: "#/components/schemas/UserId"
         after:
@@ -10808,7 +10889,7 @@ components:
         restricted:
           type: boolean
           const: true
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           const: true
@@ -10855,6 +10936,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         user:
           $ref: "#/components/schemas/UserId"
     UserInfoReply:
@@ -10878,6 +10961,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -10965,7 +11050,7 @@ components:
           description: If true, the user cannot log in.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -11072,6 +11157,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           $ref: "#/components/schemas/SearchText"
         conv:

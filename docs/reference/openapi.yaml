@@ -4543,9 +4543,9 @@ paths:
           $ref: "#/components/responses/TryAgain"
         "504":
           $ref: "#/components/responses/Problem"
-  /api/v1/admin/invitations:
+  /api/v1/admin/activations:
     post:
-      operationId: inviteUnclaimed
+      operationId: createActivations
       tags:
         - operators
       summary: Creates activation links for the enabled accounts that nobody has claimed, such as imported ones.
@@ -4553,7 +4553,7 @@ paths:
       security:
         - operator: []
       x-caucus:
-        name: invitation.create
+        name: activation.create
         sender: operators
         effect: signals
         price: request
@@ -4564,14 +4564,64 @@ paths:
         content:
           application/json:
             schema:
-              $ref: "#/components/schemas/InviteUnclaimedRequest"
+              $ref: "#/components/schemas/CreateActivationsRequest"
       responses:
         "200":
           description: Success.
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/InvitationPage"
+                $ref: "#/components/schemas/ActivationPage"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/users/{user}/logins:
+    get:
+      operationId: userLogins
+      tags:
+        - webhooks
+      summary: Lists a user's sessions, for example to export their data.
+      security:
+        - session: []
+        - operator: []
+      x-caucus:
+        name: user.logins
+        sender: service_keys
+        effect: reads
+        price: request
+        audit: "yes"
+      parameters:
+        - name: user
+          in: path
+          required: true
+          schema:
+            $ref: "#/components/schemas/UserId"
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LoginList"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -4764,6 +4814,21 @@ components:
       maxLength: 64
       pattern: ^[^\u0000-\u001f\u007f]*$
       description: The `id` of a button. An empty string retracts the caller's vote in a poll.
+    ActivationPage:
+      type: object
+      description: One page of invited users, which may be empty.
+      required:
+        - users
+      properties:
+        users:
+          type: array
+          items:
+            $ref: "#/components/schemas/InvitedUser"
+        next:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Pass it as `after` to continue.
     Activity:
       type: object
       description: A time series of cluster activity, oldest point first. Intervals without samples are omitted.
@@ -4862,6 +4927,9 @@ components:
       properties:
         url:
           type: string
+    AllowDisabled:
+      type: boolean
+      description: If true, `as` may name a disabled user.
     Answer:
       description: "The response to one command: `ok` on success or `err` on failure, as in the WebSocket API."
       type: object
@@ -4985,6 +5053,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 64
@@ -5395,6 +5465,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 64
@@ -5516,6 +5588,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -5647,6 +5721,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
     ConvJoinCommand:
@@ -5715,6 +5791,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -5849,6 +5927,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -5953,6 +6033,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -6011,6 +6093,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -6352,6 +6436,29 @@ components:
         last:
           $ref: "#/components/schemas/Message"
           description: The latest message. Returned only to members. `sync` includes it only if the client may not have it yet.
+    CreateActivationsRequest:
+      type: object
+      properties:
+        email:
+          type: boolean
+          default: false
+          description: If true, sends each link to the account's email address.
+        language:
+          type: string
+          maxLength: 35
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The language of the emails, such as `de`. An unknown language selects English.
+        days:
+          type: integer
+          minimum: 1
+          maximum: 365
+          description: The lifetime of the links. Defaults to 7.
+          format: int64
+        after:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: "The pagination cursor: the `next` value from the previous page."
     CredentialKind:
       type: string
       enum:
@@ -6496,6 +6603,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     DisableSecondFactorRequest:
@@ -6985,6 +7094,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           $ref: "#/components/schemas/Cursor"
           description: The cursor to resume from. Defaults to the current end of the feed. `@1790000000000` starts at that Unix time in milliseconds, and `@0` at the oldest event.
@@ -7136,6 +7247,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         id:
           $ref: "#/components/schemas/FileId"
     FileLinkCommand:
@@ -7152,6 +7265,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         ids:
           type: array
           minItems: 1
@@ -7169,6 +7284,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -7320,6 +7437,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           type: string
           maxLength: 256
@@ -7451,6 +7570,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
     HookPost:
@@ -7616,21 +7737,6 @@ components:
           maxItems: 500
           items:
             $ref: "#/components/schemas/UserId"
-    InvitationPage:
-      type: object
-      description: One page of invited users, which may be empty.
-      required:
-        - users
-      properties:
-        users:
-          type: array
-          items:
-            $ref: "#/components/schemas/InvitedUser"
-        next:
-          type: string
-          maxLength: 64
-          pattern: ^[^\u0000-\u001f\u007f]*$
-          description: Pass it as `after` to continue.
     InviteAcceptCommand:
       type: object
       description: Accepts an invite link and joins its group.
@@ -7694,6 +7800,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         after:
@@ -7756,29 +7864,6 @@ components:
           minLength: 1
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
-    InviteUnclaimedRequest:
-      type: object
-      properties:
-        email:
-          type: boolean
-          default: false
-          description: If true, sends each link to the account's email address.
-        language:
-          type: string
-          maxLength: 35
-          pattern: ^[^\u0000-\u001f\u007f]*$
-          description: The language of the emails, such as `de`. An unknown language selects English.
-        days:
-          type: integer
-          minimum: 1
-          maximum: 365
-          description: The lifetime of the links. Defaults to 7.
-          format: int64
-        after:
-          type: string
-          maxLength: 64
-          pattern: ^[^\u0000-\u001f\u007f]*$
-          description: "The pagination cursor: the `next` value from the previous page."
     InvitedUser:
       type: object
       description: An account that nobody has claimed.
@@ -7908,6 +7993,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
           description: The conversation that the message will be sent to.
@@ -7998,7 +8085,7 @@ components:
           $ref: "#/components/schemas/Time"
     LoginList:
       type: object
-      description: The caller's sessions, most recently renewed first.
+      description: A user's sessions, most recently renewed first.
       required:
         - logins
       properties:
@@ -8237,6 +8324,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         before:
           type: string
           maxLength: 512
@@ -8967,6 +9056,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         seqs:
@@ -8991,6 +9082,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         before:
@@ -9135,6 +9228,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           type: string
           maxLength: 256
@@ -9271,6 +9366,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         seq:
@@ -9540,6 +9637,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     NotificationsSetCommand:
@@ -9722,6 +9821,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         users:
           type: array
           maxItems: 100
@@ -9813,6 +9914,9 @@ components:
         bot:
           type: boolean
           description: True for a bot with a member key. Display a label next to the name.
+        guest:
+          type: boolean
+          description: True for a guest. Display a label next to the name.
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -9827,6 +9931,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         users:
           type: array
           maxItems: 100
@@ -10072,7 +10178,7 @@ components:
           description: If true, the user cannot log in.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -10344,6 +10450,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
       required:
         - op
     ReportListCommand:
@@ -10357,6 +10465,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -11050,6 +11160,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         since:
           type: object
           maxProperties: 1000
@@ -11343,6 +11455,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         conv:
           $ref: "#/components/schemas/ConvId"
         thread:
@@ -11359,6 +11473,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         before:
           type: string
           maxLength: 512
@@ -11637,7 +11753,7 @@ components:
           description: True for a bot with a member key.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -11711,7 +11827,7 @@ components:
           description: True for a bot with a member key.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -11751,6 +11867,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         user:
           $ref: "#/components/schemas/UserId"
         after:
@@ -11806,7 +11924,7 @@ components:
           description: True for a bot with a member key.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -11849,6 +11967,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         user:
           $ref: "#/components/schemas/UserId"
     UserListCommand:
@@ -11862,6 +11982,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         after:
           type: string
           maxLength: 512
@@ -11929,7 +12051,7 @@ components:
           description: If true, the user cannot log in.
         restricted:
           type: boolean
-          description: If true, the user has only the `send` permission by default, and is hidden from the user directory.
+          description: If true, the user is hidden from the user directory. Unless the user is a guest, they have only the `send` permission by default.
         guest:
           type: boolean
           description: "If true, the user is a guest: a restricted user who lacks only the `start`, `find` and `invite` permissions."
@@ -12006,6 +12128,8 @@ components:
           $ref: "#/components/schemas/Rid"
         as:
           $ref: "#/components/schemas/As"
+        allow_disabled:
+          $ref: "#/components/schemas/AllowDisabled"
         text:
           $ref: "#/components/schemas/SearchText"
         conv:

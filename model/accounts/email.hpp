@@ -53,6 +53,10 @@ struct digest_state {
   bool operator==(const digest_state&) const = default;
 };
 
+/// The path of a digest's `List-Unsubscribe` URL, without its code.
+inline constexpr std::string_view unsubscribe_prefix
+  = "/api/v1/email/unsubscribe/";
+
 /// Whether `address` is a "valid email address" of the HTML standard, section
 /// 4.10.5.1.5. Such an address is ASCII, and needs no quoting in a header.
 [[nodiscard]] bool valid_email(std::string_view address) noexcept;

@@ -26,7 +26,7 @@ struct pending_reset {
   reset_link link{};
   key_list provenance{};
   token_facts by_token{};       // the token of the user who created the link
-  bool is_self_service = false; // mailed to the user after "Forgot password?"
+  bool is_self_service = false; // the user asked for it by email
 
   static constexpr std::tuple added_fields{
     added_field{&pending_reset::is_self_service, 5}};

@@ -242,8 +242,8 @@ inline constexpr schema team_only{
   = "If true, `group_level` does not apply to groups with `by_backend`."};
 inline constexpr auto email = text(0, limits::email_bytes_max);
 inline constexpr schema restricted{
-  .about = "If true, the user has only the `send` permission by default, and "
-           "is hidden from the user directory."};
+  .about = "If true, the user is hidden from the user directory. Unless the "
+           "user is a guest, they have only the `send` permission by default."};
 inline constexpr auto origin
   = text(1, limits::origin_bytes_max)
       .named(

@@ -221,7 +221,8 @@ struct user_reset {
   void describe(auto& d) {
     d.about("Creates a password reset link for a user.",
             "The link can be used once, and expires after one day. Only "
-            "operators may reset an admin's password.");
+            "operators may reset an admin's password. If the account is "
+            "disabled, its old password stops working at once.");
     d.method("createReset(user)");
     d.required("user", user);
     d.error(errc::user_not_found, "The user does not exist.");

@@ -181,8 +181,10 @@ struct profile {
   file_id avatar{};
   bool disabled = false;
   bool is_bot = false;
+  bool is_guest = false;
 
-  static constexpr std::tuple added_fields{added_field{&profile::is_bot, 4}};
+  static constexpr std::tuple added_fields{added_field{&profile::is_bot, 4},
+                                           added_field{&profile::is_guest, 5}};
 
   void describe(auto& d) const {
     d.object("Profile", "A user's public profile.");
@@ -198,6 +200,8 @@ struct profile {
     d.optional(
       "bot", is_bot,
       "True for a bot with a member key. Display a label next to the name.");
+    d.optional("guest", is_guest,
+               "True for a guest. Display a label next to the name.");
   }
 };
 
@@ -205,7 +209,7 @@ struct profile {
   return {row.user,   row.name,
           row.about,  row.removal.has_value(),
           row.avatar, row.disabled && !row.removal,
-          row.is_bot};
+          row.is_bot, row.is_guest};
 }
 
 /// The part of a profile that clients display next to a message.
@@ -255,6 +259,12 @@ struct group_brief {
   bool open = false;
   unix_ms created_ms = 0;
   std::string topic{};
+  read_only_mode read_only{};
+  bool is_group_dm = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&group_brief::read_only, 5},
+    added_field{&group_brief::is_group_dm, 5}};
 
   void describe(auto& d) const {
     d.object("ListedGroup", "A group in the group directory.");
@@ -263,6 +273,8 @@ struct group_brief {
     d.optional("topic", topic, api::topic);
     d.required("members", members);
     d.required("open", open, api::open);
+    d.optional("read_only", read_only, api::read_only);
+    d.optional("group_dm", is_group_dm, api::group_dm);
     d.required("created", created_ms, api::time);
   }
 };

@@ -63,6 +63,7 @@ struct command {
   std::optional<std::uint64_t> rid;
   frame::op op;
   user_id as{}; // the user on whose behalf a service acts, if any
+  bool allows_disabled = false; // `as` may be disabled; only for reads
 };
 
 /// A command that failed to decode.

@@ -22,7 +22,7 @@ inline constexpr const char* unknown_hook_text
   = "this incoming webhook does not exist, or was revoked";
 inline constexpr const char* inactive_hook_text
   = "the creator of this incoming webhook no longer has the required "
-    "permissions: create a new webhook";
+    "permissions: a group admin can adopt the webhook";
 
 struct hook_row {
   /// The non-secret id prefix of the webhook's token. Webhooks stored by

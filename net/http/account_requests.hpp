@@ -124,7 +124,7 @@ struct account_response {
   /// For invite previews only. `user` is then the invite's creator.
   invite_preview invite{};
   std::vector<session_state> sessions{};
-  std::uint64_t own_session = 0; // id of the caller's session in `sessions`
+  std::optional<std::uint64_t> own_session{}; // the caller's, in `sessions`
   two_factor_facts two_factor{};
   account_email email{};
 };

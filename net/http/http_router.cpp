@@ -2,11 +2,13 @@
 // and the web client's static files.
 #include "net/http/http_router.hpp"
 
+#include "model/accounts/email.hpp"
 #include "model/integrations/hook.hpp"
 #include "model/limits.hpp"
 #include "net/http/operations/operation.hpp"
 #include "net/http/other_nodes.hpp"
 #include "net/http/proxy_problems.hpp"
+#include "support/encoding/url.hpp"
 
 #include <optional>
 #include <utility>
@@ -32,6 +34,15 @@ void respond_to_hook(http_service& service, const http_request& request,
   service.post_to_hook({std::string{token}, std::string{request.body},
                         request.from.address, request.is_body_cut},
                        std::move(done));
+}
+
+/// A mail client without one-click unsubscribe (RFC 8058) opens the URL in a
+/// browser. The web client then asks for confirmation, because mail scanners
+/// open links too. The location is relative, in case of a path prefix.
+http_response redirect_to_unsubscribe_page(std::string_view code) {
+  return {.status = 303,
+          .headers
+          = {{"Location", "../../../../#unsubscribe=" + url_encoded(code)}}};
 }
 
 /// Rejects an admin request that is cross-origin, or is made on behalf of a
@@ -111,6 +122,9 @@ std::string http_router::content_policy(std::string_view target,
 
 void http_router::route(const http_request& request, on_response done) const {
   const auto path = path_of(request.target);
+  if (reads(request) && path.starts_with(unsubscribe_prefix))
+    return done(
+      redirect_to_unsubscribe_page(path.substr(unsubscribe_prefix.size())));
   if (path.starts_with("/api/"))
     return run_operation(request, std::move(done));
   if (path.starts_with(hooks_prefix))

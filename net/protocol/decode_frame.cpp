@@ -88,13 +88,16 @@ element read_command(json_value command) {
   auto as = in.has("as") ? in.user("as") : user_id{};
   if (const auto* entry = find_command(name, in)) {
     auto op = entry->read(in);
+    const auto& declared = frame::declaration_of(op);
+    const bool allows_disabled = declared.does == effect::reads
+                                 && !as.value().empty()
+                                 && in.flag("allow_disabled", false);
     // Reject unknown fields in writes. Otherwise the node would acknowledge a
     // newer client's command while silently dropping part of it.
-    if (const auto& declared = frame::declaration_of(op);
-        declared.does != effect::reads && declared.where != runs_at::connection)
+    if (declared.does != effect::reads && declared.where != runs_at::connection)
       in.reject_unknown();
     if (in.ok())
-      return frame::command{rid, std::move(op), std::move(as)};
+      return frame::command{rid, std::move(op), std::move(as), allows_disabled};
   } else {
     in.fail(errc::unknown_op,
             "unknown `op`"); // an earlier error wins

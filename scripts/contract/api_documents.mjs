@@ -14,12 +14,19 @@ const documentationOf = ({ summary, description, errors = [] }) => ({
 function allSchemas(contract, base, commands) {
   const schemas = { ...contract.schemas };
   for (const [name, schema] of Object.entries(base.components.schemas)) add(schemas, name, schema);
+  add(schemas, "AllowDisabled", { type: "boolean", description: "If true, `as` may name a disabled user." });
   for (const command of commands) {
     const fields = schemas[command.request];
     add(schemas, commandName(command), {
       ...fields,
       required: ["op", ...(fields.required ?? [])],
-      properties: { op: { type: "string", const: command.name }, rid: ref("Rid"), as: ref("As"), ...fields.properties },
+      properties: {
+        op: { type: "string", const: command.name },
+        rid: ref("Rid"),
+        as: ref("As"),
+        ...(command.effect === "reads" && { allow_disabled: ref("AllowDisabled") }),
+        ...fields.properties,
+      },
     });
   }
   schemas.Command = { oneOf: commands.map(command => ref(commandName(command))) };

@@ -14,6 +14,9 @@ namespace caucus::storage {
 inline constexpr std::string_view reset_link_is_gone
   = "This link has been used, or is no longer valid. Ask for a new one.";
 
+/// A password hash that no password matches, as in /etc/shadow.
+inline constexpr std::string_view locked_password = "!";
+
 // Each `check_may_*` function fails with the message for a `forbidden` error.
 
 /// Checks whether this user's password may be reset. Runs when a password reset
@@ -49,7 +52,7 @@ inline constexpr std::string_view token_lacks_two_factor
 [[nodiscard]] bool needs_two_factor(two_factor_rule rule, const user_row& row,
                                     const credentials_row& credentials);
 
-/// Whether "Forgot password?" may mail the user a password reset link.
+/// Whether the user may ask for a password reset link by email.
 [[nodiscard]] bool may_reset_by_email(const user_row& row,
                                       const credentials_row& credentials);
 

@@ -751,10 +751,20 @@ struct account_commands : state_machine {
       return rejected(errc::conflict, "an admin's reset link is pending");
     account.drop_reset_link();
     account.credentials.reset = command.reset;
-    if (const auto allowed = check_pending_reset(
-          account.row, account.credentials, command.by_operator);
+    // The password of a disabled account may be stolen. Locking it lets an
+    // admin enable the account before its owner has used the link.
+    const bool locks_password = account.row.disabled
+                                && !command.reset.is_self_service
+                                && !account.credentials.password_hash.empty()
+                                && version_ >= version_1_2;
+    auto row = account.row;
+    row.disabled = row.disabled && !locks_password;
+    if (const auto allowed
+        = check_pending_reset(row, account.credentials, command.by_operator);
         !allowed)
       return rejected(errc::forbidden, allowed.error());
+    if (locks_password)
+      account.replace_password(std::string{locked_password}, command.now_ms);
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
                     command.now_ms))
       return too_many_grants();

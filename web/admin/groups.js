@@ -15,11 +15,13 @@ import { tabbedPanels } from "../ui/tabs.js";
 import { GroupMembers } from "../views/group_members.js";
 import { defaultGroupRow, isDefaultGroup, setDefaultGroup } from "./default_groups.js";
 
+const titleOf = group => (group.group_dm ? t("Group direct message") : nameOf(group));
+
 async function deleteGroup(group, tab, list) {
   const { client } = tab;
   if (
     !(await ask({
-      title: t("Delete “{name}”?", { name: nameOf(group) }),
+      title: t("Delete “{name}”?", { name: titleOf(group) }),
       button: t("Delete"),
       text: t("All its messages will be deleted for everyone. This cannot be undone."),
     }))
@@ -59,7 +61,7 @@ function manageGroup(group, tab, list) {
       location.assign(linkOf(conv, BASE));
     });
   const dialog = showDialog(
-    nameOf(group),
+    titleOf(group),
     h(
       "div",
       { class: "group-actions" },
@@ -88,7 +90,7 @@ function rowOf(group, tab, list) {
     {},
     avatarOf(group, tab.store),
     recordText(
-      nameOf(group),
+      titleOf(group),
       group.open ? tc("group", "Public") : tc("group", "Private"),
       membersText(group.members),
       t("since {time}", { time: shortTimeOf(group.created) }),

@@ -5,7 +5,7 @@ import { linkBox } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
 import { showRemoval } from "../users/removal.js";
 import { formerMember } from "../state/profiles.js";
-import { botBadge, disabledBadge } from "../users/label.js";
+import { disabledBadge, kindBadge } from "../users/label.js";
 import { ask } from "../ui/ask.js";
 import { userAvatar } from "../ui/avatar.js";
 import { actionForm, field, showDialog, textButton } from "../ui/dialog.js";
@@ -125,7 +125,7 @@ async function toggleDisabled(user, tab) {
     await change(user, tab, { disabled: !user.disabled });
 }
 
-async function resetPassword({ user, name, claimed }, { client }) {
+async function resetPassword({ user, name, claimed, disabled }, { client }) {
   const { code, expires } = await client.createReset(user);
   showDialog(
     claimed ? t("Reset link for {name}", { name }) : t("Password link for {name}", { name }),
@@ -141,6 +141,7 @@ async function resetPassword({ user, name, claimed }, { client }) {
       claimed
         ? t("Using the link logs the user out everywhere and shows them that you created it.")
         : t("Anyone who uses the link gets access to this account and all its conversations."),
+      disabled && ` ${t("The old password no longer works. Enable the account before you send the link.")}`,
     ),
   );
 }
@@ -262,7 +263,7 @@ function menuOf(user, tab) {
         icon: "mention",
         run: run(editEmail),
       },
-    canLogIn &&
+    (canLogIn || (isUpgraded && user.claimed)) &&
       (operator || user.role === "member") && { label: t("Reset password"), icon: "key", run: run(resetPassword) },
     operator &&
       !user.claimed &&
@@ -292,9 +293,8 @@ function rowOf(profile, tab) {
     ),
     disabled && disabledBadge(),
     !disabled && !profile.claimed && h("span", { class: "role" }, t("Unclaimed")),
-    profile.guest && h("span", { class: "role" }, t("Guest")),
+    kindBadge(profile),
     profile.second_factor && h("span", { class: "role" }, t("2FA")),
-    profile.bot && botBadge(),
     role !== "member" && roleBadge(roleOf(profile)),
     mayManage &&
       iconButton("more", label, ({ currentTarget }) => openMenu(currentTarget, label, menuOf(profile, tab)), {

@@ -1,6 +1,7 @@
 // Requests about email addresses, and requests that send email.
 
 import { fetchJson, post } from "../client/http.js";
+import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
 
 const headersOf = session => (session ? { Authorization: `Bearer ${session.token}` } : {});
@@ -22,4 +23,12 @@ export function requestEmail(path, fields, session) {
 
 export function unsubscribe(code) {
   return post(nodes.repeating(fetch), `/api/v1/email/unsubscribe/${code}`, {});
+}
+
+/** Mails a reset link, and returns the text to show. The server does not say whether it sent one. */
+export async function requestReset(typed) {
+  const name = typed.normalize("NFKC").trim();
+  for (const spelling of new Set([name, name.toLowerCase()])) await requestEmail("resets", { user: spelling });
+  const sent = t("If this account has a confirmed email address, a reset link is on its way.");
+  return name.includes("@") ? `${sent} ${t("An email address works here only if it is also your username.")}` : sent;
 }

@@ -13,7 +13,7 @@ export function confirmCard(mailed, session, { show, onDone }) {
   }
   return messageCard(
     t("Confirm your email address"),
-    t("Use {address} for the account {name}? It can then reset your password.", values),
+    t("Use {address} for the account {name}? Unless you are an operator, it can then reset your password.", values),
     confirm,
     t("Confirm"),
   );

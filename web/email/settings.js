@@ -6,8 +6,9 @@ import { actionForm, field, problemLine } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { readEmail, requestEmail } from "./api.js";
 
-function statusOf({ email, email_confirmed }) {
+function statusOf({ email, email_confirmed }, isOperator) {
   if (!email) return t("Only you and the admins can see your address.");
+  if (email_confirmed && isOperator) return t("Confirmed. An operator cannot reset their password by email.");
   return email_confirmed
     ? t("Confirmed. It can reset your password.")
     : t("Not confirmed. Save it to get a confirmation link.");
@@ -32,7 +33,7 @@ export async function emailSettings(store, session) {
     onChange: () => problem.attempt(async () => draw(await change({ digests: digests.checked }))),
   });
   function draw(state) {
-    status.textContent = statusOf(state);
+    status.textContent = statusOf(state, store.client.hello.operator);
     digests.checked = Boolean(state.email_digests);
     digests.disabled = !state.email;
   }

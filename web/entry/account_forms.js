@@ -69,15 +69,11 @@ async function requestEmail(...request) {
   return (await import("../email/api.js")).requestEmail(...request);
 }
 
-/** Mails a reset link to the account that the `user` input names. The server does not say whether it sent one. */
 function resetRequest(user) {
   const status = h("p", { role: "status" });
   const problem = problemLine();
   async function send() {
-    if (!user.reportValidity()) return;
-    const name = user.value.normalize("NFKC").trim();
-    for (const spelling of new Set([name, name.toLowerCase()])) await requestEmail("resets", { user: spelling });
-    status.textContent = t("If this account has a confirmed email address, a reset link is on its way.");
+    if (user.reportValidity()) status.textContent = await (await import("../email/api.js")).requestReset(user.value);
   }
   return [textButton(t("Email me a reset link"), () => problem.attempt(send), "secondary"), status, problem.element];
 }
@@ -94,7 +90,13 @@ export function loginForm({ onSession, button, user: known, notice, hasEmail }) 
       { class: "forgotten" },
       h("summary", {}, t("Forgot your password?")),
       hasEmail && resetRequest(user),
-      h("p", {}, t("Ask an admin of this server for a reset link. It lets you choose a new password.")),
+      h(
+        "p",
+        {},
+        hasEmail
+          ? t("Or ask an admin of this server for a reset link.")
+          : t("Ask an admin of this server for a reset link. It lets you choose a new password."),
+      ),
     ),
   );
   return form;
@@ -108,15 +110,17 @@ function storeAddress(address, mailed, session) {
 }
 
 /** An imported user must claim their account. Another username would give them an empty one. */
-function explainTakenName(error) {
-  if (error.code === "user_exists")
+function explainTakenName(error, isActivation) {
+  if (error.code !== "user_exists") return error;
+  if (isActivation) error.message = t("This account is already active, or is disabled. Try to log in.");
+  else
     error.message += ` ${t("If your team moved here from another chat, this may be your account: open the activation link in your email, or ask an admin for one.")}`;
   return error;
 }
 
 /**
- * `link` is {setup: code} or {invite: code}. If `activation` is defined, the form has an activation link field with
- * that value. On success, calls `onSession(session, conv)`, where `conv` is the group that the user joined, if any.
+ * `link` is {setup: code} or {invite: code}. `activation` is the token of an activation link, or "" to ask for
+ * one. On success, calls `onSession(session, conv)`, where `conv` is the group that the user joined, if any.
  */
 export function registerForm({ onSession, button, link = {}, activation }) {
   const user = usernameInput({
@@ -142,6 +146,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
     dir: "ltr",
     ...(!link.invite && { readonly: true, value: mailed?.address }),
   });
+  const isFromLink = Boolean(userIn(activation ?? ""));
   let account = null;
 
   /**
@@ -168,7 +173,7 @@ export function registerForm({ onSession, button, link = {}, activation }) {
         name: name.value.trim(),
         activation: activationOf(invited.value),
       }).catch(error => {
-        throw activationOf(invited.value) ? error : explainTakenName(error);
+        throw link.setup ? error : explainTakenName(error, activationOf(invited.value));
       });
     const session = await login(user.value, password.input.value);
     // The account works without the address, and the user can add it in the settings.
@@ -179,11 +184,17 @@ export function registerForm({ onSession, button, link = {}, activation }) {
   followActivation();
   return actionForm(
     { button, action },
-    activation !== undefined && field(t("Activation link"), invited, t("Paste the link that you were sent.")),
-    field(t("Your name"), name),
+    activation !== undefined &&
+      !isFromLink &&
+      field(t("Activation link"), invited, t("Paste the link that you were sent.")),
+    field(t("Your name"), name, isFromLink && t("Leave it empty to keep the account's name.")),
     field(t("Username"), user, t("Used to log in. It cannot be changed.")),
     mailed &&
-      field(t("Email address"), address, t("This address can reset your password. Continue only if it is yours.")),
+      field(
+        link.invite ? t("Email address (optional)") : t("Email address"),
+        address,
+        t("This address can reset your password. Continue only if it is yours."),
+      ),
     password.element,
   );
 }

@@ -7,8 +7,9 @@ import { MessageList } from "../views/message_list.js";
 import { JumpButtons } from "./jump_buttons.js";
 
 /** The label shown above the oldest available message. */
-function startText(first, { current: { log }, me }) {
-  if (log.firstSeq <= 1) return first ? t("The beginning of the conversation") : t("No messages yet. Say hello.");
+function startText(first, { current: { log, peer }, me }) {
+  if (log.firstSeq <= 1 && !first) return peer === me ? t("No messages yet.") : t("No messages yet. Say hello.");
+  if (log.firstSeq <= 1) return t("The beginning of the conversation");
   return first?.ev === "conv.member_added" && first.members.includes(me)
     ? t("You cannot see messages from before you joined")
     : t("Older messages were deleted");

@@ -7,7 +7,7 @@ import { actionForm, drawWhileOpen, field, problemLine, showDialog, textButton }
 import { h } from "../ui/dom.js";
 import { presenceText } from "../ui/format.js";
 import { toggleBlock } from "./blocking.js";
-import { botBadge } from "./label.js";
+import { kindBadge } from "./label.js";
 
 /** The server's length limits for a profile's display name and "about" text. */
 const NAME_MAX = 64;
@@ -106,7 +106,7 @@ export function showCard(store, user, onTalk) {
     facts.replaceChildren(
       userAvatar(user, store),
       h("span", { class: "person-text" }, h("strong", {}, isolate(`@${user}`)), h("span", {}, status)),
-      profiles.get(user).bot ? botBadge() : "",
+      kindBadge(profiles.get(user)),
     );
     talk.hidden = blocks.has(user) || profiles.isRemoved(user);
     block.textContent = blocks.has(user) ? t("Unblock") : t("Block");

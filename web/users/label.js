@@ -4,8 +4,9 @@ import { isolate, t } from "../i18n/i18n.js";
 import { userAvatar } from "../ui/avatar.js";
 import { h } from "../ui/dom.js";
 
-export function botBadge() {
-  return h("span", { class: "role" }, t("bot"));
+/** The label of a bot or a guest, or "". */
+export function kindBadge({ bot, guest }) {
+  return bot || guest ? h("span", { class: "role" }, bot ? t("bot") : t("Guest")) : "";
 }
 
 export function disabledBadge() {
@@ -19,7 +20,7 @@ export function userLabel(user, store) {
     userAvatar(user, store, { size: "small", status }),
     h("bdi", { class: "person-name" }, name),
     ...(name === user ? [] : [h("span", { class: "person-id" }, isolate(`@${user}`))]),
-    ...(store.profiles.get(user).bot ? [botBadge()] : []),
+    kindBadge(store.profiles.get(user)),
     ...(store.profiles.get(user).disabled ? [disabledBadge()] : []),
   ];
 }

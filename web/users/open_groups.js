@@ -96,7 +96,13 @@ export class OpenGroups {
       "li",
       {},
       avatarOf(group, this.#store),
-      recordText(nameOf(group), isMember && t("Joined"), membersText(group.members), plainTopic(group)),
+      recordText(
+        nameOf(group),
+        isMember && t("Joined"),
+        group.read_only === "all" && t("Read-only"),
+        membersText(group.members),
+        plainTopic(group),
+      ),
       !isMember && this.#client.knows("conv.preview") && textButton(t("Preview"), () => this.#onJoined(group)),
       isMember
         ? textButton(t("Open"), () => this.#onJoined(group))

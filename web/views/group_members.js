@@ -11,6 +11,7 @@ import { membersText, presenceText, shortTimeOf } from "../ui/format.js";
 import { openMenu } from "../ui/menu.js";
 import { hashOf, foldName, withNames } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
+import { kindBadge } from "../users/label.js";
 
 const TYPING_PAUSE_MS = 150;
 
@@ -160,6 +161,7 @@ export class GroupMembers {
     const listItems = () =>
       memberMenuItems(store, this.#group, { user, role, isMuted }, action => this.#change(action));
     const hasMenu = listItems().length > 0;
+    const profile = profiles.get(user) ?? {};
     const label = t("Manage {name}", { name });
     const build = () =>
       h(
@@ -176,12 +178,13 @@ export class GroupMembers {
             h("span", {}, text),
           ),
         ),
+        kindBadge(profile),
         role !== "member" && h("span", { class: "role" }, roleTexts()[role]),
         hasMenu &&
           iconButton("more", label, event => openMenu(event.currentTarget, label, listItems()), {
             "aria-haspopup": "menu",
           }),
       );
-    return { build, version: [name, role, hasMenu, status, text].join("\n") };
+    return { build, version: [name, role, hasMenu, status, text, profile.bot, profile.guest].join("\n") };
   }
 }

@@ -9,6 +9,7 @@ import { actionForm } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 
 const welcomeTexts = () => [t("Welcome back"), t("Log in to continue your conversations.")];
+const activationTexts = () => [t("Activate your account"), t("Choose a password to continue.")];
 const setupHint = () =>
   t(
     "Is this your new server? Open the setup link that it " +
@@ -34,7 +35,7 @@ function plainTabs({ server: { registration, oidc, email }, activation, ...optio
     login,
     {
       label: t("Register"),
-      head: heading(...registrationTexts()[registration]),
+      head: heading(...(activation && !isClosed ? activationTexts() : registrationTexts()[registration])),
       form: isClosed
         ? ""
         : registerForm({

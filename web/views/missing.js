@@ -73,7 +73,7 @@ export function missingView(store, onBack) {
     join.hidden = !isLoaded || !mayJoin;
     if (!preview) return;
     title.textContent = preview.title || t("Untitled group");
-    text.textContent = t("This is a preview. Join the group to write, and to see new messages.");
+    text.textContent = t("This is a preview. Join to see new messages.");
   }
   return { element, draw };
 }

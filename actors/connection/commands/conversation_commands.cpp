@@ -19,9 +19,34 @@ conv_id new_conv_id(const client_context& client,
                         other == request.members.end() ? creator : *other);
 }
 
+/// Tries the id that derives from the members, so that users who start the same
+/// group direct message at once get one conversation. Uses another id if a
+/// member has left the group with that id.
+reply_task create_group_dm(command_context context,
+                           frame::conv_create request) {
+  std::string names;
+  for (const auto& member : request.members)
+    names += member.value() + ' ';
+  const auto shared = context.client.services->new_group({}, names);
+  const auto made
+    = AWAIT(context.call_conversation(context.by, shared, request));
+  if (get<frame::conv_created>(made).created)
+    co_return made;
+  const frame::conv_info query{shared};
+  const auto info
+    = AWAIT_RESULT(context.call_conversation(context.by, shared, query));
+  if (!info && code_of(info) != errc::conv_not_found)
+    co_return info.error();
+  if (info && get<frame::conv_summary>(*info).participants == request.members)
+    co_return made;
+  const auto conv = new_conv_id(context.client, request, context.by.user);
+  AWAIT(context.call_conversation(context.by, conv, request));
+  co_return frame::conv_created{conv, true};
+}
+
 /// Returns the caller's group direct message that has exactly these members
-/// now, or creates one. An id derived from the members would not find a group
-/// that was imported, or that a member has left.
+/// now, or creates one. An id derived from the members alone would not find a
+/// group that was imported, or that a member has left.
 reply_task open_group_dm(command_context context, frame::conv_create request) {
   request.members.push_back(context.by.user);
   request.members = sorted_unique(std::move(request.members));
@@ -39,9 +64,7 @@ reply_task open_group_dm(command_context context, frame::conv_create request) {
       co_return error_with(errc::unavailable);
     list.after = page.next;
   } while (!list.after.empty());
-  const auto conv = new_conv_id(context.client, request, context.by.user);
-  AWAIT(context.call_conversation(context.by, conv, request));
-  co_return frame::conv_created{conv, true};
+  co_return AWAIT(create_group_dm(context, request));
 }
 
 } // namespace

@@ -192,8 +192,15 @@ std::optional<frame::group_brief> load_row(list_source source,
           && is_shown_at(position, storage::listing_of(*group), query.text));
   if (!is_shown)
     return std::nullopt;
-  return frame::group_brief{group->conv, group->title,      group->member_count,
-                            group->open, group->created_ms, group->topic};
+  return frame::group_brief{group->conv,
+                            group->title,
+                            group->member_count,
+                            group->open,
+                            group->created_ms,
+                            group->topic,
+                            query.with_read_only ? policy_of(*group).read_only
+                                                 : read_only_mode::off,
+                            group->is_group_dm};
 }
 
 } // namespace caucus

@@ -613,6 +613,10 @@ void add_email_commands(CLI::App& admin, admin_options& into) {
   all.add_flag(
     "--email", into.by_email,
     "Send the links by email, and print only those that were not sent");
+  all
+    .add_option("--after", into.after,
+                "Continue an interrupted run after this username")
+    ->type_name("USER");
   all.add_option("--days", into.days, "Link lifetime in days")
     ->capture_default_str()
     ->check(CLI::Range(1L, long{limits::activation_max.count()}));
@@ -640,9 +644,10 @@ void add_tokens(CLI::App& admin, admin_options& into) {
   token.add_option("--minutes", into.minutes, "Token lifetime in minutes")
     ->capture_default_str()
     ->check(CLI::Range(1L, long{limits::admin_token_max.count()}));
-  auto& activation = add_verb(admin, into, "invite", invite,
-                              "Print an activation link that lets one user "
-                              "register, or claim an imported account");
+  auto& activation
+    = add_verb(admin, into, "invite", invite,
+               "Print an activation token, or with --url a link, that lets one "
+               "user register, or claim an imported account");
   activation.add_option("user", into.user, "Username")->required();
   add_data(activation, into);
   activation.add_option("--days", into.days, "Link lifetime in days")

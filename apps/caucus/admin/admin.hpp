@@ -35,6 +35,7 @@ struct admin_options {
   long days = limits::activation_default.count();
   // -- options of `invite-all`, which also uses `days`, and of `test-email`
   bool by_email = false;
+  std::string after{};
   std::string language{};
   std::string address{};
   // -- options of `sso`, which also uses `user`

@@ -20,17 +20,33 @@ std::string write_csv_field(const std::string& text) {
   return field + '"';
 }
 
+/// A failure names where to continue, so that nobody gets a second email.
+nlohmann::json request_page(const admin_options& options,
+                            nlohmann::json request) {
+  const std::string after = request.at("after");
+  if (after.empty())
+    request.erase("after");
+  try {
+    return nlohmann::json::parse(
+      ask(options, "POST", "/api/v1/admin/activations", request));
+  } catch (const std::runtime_error&) {
+    if (!after.empty())
+      std::cerr << "to continue, add --after '" << after << "'\n";
+    throw;
+  }
+}
+
 } // namespace
 
 int invite_all(const admin_options& options) {
   nlohmann::json request{{"email", options.by_email},
                          {"days", options.days},
-                         {"language", options.language}};
+                         {"language", options.language},
+                         {"after", options.after}};
   std::size_t sent = 0;
   std::size_t printed = 0;
   do {
-    const auto page = nlohmann::json::parse(
-      ask(options, "POST", "/api/v1/admin/invitations", request));
+    const auto page = request_page(options, request);
     for (const auto& row : page.at("users")) {
       if (row.contains("error"))
         std::cerr << row.value("user", "") << ": " << row.value("error", "")

@@ -33,8 +33,8 @@ struct node_api {
   /// Returns the file ID. `content` must be seekable.
   std::function<std::string(const upload_details&, std::istream& content)>
     upload{};
-  /// Downloads a `path` returned by the `file.link` command. Returns its
-  /// content type.
+  /// Downloads a `path`, such as one that the `file.link` command returned.
+  /// Returns its content type.
   std::function<std::string(const std::string& path, std::ostream& into)>
     download{};
   /// Whether registration is open to anyone.

@@ -7,6 +7,7 @@
 #include "apps/caucus/load/progress.hpp"
 #include "model/ids.hpp"
 #include "storage/files/digest.hpp"
+#include "support/encoding/url.hpp"
 #include "support/text.hpp"
 
 #include <sys/stat.h>
@@ -14,6 +15,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <sstream>
 #include <unordered_set>
 
 namespace caucus::cli {
@@ -56,6 +58,10 @@ std::string safe_extension(const std::string& name) {
   return is_safe ? '.' + letters : "";
 }
 
+json_object make_read_as(std::string_view op, const std::string& user) {
+  return make_op(op).set("as", user).set("allow_disabled", true);
+}
+
 class export_run {
 public:
   export_run(const node_api& node, const std::string& directory,
@@ -96,10 +102,9 @@ private:
   void read_own_state() {
     const auto account
       = call_node(node_, make_op("user.info").set("user", user_));
-    if (account.ok()["disabled"].is_true()
-        || !account.ok()["removal"].is_null())
+    if (!account.ok()["removal"].is_null())
       return; // a service cannot act as this user
-    read_all_rows(node_, make_op("conv.list").set("as", user_), "conversations",
+    read_all_rows(node_, make_read_as("conv.list", user_), "conversations",
                   [&](json_view row) {
                     const auto state
                       = json_object{}.copy(row, {"folder", "draft", "notify"});
@@ -333,23 +338,27 @@ private:
     read_all_rows(
       node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
       [&](json_view profile) { add_picture(row, profile, "avatar"); });
-    // The commands below act as the user, which fails for a disabled account.
-    if (account["disabled"].is_true())
+    // An import could not add contacts on behalf of a disabled user.
+    if (user_.empty() && account["disabled"].is_true())
       return;
     std::vector<std::string> contacts;
     std::vector<std::string> blocks;
     read_all_rows(
-      node_, make_op("contact.list").set("as", user), "contacts",
+      node_, make_read_as("contact.list", user), "contacts",
       [&](json_view contact) { contacts.emplace_back(contact["user"].raw()); });
     read_all_rows(
-      node_, make_op("block.list").set("as", user), "users",
+      node_, make_read_as("block.list", user), "users",
       [&](json_view blocked) { blocks.emplace_back(blocked.raw()); });
     row.set_list("contacts", contacts).set_list("blocks", blocks);
     if (user_.empty())
       return;
     const auto settings
-      = call_node(node_, make_op("notifications.get").set("as", user));
+      = call_node(node_, make_read_as("notifications.get", user));
     row.set("notifications", raw_json{settings.ok().raw()});
+    std::ostringstream response;
+    node_.download("/api/v1/users/" + url_encoded(user) + "/logins", response);
+    row.set("sessions",
+            raw_json{json_view::parse(response.view())["logins"].raw()});
   }
 
   // -- files ------------------------------------------------------------------

@@ -100,6 +100,9 @@ inline constexpr const char* files = "files (only their names are imported)";
 inline constexpr const char* bodies
   = "oversized or invalid message bodies (their text is imported)";
 inline constexpr const char* rejected = "rejected by the node";
+inline constexpr const char* after_rejected_file
+  = "messages from a rejected file onwards (fix the cause and import again, or "
+    "pass --skip-rejected-files)";
 inline constexpr const char* profiles
   = "profile pictures, job titles and status texts";
 } // namespace reasons
@@ -142,6 +145,8 @@ public:
 
   /// `--authors-as-members`.
   bool adds_authors = false;
+  /// `--skip-rejected-files`.
+  bool skips_rejected_files = false;
   user_mapping users{};
   std::vector<old_room> rooms{};
   file_opener open_file = [](const std::string&) { return nullptr; };

@@ -29,6 +29,7 @@ struct import_options {
   std::vector<std::string> renames{}; // OLD=NEW
   bool allows_open_registration = false;
   bool adds_authors = false;
+  bool skips_rejected_files = false;
   std::string team_channels{}; // public, private, or empty
 };
 
@@ -129,6 +130,7 @@ import_summary import_source(const import_options& options) {
   const auto from = open_export(options, file);
   require_service(node);
   from->adds_authors = options.adds_authors;
+  from->skips_rejected_files = options.skips_rejected_files;
   apply_team_channels(*from, options.team_channels);
   if (std::ranges::count(from->rooms, room_kind::public_channel,
                          &old_room::kind)
@@ -178,6 +180,9 @@ void add_mapping_options(CLI::App& source, import_options& into) {
     "--authors-as-members", into.adds_authors,
     "Add the authors to each private group without a reliable member list, "
     "even though some may have been removed from it");
+  source.add_flag("--skip-rejected-files", into.skips_rejected_files,
+                  "Import a message without a file that the server rejects, "
+                  "instead of stopping its conversation there");
   source
     .add_option("--rename-user", into.renames,
                 "Import a user under a different id")

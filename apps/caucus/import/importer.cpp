@@ -229,8 +229,8 @@ public:
   message_import(node_commands& node, const chat_export& from,
                  import_summary& summary, std::string conv)
     : node_(node), users_(from.users), open_file_(from.open_file),
-      summary_(summary), conv_(std::move(conv)),
-      batch_(node.api(), summary, conv_) {}
+      skips_rejected_files_(from.skips_rejected_files), summary_(summary),
+      conv_(std::move(conv)), batch_(node.api(), summary, conv_) {}
 
   /// Skips all further messages with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
@@ -318,6 +318,8 @@ private:
       if (!skip_new_reason_.empty())
         return unexpected{skip_new_reason_};
       uploads = upload_files(post);
+      if (!skip_new_reason_.empty())
+        return unexpected{skip_new_reason_};
     }
     // Rebuild the body without the `[name]` placeholders of uploaded files. A
     // long message that is split keeps them, so that every run splits it
@@ -351,6 +353,8 @@ private:
     for (const auto& file : post.files) {
       const auto id
         = uploads.size() < limits::message_files_max ? upload(file) : "";
+      if (!skip_new_reason_.empty())
+        break;
       if (id.empty()) {
         ++summary_.extras_left_out[reasons::files];
         continue;
@@ -384,6 +388,9 @@ private:
         *content);
     } catch (const node_rejection& reason) {
       summary_.rejected.add(file.name + " in " + conv_ + ": " + reason.what());
+      // No later import could add the file, or insert its message here.
+      if (!skips_rejected_files_)
+        skip_new(reasons::after_rejected_file);
       return {};
     }
   }
@@ -498,6 +505,7 @@ private:
   node_commands& node_;
   const user_mapping& users_;
   const file_opener& open_file_;
+  bool skips_rejected_files_;
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
@@ -709,11 +717,11 @@ private:
         return;
       const auto rest = std::span{plan.members}.subspan(first);
       put("members", rest.first(std::min(rest.size(), members_at_once)));
-      if (is_new || !plan.is_open) { // an admin may have made it private
+      if (is_new || !plan.is_open) // an admin may have made it private
         put("open", plan.is_open);
-        put("public", plan.is_open);
-      }
       if (is_new) {
+        // Opens nothing by itself, but lets the group's owners do so later.
+        put("public", !plan.is_group_dm);
         put("data", raw_json{imported_data});
         put("group_dm", plan.is_group_dm);
         put("team", true);

@@ -1,4 +1,5 @@
 // Handlers for the operations in net/http/operations/accounts.hpp.
+#include "actors/accounts/sessions.hpp"
 #include "actors/connection/user_routing.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "net/http/other_nodes.hpp"
@@ -49,6 +50,14 @@ task<net::account_response> serve(const api_context& at,
 task<net::account_response> serve(const api_context& at, const session_list&) {
   return ask(at.self, at.parts->accounts,
              list_sessions{at.request->token, at.request->from});
+}
+
+task<net::account_response> serve(api_context at, user_session_list op) {
+  auto stored = AWAIT(at.ask_router(read_user_sessions{op.user}));
+  net::account_response response;
+  response.sessions = select_listed_sessions(std::move(stored),
+                                             *at.parts->tokens, at.services());
+  co_return response;
 }
 
 task<net::account_response> serve(const api_context& at,

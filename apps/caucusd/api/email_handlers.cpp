@@ -8,7 +8,7 @@ namespace caucus::http_ops {
 namespace {
 
 /// Returns the activation link only if it was not sent by email.
-task<invited_user> invite_user(api_context at, invitation_create op,
+task<invited_user> invite_user(api_context at, activation_create op,
                                user_row row) {
   const auto& tokens = *at.parts->tokens;
   const auto now = at.services().now();
@@ -26,7 +26,7 @@ task<invited_user> invite_user(api_context at, invitation_create op,
   const auto code = auth::make_email_code(
     tokens, address,
     {.user = row.user, .is_invitation = true, .expires_ms = end});
-  const send_mail mail{writer.activation(address, row.user, token, code),
+  const send_mail mail{writer.activation(address, row.user, token, code, end),
                        row.user};
   const auto sent = AWAIT_RESULT(ask(at.self, at.actors().mailer, mail));
   invited.error = sent ? "" : text_of(sent.error());
@@ -53,7 +53,7 @@ task<net::account_response> serve(api_context at, email_test op) {
   co_return net::account_response{};
 }
 
-task<invitation_page> serve(api_context at, invitation_create op) {
+task<activation_page> serve(api_context at, activation_create op) {
   const auto settings = at.services().settings.get();
   if (op.by_email && !settings.has_mail)
     co_return error_with(errc::forbidden, no_mail_text);
@@ -66,7 +66,7 @@ task<invitation_page> serve(api_context at, invitation_create op) {
                           op.after.value()};
   const auto reply = AWAIT(at.ask_router(request));
   const auto& found = get<frame::user_page>(reply);
-  invitation_page page{{}, found.next};
+  activation_page page{{}, found.next};
   std::vector<task<invited_user>> invitations;
   for (const auto& row : found.users) {
     // A backend's own users are restricted, and get their tokens from it.

@@ -59,6 +59,7 @@ task<net::account_response> serve(const api_context&, const account_login&);
 task<net::account_response> serve(const api_context&, const token_refresh&);
 task<net::account_response> serve(const api_context&, const account_logout&);
 task<net::account_response> serve(const api_context&, const session_list&);
+task<net::account_response> serve(api_context, user_session_list);
 task<net::account_response> serve(const api_context&, const session_end&);
 task<net::account_response> serve(const api_context&, const password_change&);
 task<net::account_response> serve(const api_context&,
@@ -73,7 +74,7 @@ public_push_key serve(const api_context&, const push_key&);
 task<net::account_response> serve(const api_context&,
                                   const net::email_request&);
 task<net::account_response> serve(api_context, email_test);
-task<invitation_page> serve(api_context, invitation_create);
+task<activation_page> serve(api_context, activation_create);
 
 // Defined in access_handlers.cpp.
 task<admin_response> serve(const api_context&, const key_list&);

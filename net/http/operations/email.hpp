@@ -38,12 +38,12 @@ struct invited_user {
   }
 };
 
-struct invitation_page {
+struct activation_page {
   std::vector<invited_user> users{};
   std::string next{};
 
   void describe(auto& d) const {
-    d.object("InvitationPage",
+    d.object("ActivationPage",
              "One page of invited users, which may be empty.");
     d.required("users", users);
     d.optional("next", next, after_user, "Pass it as `after` to continue.");
@@ -218,22 +218,22 @@ struct email_test {
   }
 };
 
-struct invitation_create {
+struct activation_create {
   bool by_email = false;
   std::string language;
   std::uint32_t days = limits::activation_default.count();
   user_id after;
 
-  static constexpr declaration declared{"invitation.create", access::operators,
+  static constexpr declaration declared{"activation.create", access::operators,
                                         effect::signals, rate_class::request,
                                         logged::yes};
-  using response = invitation_page;
+  using response = activation_page;
 
   void describe(auto& d) {
     d.about("Creates activation links for the enabled accounts that nobody has "
             "claimed, such as imported ones.",
             "Repeat the request until the response has no `next`.");
-    d.route("POST", "/api/v1/admin/invitations", "inviteUnclaimed");
+    d.route("POST", "/api/v1/admin/activations", "createActivations");
     d.optional("email", by_email,
                "If true, sends each link to the account's email address.");
     describe_language(d, language);

@@ -26,7 +26,8 @@ using operation = large_variant<type_list<
   two_factor_start, two_factor_enable, two_factor_disable, two_factor_renew,
   two_factor_list, two_factor_remove, sso_link, sso_unlink, scrub_start,
   scrub_status, email_info, email_set, email_confirm, email_unsubscribe,
-  password_forgot, invite_send, email_test, invitation_create>>;
+  password_forgot, invite_send, email_test, activation_create,
+  user_session_list>>;
 
 struct call {
   operation op;

@@ -41,8 +41,7 @@ struct listed_sessions : net::account_response {
     std::vector<listed_session> rows;
     for (const auto& [session, has_pushes] : sessions)
       rows.push_back({session, session.id == own_session, has_pushes});
-    d.object("LoginList",
-             "The caller's sessions, most recently renewed first.");
+    d.object("LoginList", "A user's sessions, most recently renewed first.");
     d.required("logins", rows);
   }
 };
@@ -60,6 +59,23 @@ struct session_list {
     d.error(errc::forbidden,
             "The token came from a backend or an external issuer.");
   }
+};
+
+struct user_session_list {
+  user_id user;
+
+  static constexpr declaration declared{"user.logins", access::service_keys,
+                                        effect::reads, rate_class::request,
+                                        logged::yes};
+  using response = listed_sessions;
+
+  void describe(auto& d) {
+    d.about("Lists a user's sessions, for example to export their data.");
+    d.route("GET", "/api/v1/users/{user}/logins", "userLogins");
+    d.required("user", user);
+  }
+
+  void audit(audit_line& line) const { line.add("user", user.value()); }
 };
 
 struct session_end {

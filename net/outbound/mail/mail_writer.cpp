@@ -3,8 +3,10 @@
 // List-Unsubscribe URL acts only on POST.
 #include "net/outbound/mail/mail_writer.hpp"
 
+#include "model/accounts/email.hpp"
 #include "support/encoding/url.hpp"
 #include "support/text.hpp"
+#include "support/utc_time.hpp"
 
 namespace caucus::outbound {
 
@@ -93,16 +95,17 @@ mail mail_writer::invitation(const std::string& to, const std::string& inviter,
 
 mail mail_writer::activation(const std::string& to, const user_id& user,
                              const std::string& token,
-                             const std::string& email_code) const {
+                             const std::string& email_code,
+                             unix_ms expires_ms) const {
   return {
     to, tr("Your account on {server} is ready").with(),
     paragraphs(
       {tr("Your username is {user}. Open this link to activate your account:")
          .with({{"user", user.value()}}),
        link_with_address("activation=" + token, to, email_code),
-       tr("Do not forward this email, because the link gives access to your "
-          "account.")
-         .with()})};
+       tr("The link works until {time}. Do not forward this email, because the "
+          "link gives access to your account.")
+         .with({{"time", format_utc(expires_ms, "%F %R UTC")}})})};
 }
 
 mail mail_writer::password_reset(const std::string& to, const user_id& user,
@@ -146,7 +149,7 @@ mail mail_writer::digest(const std::string& to,
                             .with({{"count", std::to_string(omitted)}}),
                       "-- \n" + tr("Unsubscribe from these emails:").with()
                         + '\n' + link("unsubscribe=" + unsubscribe_code)}),
-          page_url_ + "/api/v1/email/unsubscribe/" + unsubscribe_code};
+          page_url_ + std::string{unsubscribe_prefix} + unsubscribe_code};
 }
 
 mail mail_writer::address_changed(const std::string& to,

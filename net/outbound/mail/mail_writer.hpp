@@ -1,6 +1,7 @@
 // Writes the texts of the server's emails, in the recipient's language.
 #pragma once
 
+#include "model/time.hpp"
 #include "net/outbound/mail/mail.hpp"
 
 #include <map>
@@ -41,7 +42,8 @@ public:
                                 const std::string& email_code) const;
   [[nodiscard]] mail activation(const std::string& to, const user_id& user,
                                 const std::string& token,
-                                const std::string& email_code) const;
+                                const std::string& email_code,
+                                unix_ms expires_ms) const;
 
   [[nodiscard]] mail password_reset(const std::string& to, const user_id& user,
                                     const std::string& code) const;

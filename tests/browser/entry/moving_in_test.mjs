@@ -175,6 +175,15 @@ describe("a team moves in", () => {
     await zoe.sees("We chose postgres");
   });
 
+  it("previews an old message, and then the latest ones", limit, async () => {
+    await olga.page.goto(`${node.url}#/c/a:slack-C1/4`);
+    const preview = olga.page.locator(".group-preview");
+    await preview.getByText("Our travel policy").waitFor();
+    await press(olga, "Show the latest messages");
+    await preview.getByText("New 19").waitFor();
+    await olga.page.goBack();
+  });
+
   it("searches with `in:` and for similar words, and replies", limit, async () => {
     const search = zoe.page.getByRole("searchbox").first();
     const results = zoe.page.getByRole("region", { name: "Search results" });
@@ -277,9 +286,14 @@ describe("a team moves in", () => {
     zoe = laptop;
   });
 
-  it("warns that open registration defeats a guest invite", limit, async () => {
-    await zoe.open("general");
+  it("labels a guest, and warns that open registration defeats an invite to a private channel", limit, async () => {
+    await service.ask("user.put", { user: "gil", name: "Gil Ray", guest: true });
+    await service.ask("conv.put", { conv: "a:slack-G1", members: ["gil"] });
+    await service.ask("conv.update", { conv: "a:slack-G1", members: ["zoe"], role: "admin" });
+    await zoe.open("finance");
     await press(zoe, "Group info");
+    await zoe.page.locator('[data-user="gil"]').getByText("Guest", { exact: true }).waitFor();
+    await checkScreen(zoe.page, "guest_member");
     await press(zoe, "Invite via link");
     await zoe.page.getByLabel("Invite as guests").check();
     await sees(zoe, "Registration is open");

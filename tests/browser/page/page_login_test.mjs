@@ -94,7 +94,8 @@ describe("the login page", {
       const anna = await knock({ registration: "invite", hash });
       const { page } = anna;
       if (!hash) await page.getByRole("tab", { name: "Register" }).click();
-      await page.getByText("You need an activation link").waitFor();
+      await page.getByText(hash ? "Activate your account" : "You need an activation link").waitFor();
+      assert.equal(await page.getByLabel("Activation link").count(), hash ? 0 : 1);
       if (hash) assert.equal(await page.getByLabel("Username").inputValue(), "anna");
       else await page.getByLabel("Activation link").fill(` https://chat.example/#activation=${token} `);
       await anna.logIn(PASSWORD);

@@ -5,6 +5,7 @@ import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
+import { wordsIn } from "../lib/files.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { setupCode } from "../lib/setup.mjs";
 import { SmtpServer } from "../lib/smtp.mjs";
@@ -183,8 +184,14 @@ test("setting another user's address needs the authority to reset their password
 test("revoking an API key removes the addresses that it has set", async () => {
   await node.accounts("gus");
   await backEnd(node, await addKey(node, "stolen"))("PUT", "users/gus", { email: "thief@example.com" });
+  const afterPurge = async () => {
+    assert.equal((await adminAt(node, "purge")).code, 0);
+    return wordsIn(node.data, ["thief@example.com"]);
+  };
+  assert.deepEqual(await afterPurge(), ["thief@example.com"]);
   await operate("POST", "admin/keys/stolen/revoke");
   assert.equal((await shop("GET", "users/gus")).email, undefined);
+  assert.deepEqual(await afterPurge(), []);
 });
 
 test("an invite link is sent with the group's title on one line, and accepting it confirms the address", async t => {
@@ -221,6 +228,10 @@ test("one command invites all unclaimed accounts, and prints the links that it c
   const mails = [];
   for (const user of imported) mails.push(await smtp.take(`${user}@example.com`));
   assert.deepEqual(smtp.mails, []);
+  const [, expiry] = /The link works until (.+) UTC\./.exec(mails[0].text);
+  assert.equal(Math.round((Date.parse(`${expiry}Z`) - Date.now()) / 86_400_000), 7);
+  const rest = await adminAt(node, "invite-all", "--after", "imported9");
+  assert.deepEqual(rest.text.match(/^"\w+"/gm), ['"lacking"']);
   assert.equal(
     (await node.post("/api/v1/register", { user: "imported0", password, activation: mails[0].fields.activation }))
       .status,

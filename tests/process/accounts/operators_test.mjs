@@ -149,6 +149,28 @@ test("a link stops working when its creator loses permission, or the account cha
   }
 });
 
+test("resetting a disabled account ends its password, so that enabling it does not let a thief in", async () => {
+  const admin = await newUser({ role: "admin" });
+  const byAdmin = user => admin.ask("user.reset", { user });
+  const byTerminal = async user => ({ code: /#reset=(\S+)/.exec((await adminAt(node, "reset-link", user)).text)[1] });
+  for (const reset of [byAdmin, byTerminal]) {
+    const { user } = await newUser();
+    const logIn = async password => (await node.post("/api/v1/login", { user, password })).status;
+    await root.ask("user.put", { user, disabled: true });
+    const link = await reset(user);
+    assert.match(JSON.stringify((await use(link)).body), /account is disabled/);
+    await root.ask("user.put", { user, disabled: false });
+    assert.deepEqual([await logIn(password), await logIn("!")], [401, 401]);
+    assert.equal((await use(link)).status, 200);
+    assert.equal(await logIn("a new password"), 200);
+  }
+  const other = await newUser({ role: "admin" });
+  await root.ask("user.put", { user: other.user, disabled: true });
+  assert.equal(await admin.rejection("user.reset", { user: other.user }), "forbidden");
+  await root.ask("user.put", { user: other.user, disabled: false });
+  assert.equal((await node.post("/api/v1/login", { user: other.user, password })).status, 200);
+});
+
 test("a token alone cannot replace its own password", async () => {
   assert.equal(await root.rejection("user.reset", { user: root.user }), "forbidden");
 });

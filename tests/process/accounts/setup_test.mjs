@@ -1,7 +1,7 @@
 // Tests that the setup link of a new server creates exactly one operator.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { addKey, call } from "../lib/back_end.mjs";
+import { addKey, backEnd, call } from "../lib/back_end.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Node, password } from "../lib/node.mjs";
@@ -62,6 +62,28 @@ test("the first API key permanently invalidates the logged links, and a command 
   assert.equal((await register(node, "bob", code)).status, 403);
   assert.match((await adminAt(node, "setup-link")).text, /already has an operator/);
   assert.deepEqual(setupCodes(node), [logged]);
+});
+
+test("the link claims an imported account, but none that is in use, disabled or restricted", async t => {
+  const node = await Node.start();
+  t.after(() => node.remove());
+  const importer = backEnd(node, await addKey(node, "importer"));
+  const put = (user, fields) => importer("PUT", `users/${user}`, { origin: `slack:${user}`, ...fields });
+  await node.accounts("active");
+  await put("gone", { disabled: true });
+  await put("guest", { guest: true });
+  const imported = ["ann", "bob", "cat"];
+  for (const user of imported) await put(user);
+  const [, code] = /#setup=(\S+)/.exec((await adminAt(node, "setup-link")).text);
+  for (const user of ["active", "gone", "guest"]) assert.equal((await register(node, user, code)).status, 409, user);
+  const responses = await Promise.all(imported.map(user => register(node, user, code)));
+  assert.deepEqual(responses.map(({ status }) => status).toSorted(), [201, 403, 403]);
+  const { user, token } = await node.login(responses.find(({ body }) => body.user).body.user);
+  const { users } = (await call(node, token, "GET", "users")).body;
+  assert.deepEqual(
+    users.filter(row => row.operator).map(row => [row.user, row.origin]),
+    [[user, `slack:${user}`]],
+  );
 });
 
 test("only one of many concurrent setups on two nodes gets an account", async t => {

@@ -478,6 +478,33 @@ test("a user's export has their votes, drafts, folders and notification settings
   });
 });
 
+test("a user's export has their sessions, and disabling the account takes nothing else away", async t => {
+  const server = await Importer.start();
+  t.after(() => server.remove());
+  await server.node.accounts("eve", "fay", "gus");
+  const ask = (op, fields) => server.service.ask(op, { as: "eve", ...fields });
+  const { conv } = await ask("conv.create", { kind: "group", title: "Notes" });
+  await ask("conv.draft", { conv, draft: { text: "unsent" } });
+  await ask("conv.move", { conv, folder: "archive" });
+  await ask("conv.notify", { conv, level: "nothing" });
+  await ask("contact.add", { user: "fay" });
+  await ask("block.add", { user: "gus" });
+  await ask("notifications.set", { hide_text: true });
+  const read = async name => {
+    await expectRun(exportOf(server, name, "--user", "eve"), 0, /1 user/);
+    return { ...linesOf(name, "users.jsonl")[0], conversations: linesOf(name, "conversations.jsonl") };
+  };
+  const enabled = await read("eve");
+  assert.deepEqual([enabled.sessions.length, enabled.sessions[0].address], [1, "127.0.0.1"]);
+  assert.deepEqual([enabled.contacts, enabled.conversations[0].folder], [["fay"], "archive"]);
+  await server.service.ask("user.put", { user: "eve", disabled: true });
+  assert.deepEqual(await read("disabled-eve"), { ...enabled, disabled: true, sessions: [] });
+
+  assert.equal(await server.service.rejection("conv.list", { as: "eve" }), "forbidden");
+  const write = { as: "eve", allow_disabled: true, user: "gus" };
+  assert.equal(await server.service.rejection("contact.add", write), "bad_request");
+});
+
 test("an import gives nothing to accounts and groups that it has not created", async () => {
   await expectRun(old.run("caucus", join(dir, "first")), 1, /accounts already exist.*\n  ann\n  bob\n  cyd\n/);
   const existing = ["ann", "bob", "cyd"].flatMap(user => ["--existing-user", user]);

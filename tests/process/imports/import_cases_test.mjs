@@ -158,6 +158,7 @@ test("slack-archived-channel: its authors can read it", async t => {
   const importer = await emptyNode(t);
   succeeds(await importer.run("slack", zipOfCase("slack-archived-channel", dir)));
   assert.deepEqual(await texts(await importer.enter("bob"), general), ["ann: what we decided", "bob: agreed"]);
+  assert.equal((await importer.service.ask("group.list")).groups[0].read_only, "all");
 });
 
 test("slack-outside-users: Ann keeps her direct conversations", async t => {
@@ -271,6 +272,34 @@ test("a channel of 5001 users, 2001 of them deactivated, arrives", async t => {
   const { members, role } = await owner.ask("conv.info", { conv: general });
   assert.deepEqual([members, role], [3000, "owner"]);
   assert.deepEqual(await texts(owner, general), ["u5000: bye"]);
+});
+
+test("a rejected file holds back the rest of its conversation, so that a second import completes it", async t => {
+  const post = (i, more) => ({ type: "message", user: "U1", text: `m${i}`, ts: `160000000${i}.0`, ...more });
+  const posts = [post(1), post(2, { files: [{ id: "F1", name: "big.txt" }] }), post(3)];
+  const json = value => JSON.stringify(JSON.stringify(value));
+  const zip = zipOf("large-file", {
+    "users.json": json([{ id: "U1", name: "ann" }]),
+    "channels.json": json([{ id: "C1", name: "general", creator: "U1", members: ["U1"] }]),
+    "general/2020-09-13.json": json(posts),
+    "__uploads/F1/big.txt": "'x' * 2000",
+  });
+  const [raised, skipped] = [await emptyNode(t), await emptyNode(t)];
+  for (const importer of [raised, skipped]) {
+    succeeds(await adminAt(importer.node, "settings", "max-file", "1KiB"));
+    const { code, text } = await importer.run("slack", zip);
+    assert.equal(code, 1, text);
+    assert.match(text, /2 +messages from a rejected file onwards .*--skip-rejected-files/);
+    assert.deepEqual(await texts(importer.service, general), ["ann: m1"]);
+  }
+  succeeds(await adminAt(raised.node, "settings", "max-file", "1MiB"));
+  succeeds(await raised.run("slack", zip));
+  assert.deepEqual(await texts(raised.service, general), ["ann: m1", "ann: m2", "ann: m3"]);
+  const { messages } = await raised.service.ask("msg.history", { conv: general });
+  assert.equal(messages.find(({ files }) => files).files[0].size, 2000);
+
+  assert.match((await skipped.run("slack", zip, "--skip-rejected-files")).text, /big\.txt in a:slack-C1/);
+  assert.deepEqual(await texts(skipped.service, general), ["ann: m1", "ann: m2\n[big.txt]", "ann: m3"]);
 });
 
 test("a file that cannot be read is named, with exit code 1", async t => {

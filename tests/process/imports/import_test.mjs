@@ -122,6 +122,10 @@ test("a newcomer finds and joins the public channels, until they are made privat
   await service.ask("conv.put", { conv, open: true });
   await newcomer.ask("conv.join", { conv });
   assert.equal((await newcomer.ask("conv.info", { conv })).public, true);
+  // The owners of a private channel can make it public, like any other group.
+  await service.ask("conv.update", { conv: "a:slack-G01", open: true });
+  assert.deepEqual((await listed()).toSorted(), [conv, "a:slack-G01"]);
+  await service.ask("conv.update", { conv: "a:slack-G01", open: false });
 });
 
 test("a second import changes nothing", async () => {

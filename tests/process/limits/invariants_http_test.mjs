@@ -96,6 +96,7 @@ const cases = {
   },
   service_keys: {
     "webhook.list": {},
+    "user.logins": { user: "root" },
     "webhook.put": { name: "crm", url, conversations: ["a:room"] },
     "webhook.rewind": withWebhook({ to: Date.now() }),
     "webhook.remove": withWebhook(),
@@ -124,7 +125,7 @@ const cases = {
     "msg.explain": { conv: "a:room", seq: 1 },
     "reset.create": withUser(),
     "email.test": { address, status: 403 },
-    "invitation.create": {},
+    "activation.create": {},
     "sso.link": async () => ({ ...(await withUser()()), issuer: "https://id.example", sub: newName() }),
     "sso.unlink": async () => ({ ...(await withUser()()), remove_password: true }),
     "second_factor.remove": async () => ({ user: (await withTwoFactor()).user }),

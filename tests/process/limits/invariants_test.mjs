@@ -200,8 +200,7 @@ for (const command of commands)
       for (const [i, { by, as }] of senders.entries()) {
         const own = lines
           .filter(line => line.startsWith(`msg=audit by=${by} `) && / as=(\S+)/.exec(line)?.[1] === as)
-          .filter(line => command.op !== "hook.adopt" || !line.includes(" op=hook.list")) // its first step
-          .map(line => (command.op === "conv.preview" ? line.replace("msg.history", command.op) : line)); // its only step
+          .filter(line => command.op !== "hook.adopt" || !line.includes(" op=hook.list")); // its first step
         assert.equal(own.length, linesFor(command, senders[i], open), `${by} as ${as}`);
         const { conv, user } = command.fields(scenes[i]);
         for (const line of own) assert(line.includes(` op=${command.op}`) && line.includes(conv ?? user ?? ""), line);

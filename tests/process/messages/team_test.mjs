@@ -50,6 +50,13 @@ test("a group direct message is reused for exactly its current members", async (
   assert.equal(await ann.rejection("conv.create", { kind: "group", group_dm: true, members: ["bob"] }), "bad_request");
 });
 
+test("users who start the same group direct message at once get one conversation", async () => {
+  const starters = [bob, cat, dan];
+  const made = await Promise.all(starters.map(client => groupDm(client, "bob", "cat", "dan")));
+  assert.equal(new Set(made.map(({ conv }) => conv)).size, 1);
+  assert.equal(made.filter(({ created }) => created).length, 1);
+});
+
 test("nobody can open a group direct message to others, and it always notifies by default", async () => {
   const { conv } = await groupDm(ann, "bob", "cat");
   const attempts = [

@@ -1,7 +1,7 @@
 // Tests that the warnings about backups appear, and that they end.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { constants, createSecureServer } from "node:http2";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -47,6 +47,9 @@ test("a new cluster warns about the backups of its predecessor, until they expir
     await untilStatus(/expired backups of other clusters.*cluster-2020/),
     /cluster-2999|with no data/,
   );
+  // The other cluster may still be running, so its backups are never pruned.
+  assert.equal((await call(node, adminToken(node, 30 * dayS), "POST", "admin/backup", {})).status, 200);
+  assert.equal(readdirSync(join(dir, "cluster-2020", "backups")).length, 1);
 });
 
 /// Starts a minimal S3 server that speaks HTTP/2. It fails every request on the connections in `dead`,

@@ -129,7 +129,8 @@ test("the digest follows the table, survives kill -9, and can be unsubscribed wi
   assert.equal(headers["list-unsubscribe-post"], "List-Unsubscribe=One-Click");
   const url = headers["list-unsubscribe"].slice(1, -1);
   const wantsDigests = async () => (await call(node, mint(node, "bob").token, "GET", "email")).body.email_digests;
-  await fetch(url); // a mail scanner
+  const opened = await fetch(url, { redirect: "manual" }); // by a mail scanner, or in a browser
+  assert.equal(new URL(opened.headers.get("location"), url).href, /\S+#unsubscribe=\S+/.exec(text)[0]);
   assert.equal(await wantsDigests(), true);
   assert.equal(
     (await fetch(url, { method: "POST", body: new URLSearchParams("List-Unsubscribe=One-Click") })).status,

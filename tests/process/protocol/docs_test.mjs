@@ -72,6 +72,7 @@ test("every known issue has a unique id, a severity, an area, a symptom and a wo
   );
   const ids = new Set();
   for (const [, header, , ...rows] of tables) {
+    if (header === "None is known." && rows.length === 0) continue;
     assert.equal(header, "| Id | Area | Symptom | Workaround |");
     let previousArea = "";
     for (const row of rows) {

@@ -13,26 +13,27 @@ function csvOf(users) {
   return ["\ufeffuser,name,email,link", ...lines, ""].join("\n");
 }
 
-/** Yields the accounts page by page. */
-async function* invite(operate, email) {
-  let after;
+/** Yields the accounts page by page. `cursor.after` survives a failure, so that a retry mails nobody twice. */
+async function* invite(operate, email, cursor) {
   do {
-    const page = await operate("POST", "admin/invitations", { email, after, language: document.documentElement.lang });
+    const { lang: language } = document.documentElement;
+    const page = await operate("POST", "admin/activations", { email, after: cursor.after, language });
+    cursor.after = page.next;
     yield page.users;
-    after = page.next;
-  } while (after);
+  } while (cursor.after);
 }
 
 export async function showInvitations(operate) {
   const server = await serverInfo();
   const status = h("p", { role: "status" });
   const failures = h("ul", { class: "hint" });
+  const mailed = {};
   async function run(byEmail) {
     const unsent = [];
     let sent = 0;
     failures.replaceChildren();
     try {
-      for await (const users of invite(operate, byEmail)) {
+      for await (const users of invite(operate, byEmail, byEmail ? mailed : {})) {
         unsent.push(...users.filter(({ link }) => link));
         sent += users.filter(({ link }) => !link).length;
         failures.append(
@@ -66,7 +67,9 @@ export async function showInvitations(operate) {
         "Each enabled account that nobody has claimed gets an activation link, valid for 7 days. Anyone who has a link can take over its account.",
       ),
     ),
-    server.email && actionForm({ button: t("Send by email"), action: () => run(true) }),
+    server.email
+      ? actionForm({ button: t("Send by email"), action: () => run(true) })
+      : h("p", { class: "hint" }, t("To send the links by email, first set up email in the settings.")),
     actionForm({
       button: t("Download links as CSV"),
       action: () => run(false),

@@ -1560,8 +1560,8 @@ class Commands(Sender):
         `role`: A user's server-wide role. An `admin` has owner permissions in every group.
         A `service` is a backend, and may also act on behalf of other users.
         `disabled`: If true, the user cannot log in.
-        `restricted`: If true, the user has only the `send` permission by default, and is
-        hidden from the user directory.
+        `restricted`: If true, the user is hidden from the user directory. Unless the user
+        is a guest, they have only the `send` permission by default.
         `guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
         `find` and `invite` permissions.
         `email`: The user's email address, which counts as unconfirmed. An empty string
@@ -1651,7 +1651,8 @@ class Commands(Sender):
         """Creates a password reset link for a user.
 
         The link can be used once, and expires after one day. Only operators may reset an
-        admin's password.
+        admin's password. If the account is disabled, its old password stops working at
+        once.
 
         Fails with `user_not_found`: The user does not exist.
 

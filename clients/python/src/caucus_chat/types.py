@@ -789,8 +789,8 @@ webhooks and the cluster.
 `jwt_only`: True if external JWTs open the account by its username, because it is
 not linked to an SSO identity.
 `bot`: True for a bot with a member key.
-`restricted`: If true, the user has only the `send` permission by default, and is
-hidden from the user directory.
+`restricted`: If true, the user is hidden from the user directory. Unless the user
+is a guest, they have only the `send` permission by default.
 `guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
 `find` and `invite` permissions.
 `email_confirmed`: True if the user or their identity provider has confirmed the
@@ -901,6 +901,7 @@ ProfileEvent = TypedDict("ProfileEvent", {
     "removed": NotRequired[Literal[True]],
     "disabled": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
+    "guest": NotRequired[Literal[True]],
 })
 """A user's profile changed.
 
@@ -913,7 +914,8 @@ a cursor.
 empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
 `disabled`: True if the account is disabled and cannot log in.
-`bot`: True for a bot with a member key. Display a label next to the name."""
+`bot`: True for a bot with a member key. Display a label next to the name.
+`guest`: True for a guest. Display a label next to the name."""
 
 ConvExpiredEvent = TypedDict("ConvExpiredEvent", {
     "ev": Literal["conv.expired"],
@@ -1827,6 +1829,7 @@ Profile = TypedDict("Profile", {
     "removed": NotRequired[Literal[True]],
     "disabled": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
+    "guest": NotRequired[Literal[True]],
 })
 """A user's public profile.
 
@@ -1837,7 +1840,8 @@ Profile = TypedDict("Profile", {
 empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
 `disabled`: True if the account is disabled and cannot log in.
-`bot`: True for a bot with a member key. Display a label next to the name."""
+`bot`: True for a bot with a member key. Display a label next to the name.
+`guest`: True for a guest. Display a label next to the name."""
 
 ProfileList = TypedDict("ProfileList", {
     "profiles": list[Profile],
@@ -1856,6 +1860,8 @@ ListedGroup = TypedDict("ListedGroup", {
     "topic": NotRequired[str],
     "members": int,
     "open": bool,
+    "read_only": NotRequired[ReadOnly],
+    "group_dm": NotRequired[Literal[True]],
     "created": int,
 })
 """A group in the group directory.
@@ -1865,6 +1871,10 @@ ListedGroup = TypedDict("ListedGroup", {
 `topic`: A group's topic. In a command or in `conv.updated`, an empty string clears
 the topic.
 `open`: If true, any user who knows the group's id may join.
+`read_only`: Which members the conversation is read-only for. Services can always
+write.
+`group_dm`: True for a group direct message: a private group that is named by its
+members, notifies like a direct conversation, and cannot gain members.
 `created`: Unix time in milliseconds."""
 
 GroupPage = TypedDict("GroupPage", {
@@ -2268,8 +2278,8 @@ webhooks and the cluster.
 `jwt_only`: True if external JWTs open the account by its username, because it is
 not linked to an SSO identity.
 `bot`: True for a bot with a member key.
-`restricted`: If true, the user has only the `send` permission by default, and is
-hidden from the user directory.
+`restricted`: If true, the user is hidden from the user directory. Unless the user
+is a guest, they have only the `send` permission by default.
 `guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
 `find` and `invite` permissions.
 `email_confirmed`: True if the user or their identity provider has confirmed the
@@ -2327,8 +2337,8 @@ webhooks and the cluster.
 `jwt_only`: True if external JWTs open the account by its username, because it is
 not linked to an SSO identity.
 `bot`: True for a bot with a member key.
-`restricted`: If true, the user has only the `send` permission by default, and is
-hidden from the user directory.
+`restricted`: If true, the user is hidden from the user directory. Unless the user
+is a guest, they have only the `send` permission by default.
 `guest`: If true, the user is a guest: a restricted user who lacks only the `start`,
 `find` and `invite` permissions.
 `email_confirmed`: True if the user or their identity provider has confirmed the
@@ -2520,7 +2530,7 @@ client-supplied and unverified.
 LoginList = TypedDict("LoginList", {
     "logins": list[ListedLogin],
 })
-"""The caller's sessions, most recently renewed first."""
+"""A user's sessions, most recently renewed first."""
 
 InvitePreview = TypedDict("InvitePreview", {
     "state": Literal["active", "used", "expired", "revoked"],
@@ -3226,7 +3236,7 @@ InvitedUser = TypedDict("InvitedUser", {
 `link`: The activation link. Omitted if it was sent by email.
 `error`: Why the link was not sent by email."""
 
-InvitationPage = TypedDict("InvitationPage", {
+ActivationPage = TypedDict("ActivationPage", {
     "users": list[InvitedUser],
     "next": NotRequired[str],
 })

@@ -270,4 +270,24 @@ TEST_CASE_FIXTURE(mailbox,
   CHECK(count_after(20min) == 0);
 }
 
+TEST_CASE_FIXTURE(
+  mailbox, "an email that somebody waits for overtakes the queued digests") {
+  const auto enqueue = [this](std::string text, bool is_digest) {
+    caf::anon_send(
+      services->actors.mailer,
+      send_mail{{"bob@example.com", "Hi", std::move(text)}, bob, is_digest});
+  };
+  for (std::size_t i = 0; i <= limits::smtp_connections_max; ++i)
+    enqueue("digest", true);
+  enqueue("reset", false);
+  enqueue("invitation", false);
+  run();
+  REQUIRE(receive().size() == limits::smtp_connections_max);
+  const auto rest = receive();
+  REQUIRE(rest.size() == 3);
+  CHECK(has(rest[0], "reset"));
+  CHECK(has(rest[1], "invitation"));
+  CHECK(has(rest[2], "digest"));
+}
+
 } // namespace digests_test
