@@ -1,7 +1,9 @@
 #!/usr/bin/env bash
 # Installs Caucus behind Caddy on Debian 12 or 13, and prints the setup link.
 # It is safe to run again. See docs/guides/install.md.
+[ -n "$BASH_VERSION" ] || exec bash "$0" "$@"
 set -euo pipefail
+trap 'exit 130' INT # apt ignores Ctrl-C while it installs a package
 here=$(dirname "$(realpath "$0")")
 caddyfile=/etc/caddy/Caddyfile
 config=/etc/caucus/caucus.conf
@@ -13,30 +15,8 @@ Uses the caucus_*.deb beside this script. In a clone of the repository, builds t
 say() { printf '==> %s\n' "$*" >&2; }
 fail() { printf 'error: %s\n' "$*" >&2 && exit 1; }
 as_root() { if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi; }
-apt_get() { as_root env DEBIAN_FRONTEND=noninteractive apt-get -q -o DPkg::Lock::Timeout=600 "$@"; }
-apt_install() { apt_get install -y --no-install-recommends -o Dpkg::Options::=--force-confold "$@" >&2; }
-
-# Prints an option's value, if Caucus is configured already. Usage: read_option NAME
-read_option() { as_root sed -nE "s/^\s*$1\s*=\s*[\"']?([^\"' #]*).*/\1/p" "$config" 2>/dev/null || true; }
-
-# Fails if another program than SERVICE listens on a PORT. Usage: require_ports SERVICE PORT...
-require_ports() {
-  local port
-  ! systemctl --quiet is-active "$1" || return 0
-  for port in "${@:2}"; do
-    ! (: <>"/dev/tcp/127.0.0.1/$port") 2>/dev/null \
-      || fail "$1 needs port $port, but another program uses it. See \"Troubleshooting\" in docs/guides/install.md"
-  done
-}
-
-check_server() {
-  [ -d /run/systemd/system ] && command -v apt-get >/dev/null || fail "this script needs Debian with systemd"
-  as_root true || fail "run this script as root, or as a user who may use sudo"
-  require_ports caddy 80 443
-  require_ports caucus 8080
-  [[ "$(read_option client-url)" =~ ^("$url"/?)?$ && "$(read_option listen)" =~ ^(127\.0\.0\.1:8080)?$ ]] \
-    || fail "$config has another client-url or listen address, which this script does not change"
-}
+apt_get() { as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=600 "$@" >&2; }
+apt_install() { apt_get install --no-install-recommends -o Dpkg::Options::=--force-confold "$@"; }
 
 # Sets `package` to the .deb in DIRECTORY. Fails if there is none. Usage: find_package DIRECTORY
 find_package() {
@@ -46,17 +26,49 @@ find_package() {
   [ -f "$package" ]
 }
 
-has_site() { as_root grep -qxF "$marker" "$caddyfile"; }
-print_site() { printf '\n%s\n%s {\n\treverse_proxy 127.0.0.1:8080\n}\n' "$marker" "$domain"; }
+# Prints an option's line, if Caucus is configured already. Usage: find_option NAME
+find_option() { as_root grep -E "^\s*$1\s*=" "$config" 2>/dev/null || true; }
 
-# Tries the new site on a copy of the Caddyfile, in the same directory so that relative imports work.
+# Fails if the option is set to another value. Usage: require_option NAME VALUE
+require_option() {
+  local line
+  line=$(find_option "$1")
+  [[ -z "$line" || "$line" =~ =\ *[\"\']?"$2"/?([\"\'\ ]|$) ]] \
+    || fail "$config has \`$line\`, but this script needs $2.
+Change it there and in $caddyfile, and run this script again."
+}
+
+# Fails if a program other than PROGRAM listens on PORT. Usage: require_port PROGRAM PORT
+require_port() {
+  local other
+  other=$(as_root ss -Hltnp "sport = :$2" | grep -vF "\"$1\"" || true)
+  [ -z "$other" ] || fail "$1 needs port $2, but another program uses it: ${other##* }"
+}
+
+# Prints the site that the Caddyfile lacks, or nothing.
+print_missing_site() {
+  [[ "$(as_root sed -n "/^$domain {/,/^}/p" "$caddyfile")" == *"reverse_proxy $upstream"* ]] \
+    || printf '\n%s {\n\treverse_proxy %s\n}\n' "$domain" "$upstream"
+}
+
+# Tries the site on a copy of the Caddyfile, in the same directory so that relative imports work.
 # `caddy validate` would create other sites' log files as root, so this uses `caddy adapt`.
 check_site() {
   local copy="$caddyfile.caucus" problem
-  { as_root cat "$caddyfile" && print_site; } | as_root sh -c 'umask 077 && cat >"$0"' "$copy"
+  { as_root cat "$caddyfile" && print_missing_site; } | as_root sh -c 'umask 077 && cat >"$0"' "$copy"
   problem=$(as_root caddy adapt --adapter caddyfile --config "$copy" 2>&1 >/dev/null) && problem=
   as_root rm "$copy"
   [ -z "$problem" ] || fail "$caddyfile is unchanged, because Caddy rejects it with a site for $domain: $problem"
+}
+
+# A reload keeps other sites running. A site that cannot start would stop them at the next restart.
+add_site() {
+  local size
+  size=$(as_root stat -Lc %s "$caddyfile")
+  print_missing_site | as_root tee -a "$caddyfile" >/dev/null
+  as_root timeout 60 systemctl reload-or-restart caddy && return
+  as_root truncate -s "$size" "$caddyfile"
+  fail "$caddyfile is unchanged, because Caddy cannot load the site. See \`sudo journalctl -u caddy\`"
 }
 
 # Connects locally, because some networks cannot reach their own public address. A valid certificate
@@ -65,31 +77,38 @@ request() { curl -fsS --max-time 10 --noproxy '*' --resolve "$domain:443:127.0.0
 
 wait_for_https() {
   local deadline=$((SECONDS + 90)) problem
-  say "waiting for the certificate of $domain"
+  say "waiting up to 90 s for the certificate of $domain"
   until problem=$(request readyz 2>&1); do
-    [ "$SECONDS" -lt "$deadline" ] || fail "Caucus is installed, but $url does not work yet ($problem).
-Check that $domain resolves to this server, and that ports 80 and 443 are open.
-\`sudo journalctl -u caddy -u caucus\` shows the cause. Then run this script again."
+    [ "$SECONDS" -lt "$deadline" ] || fail "Caucus is installed, but $url does not work yet.
+Check that $address is this server's public address, and that ports 80 and 443 are open.
+Then run this script again. The last error was: $problem
+\`sudo journalctl -u caddy -u caucus --grep error\` shows more."
     sleep 1
   done
 }
 
 [[ "${1:-}" != @(-h|--help) ]] || { echo "$usage" && exit; }
 [ $# = 1 ] || { echo "$usage" >&2 && exit 2; }
-domain=${1,,}
+domain=${1,,} url="https://${1,,}" upstream=127.0.0.1:8080
 [[ "$domain" =~ ^([a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*$ ]] \
   || fail "'$1' is not a domain name. Give one like chat.example.org, without https:// or a port"
-url="https://$domain"
-marker="# Caucus at $domain, added by install.sh"
-
-check_server
+[ -d /run/systemd/system ] && command -v apt-get >/dev/null || fail "this script needs Debian with systemd"
 find_package "$here" || [ -x "$here/../dev" ] \
   || fail "put the package for this machine, caucus_VERSION_$(dpkg --print-architecture).deb, into $here"
-say "installing Caddy"
-# An unrelated package source may be broken, so errors here are not fatal.
-apt_get update >&2 || true
-apt_install caddy curl ca-certificates
-has_site || check_site
+read -r address _ < <(getent ahosts "$domain") || fail "$domain does not resolve. Check its spelling and its DNS record"
+as_root true || fail "run this script as root, or as a user who may use sudo"
+require_option client-url "$url"
+require_option listen "$upstream"
+
+say "preparing Caddy for $domain, which resolves to $address"
+apt_get update || true # an unrelated package source may be broken
+apt_install ca-certificates curl iproute2
+require_port caddy 80
+require_port caddy 443
+require_port caucusd "${upstream#*:}"
+command -v caddy >/dev/null || apt_install caddy # another build of Caddy may have plugins
+as_root test -f "$caddyfile" || fail "Caddy is installed without $caddyfile, so this script cannot add a site"
+check_site
 
 if [ ! -f "$package" ]; then
   say "building the package, which takes a while and needs 3 GB of memory per core"
@@ -98,16 +117,14 @@ if [ ! -f "$package" ]; then
 fi
 say "installing ${package##*/}"
 apt_install "$package"
-[ -n "$(read_option client-url)" ] || printf '\nclient-url = "%s"\n' "$url" | as_root tee -a "$config" >/dev/null
-has_site || print_site | as_root tee -a "$caddyfile" >/dev/null
+[ -n "$(find_option client-url)" ] || printf '\nclient-url = "%s"\n' "$url" | as_root tee -a "$config" >/dev/null
 as_root systemctl restart caucus
-# A reload keeps other sites running.
-as_root systemctl reload-or-restart caddy
+add_site
 wait_for_https
 
-if [[ "$(request api/v1/register)" == *'"setup"'* ]]; then
+server=$(request api/v1/register)
+say "Caucus is running at $url"
+if [[ "$server" == *'"setup"'* ]]; then
   say "open this link to create the operator account"
   as_root caucus admin setup-link
-else
-  say "Caucus is running at $url"
 fi

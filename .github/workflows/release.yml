@@ -56,15 +56,17 @@ jobs:
         with:
           persist-credentials: false
       - run: ./dev package ${{ matrix.steps }}
-      - run: ./dev check package tarball lint sbom
-      # The job `ci` runs only on x86-64.
-      - if: matrix.arch == 'arm64'
-        run: ./dev test unit
+      # Upload first, so that the tools of the checks cannot change the packages.
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: packages-${{ matrix.arch }}
           path: build/packages
           if-no-files-found: error
+          overwrite: true
+      - run: ./dev check package tarball lint sbom
+      # The job `ci` runs only on x86-64.
+      - if: matrix.arch == 'arm64'
+        run: ./dev test unit
 
   # Only the following jobs have write permissions. They run no code from the repository or its
   # dependencies.

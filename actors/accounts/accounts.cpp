@@ -130,7 +130,8 @@ private:
       co_return error_with(
         errc::forbidden,
         who.activation.empty()
-          ? "Registration on this server requires an activation link."
+          ? "Registration on this server requires an invite link or an "
+            "activation link."
           : "This activation link has expired, or is for a different "
             "username.");
     // Fail early on a taken username; the state machine makes the final check.

@@ -16,7 +16,7 @@ choose_steps() {
 # library. The SBOM would then name a version that the binaries do not contain.
 build_with_installed_libraries() {
   local dir="$root/build/release" versions
-  versions=$(dpkg-query --show 'lib*-dev' '*-json3-dev')
+  versions=$(dpkg-query --show 'lib*-dev' '*-json3-dev' | awk 'NF == 2') # only installed packages have a version
   [ ! -f "$dir/build.ninja" ] || [ "$versions" = "$(cat "$dir/libraries.txt" 2>/dev/null)" ] \
     || ninja -C "$dir" -t clean >/dev/null
   mkdir -p "$dir"

@@ -91,7 +91,8 @@ expected<void> check_may_update(const user_row& row,
     return unexpected{"an operator is always an admin"};
   // An operator's account must have a password. Otherwise a backend or an
   // identity provider could log in as that operator.
-  if (credentials.password_hash.empty())
+  if (credentials.password_hash.empty()
+      || credentials.password_hash == locked_password)
     return unexpected{
       "only a user who logs in with a password can be an operator"};
   if (!keys_behind_login(row.grants, command.now_ms).empty())

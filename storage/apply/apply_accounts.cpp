@@ -118,8 +118,19 @@ struct account_rows {
     credentials.reset_by_admin = false;
     credentials.reset_ms = hash.empty() ? now_ms : 0;
     erase_grants(row.grants, grant_kind::password);
-    // A thief may have confirmed the address with the old password, and would
-    // get the account back through a self-service reset.
+    unconfirm_email();
+  }
+
+  /// Keeps the record of who set the password, so that revoking a stolen API
+  /// key still removes the 2FA that its thief has set up.
+  void lock_password() {
+    credentials.password_hash = locked_password;
+    unconfirm_email();
+  }
+
+  /// A thief may have confirmed the address with the old password, and would
+  /// get the account back through a self-service reset.
+  void unconfirm_email() {
     if (auto& email = credentials.email; email && email->is_confirmed()) {
       email->wants_digests &= email->confirmation != confirmed_by::user;
       email->confirmation = confirmed_by::nobody;
@@ -764,7 +775,7 @@ struct account_commands : state_machine {
         !allowed)
       return rejected(errc::forbidden, allowed.error());
     if (locks_password)
-      account.replace_password(std::string{locked_password}, command.now_ms);
+      account.lock_password();
     if (!add_grants(account.row.grants, provenance, grant_kind::reset,
                     command.now_ms))
       return too_many_grants();

@@ -13,7 +13,10 @@ export function confirmCard(mailed, session, { show, onDone }) {
   }
   return messageCard(
     t("Confirm your email address"),
-    t("Use {address} for the account {name}? Unless you are an operator, it can then reset your password.", values),
+    t(
+      "Use {address} for the account {name}? Password reset links will be sent to this address, unless you are an operator.",
+      values,
+    ),
     confirm,
     t("Confirm"),
   );

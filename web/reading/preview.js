@@ -1,7 +1,7 @@
 // Shows a public group's messages to a user who has not joined it. There are no live updates.
 
 import { isMessage } from "../client/entries.js";
-import { t } from "../i18n/i18n.js";
+import { t, tc } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, orElse } from "../ui/dom.js";
 import { shortTimeOf, unsupportedText } from "../ui/format.js";
@@ -21,7 +21,7 @@ function rowOf(message, store, linkedSeq) {
     { "aria-current": message.seq === linkedSeq && "true" },
     h("strong", {}, h("bdi", {}, profiles.authorOf(message))),
     " ",
-    h("time", {}, shortTimeOf(message.ts), message.reply_to && ` · ${t("Reply")}`),
+    h("time", {}, shortTimeOf(message.ts), message.reply_to && ` · ${tc("noun", "Reply")}`),
     h("div", { class: "text", dir: "auto" }, hasText ? orElse(words, unsupportedText) : store.summaryOf(message)),
   );
 }

@@ -20,7 +20,7 @@ std::string write_csv_field(const std::string& text) {
   return field + '"';
 }
 
-/// A failure names where to continue, so that nobody gets a second email.
+/// A failure names where to continue, so that a retry repeats at most one page.
 nlohmann::json request_page(const admin_options& options,
                             nlohmann::json request) {
   const std::string after = request.at("after");

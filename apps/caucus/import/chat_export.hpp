@@ -101,7 +101,7 @@ inline constexpr const char* bodies
   = "oversized or invalid message bodies (their text is imported)";
 inline constexpr const char* rejected = "rejected by the node";
 inline constexpr const char* after_rejected_file
-  = "messages from a rejected file onwards (fix the cause and import again, or "
+  = "messages at or after a rejected file (fix the cause and import again, or "
     "pass --skip-rejected-files)";
 inline constexpr const char* profiles
   = "profile pictures, job titles and status texts";

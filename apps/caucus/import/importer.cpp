@@ -575,6 +575,8 @@ private:
       known_groups_.insert(groups[i]);
       if (response.ok()["group_dm"].is_true())
         known_group_dms_.insert(groups[i]);
+      if (response.ok()["open"].is_true())
+        known_open_groups_.insert(groups[i]);
       if (!response.ok()["data"]["imported"].is_true())
         foreign += "  " + groups[i] + '\n';
     }
@@ -600,6 +602,9 @@ private:
     message_import messages{node_, from_, summary_, plan.conv};
     if (!plan.is_open && known_groups_.contains(plan.conv))
       check_private_members(plan, messages);
+    if (!plan.is_open && known_open_groups_.contains(plan.conv))
+      ++summary_
+          .changes["public groups that were made private, as in the source"];
     const bool exists
       = room.kind != room_kind::unlisted && create_conversation(plan, messages);
     if (!exists) {
@@ -768,6 +773,7 @@ private:
   bool names_teams_;
   std::set<std::string> known_groups_;    // from an earlier run
   std::set<std::string> known_group_dms_; // a subset of `known_groups_`
+  std::set<std::string> known_open_groups_;
 };
 
 } // namespace

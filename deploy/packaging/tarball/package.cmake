@@ -19,6 +19,9 @@ foreach(name caucusd caucus)
   # Name each copy of the loader after its binary, because ps and top show that name.
   install(PROGRAMS "${loader}" DESTINATION lib/loader RENAME ${name})
 endforeach()
+read_output(static_libc "${CMAKE_C_COMPILER}" -print-file-name=libc.a) # in the launchers
+file(REAL_PATH "${static_libc}" static_libc)
+install_licence_of("${static_libc}")
 
 # Use Mozilla's CA list: /etc/ssl/certs may include the build machine's private CAs.
 set(mozilla /usr/share/ca-certificates/mozilla)
@@ -35,12 +38,14 @@ install_licence_of(/usr/share/zoneinfo/tzdata.zi)
 
 # Character widths and common terminfo entries, for `caucus chat`.
 install(FILES /usr/lib/locale/C.utf8/LC_CTYPE DESTINATION lib/locale/C.utf8)
+install_licence_of(/usr/lib/locale/C.utf8/LC_CTYPE)
 foreach(terminal l/linux s/screen s/screen-256color t/tmux t/tmux-256color
                  v/vt100 x/xterm x/xterm-256color)
   find_file(file_of_${terminal} ${terminal} REQUIRED NO_DEFAULT_PATH
             PATHS /usr/lib/terminfo /usr/share/terminfo)
   cmake_path(GET terminal PARENT_PATH letter)
   install(FILES "${file_of_${terminal}}" DESTINATION share/terminfo/${letter})
+  install_licence_of("${file_of_${terminal}}")
 endforeach()
 
 # Debian's copyright files refer to these licence texts.

@@ -8,7 +8,7 @@
 internet="caucus-internet-$$"
 server_address=192.0.2.1 ca_address=192.0.2.2 guesser_address=192.0.2.3
 site=https://chat.example
-echo "$server_address chat.example shop.example" >"$work/hosts"
+echo "$server_address chat.example new.example shop.example" >"$work/hosts"
 in_internet=(ip netns exec "$internet" sh -c 'mount --bind "$0" /etc/hosts && exec "$@"' "$work/hosts"
   env "NODE_EXTRA_CA_CERTS=$work/issuer.pem" "CURL_CA_BUNDLE=$work/issuer.pem" no_proxy='*')
 
@@ -23,6 +23,7 @@ link set lo up
 TEXT
   in_machine_network ip address add "$server_address/24" dev wire
   in_machine_network ip link set wire up
+  echo "$server_address chat.example new.example" >>"$machine/etc/hosts"
 }
 
 start_pebble() {
@@ -93,16 +94,20 @@ expect_refusal() {
   [ "$(print_configuration)" = "$before" ] || fail "'$2' changed the configuration"
 }
 
+# Usage: expect_port_conflict PORT
+expect_port_conflict() {
+  in_machine systemd-run --quiet --unit other --socket-property "ListenStream=$server_address:$1" sleep infinity
+  expect_refusal "needs port $1" 'bash install.sh chat.example'
+  in_machine systemctl stop other.socket
+}
+
 mistakes_install_nothing() {
   local port
-  expect_refusal Usage 'bash install.sh'
+  expect_refusal Usage 'sh install.sh'
+  expect_refusal 'does not resolve' 'bash install.sh chta.example'
   expect_refusal 'not a domain name' 'bash install.sh https://chat.example'
   expect_refusal 'put the package' 'mkdir alone && cp install.sh alone && bash alone/install.sh chat.example'
-  for port in 80 443 8080; do
-    in_machine systemd-run --quiet --unit "other-$port" --socket-property "ListenStream=$port" sleep infinity
-    expect_refusal "needs port $port" 'bash install.sh chat.example'
-    in_machine systemctl stop "other-$port.socket" "other-$port.service"
-  done
+  for port in 80 443 8080; do expect_port_conflict "$port"; done
   expect_error '^$' in_machine sh -c 'command -v caddy caucusd'
 }
 
@@ -118,7 +123,12 @@ a_second_run_changes_nothing() {
   grep -q "running at $site" "$work/install.log" || fail "install.sh said: $(tail "$work/install.log")"
   [ "$(print_configuration)" = "$before" ] || fail "the second run changed the configuration"
   "${in_internet[@]}" "${visit[@]}" again "$site"
-  expect_refusal 'another client-url' 'bash install.sh other.example'
+}
+
+the_domain_changes_as_the_error_says() {
+  expect_refusal 'caucus.conf has .client-url = "https://chat.example".*Caddyfile' 'bash install.sh new.example'
+  sed -i 's/chat\.example\b/new.example/' "$machine/etc/caddy/Caddyfile" "$machine/etc/caucus/caucus.conf"
+  expect_output 'running at https://new.example' as_anna 'bash install.sh new.example'
 }
 
 # Starts again from a server on which Caddy serves another site.
@@ -132,8 +142,19 @@ another_site_keeps_its_configuration() {
     expect_refusal 'Caddyfile is unchanged' 'bash install.sh chat.example'
   done
   expect_error '^$' in_machine sh -c 'command -v caucusd'
-  printf 'shop.example {\n respond shop\n}' | tee "$work/Caddyfile" >"$caddyfile"
-  in_machine systemctl reload caddy
+  printf 'http://shop.example {\n respond shop\n}' | tee "$work/Caddyfile" >"$caddyfile"
+  in_machine systemctl restart caddy
+  expect_port_conflict 443
+}
+
+a_site_that_caddy_cannot_load_is_removed_again() {
+  local drop_in="$machine/etc/systemd/system/caddy.service.d/zz-broken.conf"
+  printf '[Service]\nExecReload=\nExecReload=/bin/false\n' >"$drop_in"
+  in_machine systemctl daemon-reload
+  expect_error 'cannot load the site' as_anna 'bash install.sh chat.example'
+  cmp "$work/Caddyfile" "$machine/etc/caddy/Caddyfile"
+  rm "$drop_in"
+  in_machine systemctl daemon-reload
 }
 
 # `dev` stands in for the build, which needs the internet. scripts/clean_root_test.sh can run the real one.
@@ -145,8 +166,7 @@ a_clone_builds_the_package() {
 TEXT
   expect_output "$site/#setup=" as_anna 'clone/deploy/install.sh chat.example'
   cmp -n "$(wc -c <"$work/Caddyfile")" "$work/Caddyfile" "$machine/etc/caddy/Caddyfile"
-  wait_until "${in_internet[@]}" curl -fsS https://shop.example
-  expect_output '^shop$' "${in_internet[@]}" curl -fsS https://shop.example
+  expect_output '^shop$' "${in_internet[@]}" curl -fsS http://shop.example
 }
 
 users_chat_over_https() {
@@ -171,7 +191,7 @@ rate_limits_apply_per_client_ip() {
 
 for suite in $(list_suites); do
   say "testing the installation guide on $suite"
-  boot_machine "$suite" caddy curl sudo
+  boot_machine "$suite" caddy curl iproute2 sudo
   trap 'show_machine_logs; stop_all' EXIT
   connect_machine
   start_pebble
@@ -183,7 +203,9 @@ for suite in $(list_suites); do
   run_test a_second_run_changes_nothing
   run_test the_metrics_are_not_public
   run_test rate_limits_apply_per_client_ip
+  run_test the_domain_changes_as_the_error_says
   run_test another_site_keeps_its_configuration
+  run_test a_site_that_caddy_cannot_load_is_removed_again
   run_test a_clone_builds_the_package
   stop_all
 done

@@ -1,6 +1,7 @@
 // Tests user accounts with the operator role, password reset links, and `user.logout`.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import { enroll } from "../lib/authenticator.mjs";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
@@ -149,7 +150,7 @@ test("a link stops working when its creator loses permission, or the account cha
   }
 });
 
-test("resetting a disabled account ends its password, so that enabling it does not let a thief in", async () => {
+test("resetting a disabled account invalidates its password, so that enabling it does not let a thief in", async () => {
   const admin = await newUser({ role: "admin" });
   const byAdmin = user => admin.ask("user.reset", { user });
   const byTerminal = async user => ({ code: /#reset=(\S+)/.exec((await adminAt(node, "reset-link", user)).text)[1] });
@@ -169,6 +170,21 @@ test("resetting a disabled account ends its password, so that enabling it does n
   assert.equal(await admin.rejection("user.reset", { user: other.user }), "forbidden");
   await root.ask("user.put", { user: other.user, disabled: false });
   assert.equal((await node.post("/api/v1/login", { user: other.user, password })).status, 200);
+});
+
+test("revoking a stolen key removes its thief's 2FA, also after the password was invalidated", async () => {
+  const user = "hijacked";
+  await root.ask("user.put", { user });
+  const thief = await newKey("hijacker");
+  await thief.ask("user.put", { user, password_hash });
+  await enroll(node, { user, password: "password" });
+  await root.ask("user.put", { user, disabled: true });
+  await root.ask("user.reset", { user });
+  await root.ask("user.put", { user, disabled: false });
+  assert.equal(await root.rejection("user.put", { user, operator: true }), "forbidden");
+  assert.equal((await root.ask("user.info", { user })).second_factor, true);
+  assert.equal((await adminAt(node, "key", "revoke", "hijacker")).code, 0);
+  assert.equal((await root.ask("user.info", { user })).second_factor, undefined);
 });
 
 test("a token alone cannot replace its own password", async () => {

@@ -289,7 +289,7 @@ test("a rejected file holds back the rest of its conversation, so that a second 
     succeeds(await adminAt(importer.node, "settings", "max-file", "1KiB"));
     const { code, text } = await importer.run("slack", zip);
     assert.equal(code, 1, text);
-    assert.match(text, /2 +messages from a rejected file onwards .*--skip-rejected-files/);
+    assert.match(text, /2 +messages at or after a rejected file .*--skip-rejected-files/);
     assert.deepEqual(await texts(importer.service, general), ["ann: m1"]);
   }
   succeeds(await adminAt(raised.node, "settings", "max-file", "1MiB"));

@@ -125,7 +125,8 @@ test("a newcomer finds and joins the public channels, until they are made privat
   // The owners of a private channel can make it public, like any other group.
   await service.ask("conv.update", { conv: "a:slack-G01", open: true });
   assert.deepEqual((await listed()).toSorted(), [conv, "a:slack-G01"]);
-  await service.ask("conv.update", { conv: "a:slack-G01", open: false });
+  assert.match((await run("slack", zip)).text, /1 +public groups that were made private/);
+  assert.deepEqual(await listed(), [conv]);
 });
 
 test("a second import changes nothing", async () => {

@@ -15,7 +15,7 @@ import { pack } from "./archives.mjs";
 import { checkFields, checkUserFields, exportKinds, readExport, writeExports } from "./exports.mjs";
 import { isTransient, kindsOfRows, missingRows } from "./rows.mjs";
 import { startProvider } from "./sso.mjs";
-import { Story, storyArgs as args } from "./story.mjs";
+import { Story, storyOptions } from "./story.mjs";
 
 const release = process.argv[2];
 const formats = readText("tests/formats.txt");
@@ -41,7 +41,7 @@ function watchRows(node, what, isDone) {
 async function switchFeedOn(node) {
   await watchRows(node, "the feed's bounds", missing => !missing.includes("data_table feed_bounds"));
   await node.kill();
-  node.args = [...args, "--feed-days", "7"]; // enables the feed by overriding the stored setting of 0 days
+  node.args = [...storyOptions.args, "--feed-days", "7"]; // enables the feed by overriding the stored setting of 0 days
   await node.up();
 }
 
@@ -81,7 +81,7 @@ async function writeArchive(name, node, directories, session) {
   await node.kill();
   pack(join(release, name), dirname(node.data), directories, {
     nowMs: Date.now(),
-    args,
+    args: storyOptions.args,
     operator: adminToken(node),
     ...session,
   });
@@ -143,7 +143,7 @@ sites.pages["/"] = article({ title: "News", description: "Of today" });
 const withServers = [...(await startProvider()), ...sites.wrap];
 const disks = new SlowDisks();
 try {
-  await withNode({ wrap: withServers, args }, freezeLogs);
+  await withNode({ wrap: withServers, ...storyOptions }, freezeLogs);
   await withNode({ wrap: [...disks.wrap("disk"), ...withServers], args: ["--feed-days", "0"] }, freezeRows);
 } finally {
   disks.remove();

@@ -27,7 +27,7 @@ const range = count => [...Array(count).keys()];
 
 /// The node's arguments. The daily quota is small, so that its usage is persisted after only a few
 /// messages.
-export const storyArgs = [
+const args = [
   ...ssoArgs,
   "--push-private",
   "--webhook-private",
@@ -38,6 +38,9 @@ export const storyArgs = [
   "--user-bytes-per-day",
   "100000",
 ];
+
+/// For `Node.start`. The story changes `group-notifications` itself, so no option may lock it.
+export const storyOptions = { args, pushesAll: false };
 
 export class Story {
   #node;

@@ -13,34 +13,35 @@ function csvOf(users) {
   return ["\ufeffuser,name,email,link", ...lines, ""].join("\n");
 }
 
-/** Yields the accounts page by page. `cursor.after` survives a failure, so that a retry mails nobody twice. */
-async function* invite(operate, email, cursor) {
+/** Yields the accounts page by page, starting after `progress.after`. */
+async function* invite(operate, email, progress) {
   do {
     const { lang: language } = document.documentElement;
-    const page = await operate("POST", "admin/activations", { email, after: cursor.after, language });
-    cursor.after = page.next;
+    const page = await operate("POST", "admin/activations", { email, after: progress.after, language });
+    progress.after = page.next;
     yield page.users;
-  } while (cursor.after);
+  } while (progress.after);
 }
 
 export async function showInvitations(operate) {
   const server = await serverInfo();
   const status = h("p", { role: "status" });
   const failures = h("ul", { class: "hint" });
-  const mailed = {};
+  let mailing; // an interrupted run continues, so that a retry repeats at most one page
   async function run(byEmail) {
-    const unsent = [];
-    let sent = 0;
-    failures.replaceChildren();
+    const progress = byEmail && mailing?.after ? mailing : { sent: 0, unsent: [] };
+    if (progress !== mailing) failures.replaceChildren();
+    if (byEmail) mailing = progress;
+    const { unsent } = progress;
     try {
-      for await (const users of invite(operate, byEmail, byEmail ? mailed : {})) {
+      for await (const users of invite(operate, byEmail, progress)) {
         unsent.push(...users.filter(({ link }) => link));
-        sent += users.filter(({ link }) => !link).length;
+        progress.sent += users.filter(({ link }) => !link).length;
         failures.append(
           ...users.filter(({ error }) => error).map(({ user, error }) => h("li", {}, `@${user}: ${error}`)),
         );
         status.textContent = t("Sent by email: {sent}. Links to pass on yourself: {unsent}.", {
-          sent,
+          sent: progress.sent,
           unsent: unsent.length,
         });
       }

@@ -12,7 +12,7 @@ import { WebSites, article } from "../../lib/web_sites.mjs";
 import { replay } from "../exchanges.mjs";
 import { dropTables, scan } from "../rows.mjs";
 import { startProvider } from "../sso.mjs";
-import { Story, storyArgs } from "../story.mjs";
+import { Story, storyOptions } from "../story.mjs";
 import { current, previous } from "./builds.mjs";
 
 const PUSH_TABLE = 18;
@@ -23,7 +23,7 @@ const wrap = [...(await startProvider()), ...sites.wrap];
 let exchanges;
 
 async function withNode(build, directory, use = () => {}) {
-  const node = await Node.start({ program: build.caucusd, data: join(work, directory), args: storyArgs, wrap });
+  const node = await Node.start({ program: build.caucusd, data: join(work, directory), ...storyOptions, wrap });
   try {
     await use(node);
   } finally {
@@ -44,6 +44,8 @@ before(async () => {
   await withNode(previous, "data");
   await withNode(current, "data", async node => {
     exchanges = await new Story(node).tell({ purges: false });
+    // This build adds `conv` to the response. The field is not stored, and the previous release lacks it.
+    for (const { answer } of exchanges) for (const hook of answer?.ok?.hooks ?? []) delete hook.conv;
     // A node that replays the log would send a pending push and delete its row, so the databases would differ.
     const isPendingPush = ([key]) => key[6] === PUSH_TABLE && key.includes("a:pushed");
     await until("the `clear` push", async () => /^caucus_pushes_sent_total 2$/m.test(await node.metrics()));
