@@ -48,6 +48,15 @@ struct fixture : test::deterministic {
                 return caf::make_error(errc::user_not_found);
               return credentials[query.user.value()];
             },
+            [this](const user_call& call) -> caf::result<frame::reply> {
+              const auto& user = call.user.value();
+              if (!credentials.contains(user))
+                return caf::make_error(errc::user_not_found);
+              const user_row row{.unclaimed
+                                 = user == imported
+                                   && credentials[user].password_hash.empty()};
+              return frame::reply{frame::user_reply{row}};
+            },
             [this](const propose& proposal) -> caf::result<apply_result> {
               if (writes_left == 0)
                 return caf::make_error(errc::timeout);
@@ -76,6 +85,7 @@ struct fixture : test::deterministic {
   accounts_actor accounts;
   std::map<std::string, storage::credentials_row> credentials;
   std::string state;
+  std::string imported; // an account that is unclaimed until it has a password
   int hashes = 0;
   // How many writes succeed in the next `set_up`. Later writes are lost.
   int writes_left = -1;
@@ -103,6 +113,17 @@ TEST_CASE_FIXTURE(
   CHECK(set_up("bob") == errc::forbidden);
   CHECK(credentials.size() == 1);
   CHECK(state == setup_finished);
+}
+
+TEST_CASE_FIXTURE(fixture, "the link stays reserved for an imported account "
+                           "that it has not claimed yet") {
+  imported = "ann";
+  credentials[imported] = {};
+  writes_left = 1;
+  CHECK(set_up("ann") == errc::timeout);
+  CHECK(set_up("bob") == errc::forbidden);
+  CHECK(set_up("ann") == errc::none);
+  CHECK(credentials["ann"].used_setup);
 }
 
 } // namespace setup_link_test

@@ -42,6 +42,13 @@ function clientHello(count) {
   return record(22, bytes([1, 0], sized(body)));
 }
 
+/// All but the last four bytes of a ClientHello of 128 KiB. Announcing that size is not enough, because recent
+/// versions of OpenSSL grow the buffer only as the bytes arrive.
+function partialHello() {
+  const part = Buffer.alloc(16384);
+  return bytes(record(22, bytes([1, 2, 0, 0, 3, 3], part.subarray(6))), ...Array(7).fill(record(22, part)));
+}
+
 /// Completes a handshake and a request, then writes `raw` to the TCP socket.
 async function openTls(options, raw) {
   const socket = await sendRaw(node, "");
@@ -62,7 +69,7 @@ for (const [name, least, most, open] of [
   ["an idle connection", 0, 3, () => openTls()],
   ["a partial record", 4, 20, () => openTls({}, record(23, Buffer.alloc(16384)).subarray(0, 16000))],
   ["a long ALPN list", 44, 70, () => openTls({ ALPNProtocols: Array(240).fill("x".repeat(250)) })],
-  ["a partial ClientHello", 128, 256, () => sendRaw(node, record(22, [1, 2, 0, 0, 3, 3]))],
+  ["a partial ClientHello", 128, 256, () => sendRaw(node, partialHello())],
   ["a stalled handshake", 50, 256, () => sendRaw(node, clientHello(500))],
 ])
   test(`${name} counts as ${least} to ${most} KiB of client buffers`, async t => {

@@ -64,7 +64,6 @@ export function checkUserFields(files) {
   const used = Object.values(files).flat().flatMap(Object.keys);
   const missing = readText("docs/reference/export_format.md")
     .match(/^\| (User|Conversation|Message) \|.*/gm)
-    .filter(row => !row.includes("Only in a download from the web client"))
     .flatMap(row => row.split("|")[2].match(/\w+/g))
     .filter(name => !used.includes(name));
   assert.deepEqual(missing, [], `story.mjs must set these fields of ann's export: ${missing}`);

@@ -131,6 +131,8 @@ export class Story {
     await this.#linkIdentities();
     await this.#setPreferences();
     await this.#setDefaultLevels();
+    // The upgrade test also runs the story at the previous cluster version.
+    if ((await this.#operate("cluster", "GET")).cluster_version >= 5) await this.#moveIn();
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
@@ -412,6 +414,27 @@ export class Story {
     await this.#ask("shop", "user.put", { user: "uma" });
     await this.#set("group-notifications", "all"); // the users of prepareWork need push notifications
     for (const user of ["cat", "tom", "uma"]) this.#read("shop", "notifications.get", { as: user });
+  }
+
+  /// Uses what 1.2 added: guests, email addresses, group direct messages and invalidated passwords.
+  async #moveIn() {
+    await this.#ask("shop", "user.put", { user: "vera", guest: true, email: "vera@example.com", email_digests: true });
+    this.#read("shop", "user.info", { user: "vera" });
+    for (const { user, token } of await this.#node.accounts("wes", "xia", "yan", "zed")) this.#tokens[user] = token;
+    const groupDm = { kind: "group", group_dm: true, members: ["xia", "yan"] };
+    const { conv } = await this.#ask("wes", "conv.create", groupDm);
+    await this.#post("wes", { conv, cid: "1", body: { text: "Lunch?" } });
+    this.#writes.push(this.#exchange("wes", "conv.create", groupDm, { conv, created: false }));
+    await this.#ask("shop", "user.put", { user: "zed", disabled: true });
+    await this.#operate("users/zed/reset");
+    await this.#ask("shop", "user.put", { user: "zed", disabled: false });
+    this.#writes.push({
+      method: "POST",
+      path: "/api/v1/login",
+      body: { user: "zed", password },
+      status: 401,
+      answer: {},
+    });
   }
 
   /// Creates a conversation that is too large to delete in one batch, and extra users who are not part
