@@ -212,7 +212,9 @@ task<frame::reply> user_commands::on(caller call,
   set_notifications change{call.user, request.settings, request.group_level};
   if (request.group_level) {
     change.now_ms = services_->now();
-    change.server_level = services_->settings.default_level_of({})
+    // With a temporary, GCC 12 warns of an uninitialised read.
+    static const user_row without_choice{};
+    change.server_level = services_->settings.default_level_of(without_choice)
                             .value_or(default_level{})
                             .level;
   }
