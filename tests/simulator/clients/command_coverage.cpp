@@ -16,7 +16,8 @@ void check_command_coverage(world& cluster) {
     {"msg.search", "the search index uses real files"},
   };
   std::set<std::string> listed;
-  for (const auto* table : {&modelled_commands, &other_commands})
+  for (const auto* table :
+       {&modelled_commands, &other_commands, &http_requests})
     for (const auto& row : *table) {
       listed.insert(row.commands.begin(), row.commands.end());
       listed.insert(row.follow_ups.begin(), row.follow_ups.end());

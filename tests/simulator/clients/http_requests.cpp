@@ -92,13 +92,20 @@ void change_password(const turn& t, const json& login,
                         {"POST", api_path + "login", "", login.raw()}});
 }
 
+/// Only for visitors: resetting a disabled account invalidates its password,
+/// which the modelled users need in order to log in again.
 void reset_password(const turn& t, const std::string& user) {
+  const auto set_disabled = [t, user](bool is_disabled) {
+    t.all.backend.call("user.put", {{"user", user}, {"disabled", is_disabled}});
+  };
+  set_disabled(t.random.percent(50));
   t.all.backend.call("user.reset", {{"user", user}}, [t](const operation& op) {
     const auto path = api_path + "resets/" + op.result["code"].text();
     const json body{{"password", "a third long password"}};
     if (op.result)
       send_in_order(t.all, {{"GET", path}, {"POST", path, "", body.raw()}});
   });
+  set_disabled(false);
 }
 
 void manage_account(turn& t) {
@@ -118,10 +125,13 @@ void manage_account(turn& t) {
 } // namespace
 
 const std::vector<generator> http_requests{
-  {{}, 5, inspect_cluster}, {{}, 2, change_setting},
-  {{}, 1, manage_key},      {{}, 2, moderate_by_webhook},
-  {{}, 4, send_over_http},  {{"hook.create"}, 2, post_to_hook},
-  {{}, 2, manage_account},
+  {{}, 5, inspect_cluster},
+  {{}, 2, change_setting},
+  {{}, 1, manage_key},
+  {{}, 2, moderate_by_webhook},
+  {{}, 4, send_over_http},
+  {{"hook.create"}, 2, post_to_hook},
+  {{"user.reset"}, 2, manage_account},
 };
 
 } // namespace caucus::simulator

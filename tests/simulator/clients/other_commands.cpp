@@ -164,7 +164,7 @@ const std::vector<generator> other_commands{
   {{"report.list", "report.count", "user.list", "event.list"},
    2,
    [](turn& t) { t.all.backend.call(t.op, {}); }},
-  {{"user.info", "user.reset", "user.hooks"},
+  {{"user.info", "user.hooks"},
    2,
    [](turn& t) {
      t.all.backend.call(t.op, {{"user", t.other}});
