@@ -100,7 +100,7 @@ void client_authenticator::on_hello(command_ref ref, const frame::hello& hello,
   if (claims.token.issuer != 0 && client_.node().settings.map_lease_end == 0)
     return commands_.fail(ref, {errc::unavailable, {}});
   set_expiry(claims.expires_ms); // replaces `limits::hello_timeout`
-  device_ = hello.device;
+  push_endpoint_ = hello.push_endpoint;
   hello_ = std::make_unique<pending_hello>(
     pending_hello{.ref = ref,
                   .user = {},
@@ -448,17 +448,17 @@ std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
     std::min<unix_ms>(left / 1000, std::numeric_limits<std::uint32_t>::max()));
 }
 
-/// Renews the lease of the push device that `hello` has named. A failure is
-/// ignored, because the device's next connection or token repeats the renewal.
-/// Returns false if there is no lease to renew.
+/// Renews the lease of the push device whose endpoint `hello` has named. A
+/// failure is ignored, because the device's next connection or token repeats
+/// the renewal. Returns false if there is no lease to renew.
 bool client_authenticator::renew_device_lease() {
   auto& node = client_.node();
-  if (client_.has_key || client_.token.serial != 0 || device_.empty()
+  if (client_.has_key || client_.token.serial != 0 || push_endpoint_.empty()
       || node.settings.cluster_version() < version_1_2)
     return false;
   propose_command(
     client_.self, node.actors, shard_of(client_.user),
-    renew_device{client_.user, device_, client_.token, node.now()},
+    renew_device{client_.user, push_endpoint_, client_.token, node.now()},
     [](const apply_result&) {});
   return true;
 }

@@ -99,7 +99,7 @@ private:
   std::vector<frame::command> released_;
   std::unique_ptr<pending_hello> hello_; // set while `hello` is verified
   std::unique_ptr<token_facts> renewal_; // a new token that is being verified
-  std::string device_;                   // the device name in `hello`
+  std::string push_endpoint_;            // from `hello`
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_quorum_ = false; // in `recheck_token_with_quorum`
   bool awaits_rights_ = false;

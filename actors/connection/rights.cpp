@@ -248,9 +248,11 @@ frame::failure rejection_by_rights(const acting_user& by, const frame::op& op) {
 frame::failure rejection_by_version(version_number cluster_version,
                                     const frame::op& op) {
   // `version_of` is costly, because it encodes the command. Call it only during
-  // an upgrade.
-  const auto needed
-    = cluster_version >= newest_version ? first_version : frame::version_of(op);
+  // an upgrade. `hello` reaches no other node, and a newer client must be able
+  // to connect.
+  if (cluster_version >= newest_version || holds_alternative<frame::hello>(op))
+    return {errc::none, {}};
+  const auto needed = frame::version_of(op);
   if (needed <= cluster_version)
     return {errc::none, {}};
   return {errc::upgrade_pending,

@@ -140,6 +140,9 @@ public:
   }
 
   void read_piece(net::piece_request request, on_response done) override {
+    // The URL's signing key may have been revoked while this node was down.
+    if (services_->settings.map_lease_end == 0)
+      return done({errc::unavailable});
     caf::anon_send(transfers_,
                    download_step{std::move(request), std::move(done)});
   }

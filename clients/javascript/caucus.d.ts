@@ -146,8 +146,10 @@ export interface ClientOptions<B = Body> {
   url: string | string[];
   /** The access token. If omitted, the client calls `renewToken` before it connects. */
   token?: string;
-  /** This installation's random name in `registerPush`. Connecting renews the lease of that push device. */
+  /** Names this device in the `hello` handshake. */
   device?: string;
+  /** The `url` or `token` that this installation passed to `registerPush`. Connecting renews that device's lease. */
+  pushEndpoint?: string;
   /** Names the client software in the `hello` handshake. */
   agent?: string;
   /** The WebSocket implementation, for platforms that have none, such as Node.js before version 22. */

@@ -75,6 +75,7 @@ export { CaucusError };
 const OPTION_TYPES = {
   device: "string?",
   agent: "string?",
+  pushEndpoint: "string?",
   WebSocket: "function?",
   outboxStore: "object?",
   storage: "object?",
@@ -332,7 +333,7 @@ export class CaucusClient extends BatchCommands {
   async #handshake(connection) {
     await this.cache.loaded;
     this.#catchUp.planRollbackCheck();
-    const { device, agent } = this.#options;
+    const { device, agent, pushEndpoint } = this.#options;
     const status = this.#status.unsaid;
     this.#active.unsaid = null;
     this.#onHello(
@@ -341,7 +342,7 @@ export class CaucusClient extends BatchCommands {
         device,
         agent,
         ...(status && { status }),
-        ...given({ active: this.#active.value }),
+        ...given({ active: this.#active.value, push_endpoint: pushEndpoint }),
       }),
     );
     const resumed = await this.#catchUp.begin(connection);

@@ -883,8 +883,7 @@ export type OwnStatus = "online" | "away" | "busy" | "invisible";
 export interface HelloFields {
   /** An access token from `POST /api/v1/login` or from a trusted JWT issuer. */
   token: string;
-  /** The name under which this installation calls `push.register`. Connecting and renewing the
-   * token then renew that device's lease. */
+  /** A name for this device. */
   device?: string;
   /** The name of the client software, like an HTTP `User-Agent`. */
   agent?: string;
@@ -893,6 +892,9 @@ export interface HelloFields {
   status?: OwnStatus;
   /** Whether the user is actively using this connection. See `session.set`. */
   active?: boolean;
+  /** The `url` or `token` that this installation passed to `push.register`. Connecting and
+   * renewing the access token then renew that device's lease. */
+  push_endpoint?: string;
 }
 
 /** The limits that this node enforces on clients. For the rates, the burst size and

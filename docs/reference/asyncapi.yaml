@@ -5945,7 +5945,7 @@ components:
           type: string
           maxLength: 64
           pattern: ^[^\u0000-\u001f\u007f]*$
-          description: The name under which this installation calls `push.register`. Connecting and renewing the token then renew that device's lease.
+          description: A name for this device.
         agent:
           type: string
           maxLength: 128
@@ -5957,6 +5957,11 @@ components:
         active:
           type: boolean
           description: Whether the user is actively using this connection. See `session.set`.
+        push_endpoint:
+          type: string
+          maxLength: 2048
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `url` or `token` that this installation passed to `push.register`. Connecting and renewing the access token then renew that device's lease.
     HelloReply:
       type: object
       required:

@@ -20,6 +20,10 @@ struct hello {
   bool quiet = false;
   std::optional<presence_status> status{};
   std::optional<bool> is_active{};
+  std::string push_endpoint{}; // a `push_device::target`
+
+  static constexpr std::tuple added_fields{
+    added_field{&hello::push_endpoint, 5}};
 
   static constexpr declaration declared{.name = "hello",
                                         .where = runs_at::connection,
@@ -36,10 +40,8 @@ struct hello {
             "Send `hello` exactly once, as the first command, within 10 s of "
             "connecting.");
     d.required("token", token, api::token);
-    d.optional(
-      "device", device, api::text(0, limits::device_bytes_max),
-      "The name under which this installation calls `push.register`. "
-      "Connecting and renewing the token then renew that device's lease.");
+    d.optional("device", device, api::text(0, limits::device_bytes_max),
+               "A name for this device.");
     d.optional("agent", agent, api::prose(0, limits::agent_bytes_max),
                "The name of the client software, like an HTTP `User-Agent`.");
     d.optional("quiet", quiet, api::internal);
@@ -49,6 +51,12 @@ struct hello {
     d.optional(
       "active", is_active,
       "Whether the user is actively using this connection. See `session.set`.");
+    d.optional(
+      "push_endpoint", push_endpoint,
+      api::text(0, limits::push_target_bytes_max),
+      "The `url` or `token` that this installation passed to `push.register`. "
+      "Connecting and renewing the access token then renew that device's "
+      "lease.");
     d.error(errc::bad_token, "The token is invalid or revoked.");
     d.error(errc::token_expired, "The token has expired.");
     d.error(errc::already_hello, "The connection is already authenticated.");

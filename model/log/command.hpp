@@ -722,13 +722,15 @@ struct register_device {
 
 /// Restarts the lease of a push device whose client has presented the token
 /// `by`. Does nothing if there is no such device, if the device belongs to a
-/// session or an API key, or if the token was revoked.
+/// session or an API key, or if the token was revoked. The command names the
+/// endpoint and not the device, because a thief can register their own endpoint
+/// under the name of the user's device.
 struct renew_device {
   static constexpr unsigned wire_id = 202;
   static constexpr version_number added_in = 5;
 
   user_id user{};
-  std::string device{};
+  std::string target{}; // a `push_device::target`
   token_facts by{};
   unix_ms now_ms = 0;
 };

@@ -937,21 +937,23 @@ struct account_commands : state_machine {
   }
 
   apply_result on(const renew_device& command) {
-    return change_devices(command.user, [&](account_rows& account,
-                                            devices_row& devices) {
-      const auto found
-        = std::ranges::find(devices.all, command.device, &push_device::device);
-      if (found == devices.all.end() || found->session != 0
-          || (found->owner && found->owner->api_key)
-          || !account.credentials.tokens.allows(command.by))
+    return change_devices(
+      command.user, [&](account_rows& account, devices_row& devices) {
+        if (!account.credentials.tokens.allows(command.by))
+          return apply_result{};
+        for (auto& device : devices.all) {
+          auto& owner = device.owner;
+          if (device.target != command.target || device.session != 0
+              || (owner && owner->api_key))
+            continue;
+          // `key_id` stays, so that the user's activity cannot revive a device
+          // that was registered with a forged token.
+          owner = owner.value_or(device_owner{.is_unknown = true});
+          owner->token = command.by.hash;
+          owner->renewed_ms = command.now_ms;
+        }
         return apply_result{};
-      // `key_id` stays, so that the user's activity cannot revive a device that
-      // was registered with a forged token.
-      found->owner = found->owner.value_or(device_owner{.is_unknown = true});
-      found->owner->token = command.by.hash;
-      found->owner->renewed_ms = command.now_ms;
-      return apply_result{};
-    });
+      });
   }
 
   apply_result on(const unregister_device& command) {

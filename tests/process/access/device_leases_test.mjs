@@ -2,8 +2,9 @@
 // restart, and activity extends leases and sessions. The table tests cover how access ends.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
+import WebSocket from "ws";
+import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
-import { Client } from "../lib/client.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { binary, Node } from "../lib/node.mjs";
 import { Receiver } from "../lib/receiver.mjs";
@@ -20,6 +21,14 @@ const run = async (token, op, fields) => (await backEnd(node, token)("POST", "co
 const tokenOf = async user => (await backEnd(node, key)("POST", `users/${user}/token`, {})).token;
 const register = (token, device, more) => run(token, "push.register", { ...receiver.browser(device), ...more });
 const devicesOf = async as => (await run(key, "device.list", { as })).devices;
+
+/// Connects Ben's app, which has registered the push device `device`.
+async function connectFrom(device) {
+  const pushEndpoint = receiver.browser(device).url;
+  const client = new CaucusClient({ url: node.ws, token: await tokenOf("ben"), pushEndpoint, WebSocket });
+  await client.connect();
+  return client;
+}
 
 /// Sends the user a message. `expected` maps each of the user's devices to the type of its push.
 async function expectPushes(user, expected) {
@@ -71,6 +80,7 @@ test("an upgrade and routine rotations silence no device", async () => {
   await node.stop();
   node.program = binary;
   await node.up();
+  await (await connectFrom("old-active")).close(); // the new field must not wait for the upgrade
   await until("the upgrade", async () => {
     await call(node, adminToken(node), "POST", "admin/upgrade/finish");
     return (await call(node, key, "POST", "commands", { op: "device.list" })).body.ok;
@@ -95,11 +105,7 @@ test("only a device's own activity extends its lease or session", async () => {
   clocks.set("node", 40 * minuteMs);
   anna = await backEnd(node, anna.token)("POST", "token", {});
   for (const name of ["active", "old-active"]) {
-    const client = await Client.open(
-      node,
-      { user: "ben", token: await tokenOf("ben") },
-      { device: name, active: false },
-    );
+    const client = await connectFrom(name);
     await until("the renewal", async () =>
       (await devicesOf("ben")).some(
         ({ device, expires_ms }) => device === name && expires_ms > Date.now() + 90 * minuteMs,

@@ -7,7 +7,7 @@ import http from "node:http";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
-import { download, upload } from "../lib/uploads.mjs";
+import { addressOf, download, upload } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 
 const bytes = randomBytes(1_000_000);
@@ -78,4 +78,17 @@ test("an upload restarts automatically when the node with the partial upload die
   await checkOnAllNodes(await upload(front, ann.token, bytes, { conv }, { chunkSize, onAfterResponse }));
   assert.equal(ids.length, 2);
   assert.equal(await client.rejection("file.info", { id: ids[0] }), "message_not_found");
+});
+
+test("a restarted node serves no file until it knows which signing keys were revoked", async () => {
+  const [node, peer] = cluster.alive;
+  const id = await upload(node, ann.token, bytes, { conv });
+  const address = await addressOf(node, ann.token, id);
+  await Promise.all([node.kill(), peer.kill()]);
+  node.launch();
+  await until("the node to wait for its peers", async () => /settings/.test(await node.readiness().catch(() => "")));
+  assert.equal((await fetch(address)).status, 503);
+  await peer.up();
+  await node.ready();
+  assert.equal((await fetch(address)).status, 200);
 });

@@ -79,7 +79,7 @@ TEST_CASE_FIXTURE(of_ann,
     return row<devices_row>(keys.devices(ann)).value().all.at(device).owner;
   };
   for (const auto* name : {"phone", "pad"})
-    run(register_device{ann, {.device = name, .owner = first}});
+    run(register_device{ann, {.device = name, .target = name, .owner = first}});
   run(end_token{ann, 3, week, 15});
   run(renew_device{ann, "phone", {2}, 20});
   run(renew_device{ann, "pad", {3}, 20});
@@ -89,6 +89,17 @@ TEST_CASE_FIXTURE(of_ann,
   CHECK(devices().size() == 2);
   run(end_token{ann, 2, week, 30});
   CHECK(devices() == std::vector<std::string>{"pad"});
+}
+
+TEST_CASE_FIXTURE(of_ann, "a user's activity does not renew an endpoint that a "
+                          "thief registered under the same name") {
+  const device_owner thief{.token = 9, .renewed_ms = 10};
+  run(register_device{ann, {.device = "phone", .target = "own"}});
+  run(register_device{ann,
+                      {.device = "phone", .target = "other", .owner = thief}});
+  for (const auto* target : {"own", "phone"})
+    run(renew_device{ann, target, {2}, 20});
+  CHECK(row<devices_row>(keys.devices(ann)).value().all.at(0).owner == thief);
 }
 
 TEST_CASE_FIXTURE(of_ann, "a token refresh renews its session, and adds none") {
