@@ -172,7 +172,7 @@ test("400 reconnects under load lose and duplicate nothing", async () => {
       "heads",
       "resyncs",
       "retries",
-      "refused",
+      "rejected",
     ]
       .map(key => `${key} ${sum(key)}`)
       .join(", ")}`,

@@ -31,10 +31,10 @@ export class Entries {
 export class Follower {
   #logs = new Map(); // conv -> Entries
   #heads = new Map(); // conv -> the newest seq that the node has mentioned
-  /// The conversations that have appeared in a `sync` response or an event. `sync` may briefly omit a
-  /// new conversation, and one of its messages may arrive before `conv.added`. A gap in the seqs before
-  /// that message is not a bug.
-  #found = new Set();
+  /// The conversations that have appeared in a `sync` response. `sync` may omit a new conversation until
+  /// `conv.added` arrives, even if an earlier connection received its messages. Until then, a gap before
+  /// a connection's first message is not a bug.
+  #listed = new Set();
   #unsent = null; // the unacknowledged message: { conv, cid, body }
   #sent = 0;
 
@@ -160,13 +160,16 @@ export class Follower {
       ++this.counts.resyncs;
       return true;
     } else if (event.ev === "conv.added") {
-      return !this.#found.has(event.conv);
+      return !this.#listed.has(event.conv);
     } else if (event.seq !== undefined) {
       const { conv, seq } = event;
       assert(seq > (heard.get(conv) ?? 0), `${this.account.user} heard ${seq} of ${conv} after ${heard.get(conv)}`);
+      const last = Math.max(this.log(conv).contiguous, heard.get(conv) ?? 0);
+      if ((this.#listed.has(conv) || heard.has(conv)) && seq > last + 1) {
+        ++this.counts.jumps;
+        console.log(`${this.account.user} heard ${seq} of ${conv} after ${last}`);
+      }
       heard.set(conv, seq);
-      if (this.#found.has(conv) && seq > this.log(conv).contiguous + 1) ++this.counts.jumps;
-      this.#found.add(conv);
       this.log(conv).add(event);
       this.#told(conv, seq);
     }
@@ -189,7 +192,7 @@ export class Follower {
   async #page(client, { conversations }) {
     for (const { conv, messages, head, complete, from_seq, to_seq } of conversations) {
       messages.forEach(({ seq }, i) => assert(i === 0 || seq > messages[i - 1].seq, `${conv}: a page out of order`));
-      this.#found.add(conv);
+      this.#listed.add(conv);
       for (const entry of messages) this.log(conv).add(entry);
       this.#told(conv, head);
       // Check only the range of seqs, because `sync` omits edit and reaction events. `#fill` fetches those.
