@@ -208,7 +208,8 @@ private:
   /// Queues the command behind earlier ones for the same conversation or user.
   void enqueue(frame::command&& command, std::size_t bytes) {
     // Idle connections skip this, so that a stall causes no burst of checks.
-    if (std::exchange(has_stalled_, false))
+    if (const auto stall = client_.out ? client_.out->recent_stall() : 0;
+        stall != 0 && std::exchange(checked_stall_, stall) != stall)
       authenticator_.recheck_token_with_quorum();
     const auto& other = named_user(command);
     auto user = other.value().empty() ? client_.user : other;
@@ -390,7 +391,6 @@ private:
   }
 
   void hold_after_stall() {
-    has_stalled_ = true;
     client_.arm_tick(mono_now(client_.self) + in_ms(limits::stall_hold_time));
     // Queue the commands that followed `hello`, or newer ones overtake them.
     for (auto& command : authenticator_.take_released())
@@ -471,7 +471,7 @@ private:
   std::uint64_t frames_handled_ = 0;
   std::uint32_t bad_frames_ = 0;
   std::uint32_t anonymous_commands_ = 0;
-  bool has_stalled_ = false; // since the last command was queued
+  std::uint32_t checked_stall_ = 0; // the token was verified after this stall
 };
 
 } // namespace

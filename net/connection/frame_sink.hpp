@@ -99,6 +99,12 @@ public:
   /// its close frame is queued behind its commands, so no command may start.
   [[nodiscard]] virtual bool may_be_abandoned() const { return false; }
 
+  /// Identifies a stall of the process so recent that the node may not know yet
+  /// which tokens were revoked meanwhile. 0 if there was none. This lasts much
+  /// longer than `may_be_abandoned`, because a busy node needs seconds to read
+  /// all commands that waited in its sockets.
+  [[nodiscard]] virtual std::uint32_t recent_stall() const { return 0; }
+
   /// False for a connection that only runs commands and needs no events.
   [[nodiscard]] virtual bool wants_events() const noexcept { return true; }
 

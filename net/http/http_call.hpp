@@ -125,6 +125,7 @@ public:
     std::function<std::shared_ptr<buffer_account>(const user_id&)> charge_user;
     std::function<void()> update_charge; // `waiting_bytes` has changed
     std::function<bool()> has_just_stalled;
+    std::function<std::uint32_t()> recent_stall;
   };
 
   http_call(http_command command, on_response done, defer later);
@@ -154,6 +155,9 @@ public:
   }
   [[nodiscard]] bool may_be_abandoned() const override {
     return owner_ && hooks_ && hooks_->has_just_stalled();
+  }
+  [[nodiscard]] std::uint32_t recent_stall() const override {
+    return owner_ && hooks_ ? hooks_->recent_stall() : 0;
   }
   /// Event feed requests can be long-running, so they must receive token
   /// revocations.

@@ -453,7 +453,8 @@ private:
        [this] { update_charge(); },
        [this] {
          return context_.io.has_stalled_within(limits::stall_hold_time);
-       }});
+       },
+       [this] { return context_.io.recent_stall(); }});
     call_->start(accept());
     watch();
   }

@@ -151,6 +151,11 @@ public:
            || stalls_.is_stalled(boot_ms());
   }
 
+  /// See `stall_detector::recent_stall`.
+  [[nodiscard]] std::uint32_t recent_stall() const {
+    return stalls_.recent_stall(now(), boot_ms());
+  }
+
   /// Closes idle HTTP connections now, and the others after their next
   /// response.
   void drain() {

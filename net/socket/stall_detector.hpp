@@ -16,8 +16,10 @@ public:
   void tick(mono_ms now, mono_ms boot) {
     if (is_tick_older_than(limits::hang_time_max, boot))
       hang_end_ = now;
-    if (is_stalled(boot))
+    if (is_stalled(boot)) {
       stall_end_ = now;
+      ++stalls_;
+    }
     ticked_at_ = boot;
   }
 
@@ -36,6 +38,14 @@ public:
   /// The first tick after the last such stall.
   [[nodiscard]] mono_ms stall_end() const { return stall_end_; }
 
+  /// Numbers these stalls from 1, and returns the last one's number until
+  /// limits::hang_time_max after its end. Otherwise returns 0.
+  [[nodiscard]] std::uint32_t recent_stall(mono_ms now, mono_ms boot) const {
+    if (is_stalled(boot))
+      return stalls_ + 1;
+    return now < stall_end_ + in_ms(limits::hang_time_max) ? stalls_ : 0;
+  }
+
 private:
   [[nodiscard]] bool is_tick_older_than(std::chrono::milliseconds age,
                                         mono_ms boot) const {
@@ -45,6 +55,7 @@ private:
   std::optional<mono_ms> ticked_at_;
   mono_ms hang_end_ = INT64_MIN;
   mono_ms stall_end_ = INT64_MIN;
+  std::uint32_t stalls_ = 0;
 };
 
 } // namespace caucus::net

@@ -134,6 +134,10 @@ public:
                          : io_.has_stalled_within(limits::hang_time_max);
   }
 
+  [[nodiscard]] std::uint32_t recent_stall() const override {
+    return io_.recent_stall();
+  }
+
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
     return queue_.waiting_bytes();
   }

@@ -32,7 +32,9 @@ struct fixture : connection_fixture {
 
 struct stalling_sink : fake_sink {
   bool may_be_abandoned() const override { return has_stalled; }
+  std::uint32_t recent_stall() const override { return stall; }
   bool has_stalled = false;
+  std::uint32_t stall = 0;
 };
 
 std::string send_command(const std::string& cid) {
@@ -136,12 +138,33 @@ TEST_CASE_FIXTURE(
     };
     return apply_result{};
   };
-  socket->has_stalled = true;
+  socket->stall = 1;
+  SUBCASE("while commands are held") {
+    socket->has_stalled = true;
+  }
+  SUBCASE("if the busy node reads the command only afterwards") {
+    socket->has_stalled = false;
+  }
   say(conn, send_command("late"));
   socket->has_stalled = false;
   advance(limits::stall_hold_time);
   CHECK(script.conv_calls.empty());
   CHECK(socket->closed == net::close_code::unauthorized);
+}
+
+TEST_CASE_FIXTURE(fixture, "each stall costs a connection one read barrier") {
+  const auto socket = std::make_shared<stalling_sink>();
+  auto conn = enter("alice", socket);
+  int barriers = 0;
+  script.on_barrier = [&barriers](const read_barrier&) {
+    ++barriers;
+    return apply_result{};
+  };
+  for (const std::uint32_t stall : {0, 1, 1, 2, 2, 0}) {
+    socket->stall = stall;
+    say(conn, list);
+  }
+  CHECK(barriers == 2);
 }
 
 TEST_CASE_FIXTURE(fixture,

@@ -104,6 +104,11 @@ bool web_socket::may_be_abandoned() const {
   return stalls_.is_stalled(now) || now < stalls_.stall_end() + period;
 }
 
+std::uint32_t web_socket::recent_stall() const {
+  const auto now = server_.monotonic_ms();
+  return stalls_.recent_stall(now, now);
+}
+
 void web_socket::identified(std::chrono::milliseconds left) {
   timer_.identified(server_.monotonic_ms() + left.count());
 }

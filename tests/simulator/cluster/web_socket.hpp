@@ -39,6 +39,7 @@ public:
   void identified(std::chrono::milliseconds left) override;
   void set_read_limit(std::uint64_t messages) override;
   [[nodiscard]] bool may_be_abandoned() const override;
+  [[nodiscard]] std::uint32_t recent_stall() const override;
   [[nodiscard]] std::size_t waiting_bytes() const noexcept override {
     return queue_.waiting_bytes();
   }
