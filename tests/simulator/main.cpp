@@ -45,7 +45,7 @@ struct child {
 };
 
 /// Executes the binary again, so that each run has different addresses.
-child start_child(const char* command, std::uint64_t seed) {
+child start_child(const char* command, std::uint64_t seed, bool with_stderr) {
   const child started{seed, std::tmpfile(), ::fork()};
   if (started.output == nullptr || started.id < 0) {
     std::perror("cannot start a seed");
@@ -54,7 +54,8 @@ child start_child(const char* command, std::uint64_t seed) {
   if (started.id > 0)
     return started;
   ::dup2(::fileno(started.output), STDOUT_FILENO);
-  ::dup2(STDOUT_FILENO, STDERR_FILENO);
+  if (with_stderr)
+    ::dup2(STDOUT_FILENO, STDERR_FILENO);
   const rlimit cpu{cpu_seconds_max, cpu_seconds_max + 1};
   ::setrlimit(RLIMIT_CPU, &cpu);
   ::alarm(wall_seconds_max);
@@ -123,7 +124,7 @@ bool run_seeds(std::uint64_t count, std::uint64_t first, std::uint64_t jobs) {
   totals sum;
   for (auto seed = first; seed < first + count || !running.empty();) {
     if (seed < first + count && running.size() < jobs) {
-      const auto started = start_child("seed", seed++);
+      const auto started = start_child("seed", seed++, true);
       running.emplace(started.id, started);
     } else if (int status = 0; auto ended = running.extract(::wait(&status))) {
       sum.add(ended.mapped(), status);
@@ -140,8 +141,10 @@ bool run_seeds(std::uint64_t count, std::uint64_t first, std::uint64_t jobs) {
 bool compare_traces(std::uint64_t seed) {
   std::vector<std::istringstream> traces;
   bool have_passed = true;
+  // A sanitizer's warning on stderr has the process id, and can land in the
+  // middle of a line of the buffered trace.
   for (const auto& run :
-       {start_child("trace", seed), start_child("trace", seed)}) {
+       {start_child("trace", seed, false), start_child("trace", seed, false)}) {
     int status = 0;
     ::waitpid(run.id, &status, 0);
     have_passed &= status == 0;
@@ -151,9 +154,7 @@ bool compare_traces(std::uint64_t seed) {
   std::size_t count = 0;
   for (; lines[0] == lines[1] && traces[0]; ++count)
     for (const auto i : {0, 1})
-      do // AddressSanitizer's warning about fibers starts with the process id
-        std::getline(traces[i], lines[i].erase());
-      while (lines[i].starts_with("=="));
+      std::getline(traces[i], lines[i].erase());
   std::cout << "seed " << seed << ": " << count - 1 << " equal lines"
             << (have_passed ? "" : ", but the seed fails") << std::endl;
   if (lines[0] != lines[1])
