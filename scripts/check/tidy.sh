@@ -3,9 +3,10 @@
 # translation units whose path matches REGEX, such as caucus_storage.
 
 [ $# -le 1 ] || fail "usage: ./dev check tidy [REGEX]"
-# shellcheck disable=SC2034 # read by build_preset
-targets=(emoji/emoji_codes.inc web_assets.cpp) # the generated sources
-build_preset tidy
+install_dependencies tidy
+configure_preset tidy
+mapfile -t generated < <(ninja -C "$root/build/tidy" -t targets rule CUSTOM_COMMAND | grep -E '^[^/].*\.(inc|cpp)$')
+compile tidy "${generated[@]}"
 run-clang-tidy-19 -quiet -j "$(nproc)" -p "$root/build/tidy" "$@" \
   || fail "clang-tidy found problems; see above"
 say "clang-tidy found nothing"
