@@ -87,8 +87,9 @@ void start_group(turn& t) {
                   {"members", std::vector{t.other}}};
   t.self.call(t.op, args, [t](const operation& op) {
     if (op.result)
-      t.all.record.conversations[op.result["conv"].text()].members
-        = {t.self.user, t.other};
+      t.all.record.conversations[op.result["conv"].text()]
+        = {.members = {t.self.user, t.other},
+           .is_created_public = static_cast<bool>(op.args["open"])};
   });
 }
 

@@ -26,7 +26,8 @@ bool may_see(const reader& by, const conversation_log& log, seq_number seq) {
   };
   return log.may_read(by.user, seq, by.time)
          || (by.is_preview && !log.plan.hides_history
-             && std::ranges::any_of(log.operations, made_public));
+             && (log.plan.is_created_public
+                 || std::ranges::any_of(log.operations, made_public)));
 }
 
 /// Applies a change with the content of its command, because the log keeps only

@@ -87,6 +87,7 @@ struct conversation_plan {
   std::vector<std::string> members;
   bool hides_history = false;
   bool may_be_large = false;
+  bool is_created_public = false; // by a command that does not name its id
 };
 
 struct history {
