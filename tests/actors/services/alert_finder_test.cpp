@@ -3,6 +3,8 @@
 #include "model/snowflake.hpp"
 #include "tests/fixtures/cluster/replica_node.hpp"
 
+#include <doctest/doctest.h>
+
 namespace alert_finder_test {
 
 using namespace caucus;
