@@ -111,7 +111,7 @@ as_root test -f "$caddyfile" || fail "Caddy is installed without $caddyfile, so 
 check_site
 
 if [ ! -f "$package" ]; then
-  say "building the package, which takes a while and needs 3 GB of memory per core"
+  say "building the package, which takes a while and needs at least 3 GB of memory"
   "$here/../dev" package deb >&2
   find_package "$here/../build/packages"
 fi
