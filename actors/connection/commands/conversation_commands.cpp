@@ -32,9 +32,12 @@ reply_task create_group_dm(command_context context,
     = AWAIT(context.call_conversation(context.by, shared, request));
   if (get<frame::conv_created>(made).created)
     co_return made;
+  // An admin who has left the group did not ask to inspect it.
+  const acting_user member{.user = context.by.user,
+                           .rights = context.by.rights};
   const frame::conv_info query{shared};
   const auto info
-    = AWAIT_RESULT(context.call_conversation(context.by, shared, query));
+    = AWAIT_RESULT(context.call_conversation(member, shared, query));
   if (!info && code_of(info) != errc::conv_not_found)
     co_return info.error();
   if (info && get<frame::conv_summary>(*info).participants == request.members)

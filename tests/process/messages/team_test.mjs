@@ -57,6 +57,23 @@ test("users who start the same group direct message at once get one conversation
   assert.equal(made.filter(({ created }) => created).length, 1);
 });
 
+test("an admin who starts a group direct message again does not inspect the one that she left", async () => {
+  const [account] = await node.accounts("ida");
+  await backEnd(node, await addKey(node, "keeper", "admin"))("POST", "commands", {
+    op: "user.put",
+    user: "ida",
+    role: "admin",
+  });
+  const ida = await connect(account);
+  const { conv } = await groupDm(ida, "bob", "cat");
+  await ida.ask("conv.leave", { conv });
+  await until("the group to leave her list", async () => (await ida.ask("conv.list")).conversations.length === 0);
+  assert.notEqual((await groupDm(ida, "bob", "cat")).conv, conv);
+  await ida.ask("conv.members", { conv }); // is audited, so the log is complete up to here
+  await node.prints(/msg=audit by=ida role=admin op=conv.members/);
+  assert.doesNotMatch(node.said, /by=ida .*op=conv.info/);
+});
+
 test("nobody can open a group direct message to others, and it always notifies by default", async () => {
   const { conv } = await groupDm(ann, "bob", "cat");
   const attempts = [
