@@ -38,11 +38,13 @@ require_option() {
 Change it there and in $caddyfile, and run this script again."
 }
 
-# Fails if a program other than PROGRAM listens on PORT. Usage: require_port PROGRAM PORT
+# Fails if anything but the systemd SERVICE listens on PORT. A second Caddy would share the port without
+# an error, and take some of the first one's requests. Usage: require_port SERVICE PORT
 require_port() {
-  local other
-  other=$(as_root ss -Hltnp "sport = :$2" | grep -vF "\"$1\"" || true)
-  [ -z "$other" ] || fail "$1 needs port $2, but another program uses it: ${other##* }"
+  local pid other
+  pid=$(as_root systemctl show --property MainPID --value "$1")
+  other=$(as_root ss -Hltnp "sport = :$2" | grep -vF "pid=$pid," || true)
+  [ -z "$other" ] || fail "$1.service needs port $2, but another program uses it: ${other##* }"
 }
 
 # Prints the site that the Caddyfile lacks, or nothing.
@@ -105,7 +107,7 @@ apt_get update || true # an unrelated package source may be broken
 apt_install ca-certificates curl iproute2
 require_port caddy 80
 require_port caddy 443
-require_port caucusd "${upstream#*:}"
+require_port caucus "${upstream#*:}"
 command -v caddy >/dev/null || apt_install caddy # another build of Caddy may have plugins
 as_root test -f "$caddyfile" || fail "Caddy is installed without $caddyfile, so this script cannot add a site"
 check_site
@@ -120,6 +122,7 @@ apt_install "$package"
 [ -n "$(find_option client-url)" ] || printf '\nclient-url = "%s"\n' "$url" | as_root tee -a "$config" >/dev/null
 as_root systemctl restart caucus
 add_site
+as_root systemctl enable --quiet caucus caddy # either may have been installed and disabled
 wait_for_https
 
 server=$(request api/v1/register)

@@ -147,6 +147,15 @@ another_site_keeps_its_configuration() {
   expect_port_conflict 443
 }
 
+a_caddy_in_another_service_keeps_its_ports() {
+  in_machine systemctl disable --quiet --now caddy
+  in_machine systemd-run --quiet --unit other-caddy --service-type notify --uid caddy \
+    --property AmbientCapabilities=CAP_NET_BIND_SERVICE caddy run --config /etc/caddy/Caddyfile
+  expect_refusal 'needs port 80' 'bash install.sh chat.example'
+  in_machine systemctl stop other-caddy
+  in_machine systemctl start caddy
+}
+
 a_site_that_caddy_cannot_load_is_removed_again() {
   local drop_in="$machine/etc/systemd/system/caddy.service.d/zz-broken.conf"
   printf '[Service]\nExecReload=\nExecReload=/bin/false\n' >"$drop_in"
@@ -167,6 +176,10 @@ TEXT
   expect_output "$site/#setup=" as_anna 'clone/deploy/install.sh chat.example'
   cmp -n "$(wc -c <"$work/Caddyfile")" "$work/Caddyfile" "$machine/etc/caddy/Caddyfile"
   expect_output '^shop$' "${in_internet[@]}" curl -fsS http://shop.example
+}
+
+both_services_start_at_boot() {
+  expect_output '^enabled.enabled$' in_machine systemctl is-enabled caucus caddy
 }
 
 users_chat_over_https() {
@@ -205,7 +218,9 @@ for suite in $(list_suites); do
   run_test rate_limits_apply_per_client_ip
   run_test the_domain_changes_as_the_error_says
   run_test another_site_keeps_its_configuration
+  run_test a_caddy_in_another_service_keeps_its_ports
   run_test a_site_that_caddy_cannot_load_is_removed_again
   run_test a_clone_builds_the_package
+  run_test both_services_start_at_boot
   stop_all
 done
