@@ -122,6 +122,8 @@ private:
                      read_barrier{control_shard});
       return find_leadership_of(nodes_, target, how);
     };
+    // It may still win the election of a shard whose leader has just crashed.
+    run_phase("elections", [this] { return find_unready(); });
     run_phase("leadership transfer", find);
     loop_.run_for(in_ms(limits::leader_settle) * millisecond + second);
     if (const auto found = find(); !found.empty())
