@@ -67,21 +67,23 @@ task<std::vector<log_entry>> read_log_tail(takeover job, log_index last) {
   co_return entries;
 }
 
-task<> find_missed_changes(takeover job,
-                           std::function<void(std::set<user_id>)> on_users) {
+task<> find_missed_changes(takeover job, on_changed_users on_users) {
   const auto shard = job.leadership.shard;
   const auto& actors = job.actors;
   recent_changes changed{job.now()};
   const auto status = AWAIT(
     ask(job.self, actors.replicas.at(shard.value()), read_status{shard}));
   bool has_told_heads = false;
+  bool is_partial = false;
   // Scan further back for presence than for messages, because presence events
   // may have been delayed by waiting for other shards.
   for (auto last = status.applied;
        status.applied.value() - last.value() < limits::takeover_entries_max;) {
     auto entries = AWAIT(read_log_tail(job, last));
-    if (entries.empty())
+    if (entries.empty()) {
+      is_partial = last != log_index{};
       break;
+    }
     const log_index before{entries.front().index.value() - 1};
     while (!entries.empty()) { // each read is capped at log_read_bytes_max
       changed.add(entries);
@@ -102,7 +104,7 @@ task<> find_missed_changes(takeover job,
   if (!has_told_heads)
     tell_changes(job, changed);
   if (job.serves())
-    on_users(changed.take_users());
+    on_users(changed.take_users(), is_partial);
 }
 
 /// Like `tell_heads`, but first waits for the Raft commands in flight.
@@ -126,7 +128,7 @@ void announce_missed_changes(shard_actor::pointer self,
                              const actor_registry& actors, wall_clock now,
                              const frame_origin& leadership,
                              std::function<bool()> serves,
-                             std::function<void(std::set<user_id>)> on_users) {
+                             on_changed_users on_users) {
   // With no peers there was no other leader, so clients have missed nothing.
   bool alone = true;
   actors.links.each([&](node_id, const link_actor&) { alone = false; });

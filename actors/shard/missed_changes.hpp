@@ -19,14 +19,18 @@
 
 namespace caucus {
 
+/// Receives the users whose presence changed recently. `is_partial` means that
+/// the Raft log was compacted, and may have held more such changes.
+using on_changed_users
+  = std::function<void(std::set<user_id> users, bool is_partial)>;
+
 /// Runs in the background on the shard actor `self`, and stops early if
-/// `serves` reports that leadership was lost. Calls `on_users` at most once,
-/// with the users whose presence changed recently.
+/// `serves` reports that leadership was lost. Calls `on_users` at most once.
 void announce_missed_changes(shard_actor::pointer self,
                              const actor_registry& actors, wall_clock now,
                              const frame_origin& leadership,
                              std::function<bool()> serves,
-                             std::function<void(std::set<user_id>)> on_users);
+                             on_changed_users on_users);
 
 /// Republishes the latest seq of a conversation whose actor has crashed,
 /// possibly between committing a change and notifying the members.

@@ -205,6 +205,9 @@ private:
   /// serves calls only afterwards, or it would report these users as offline.
   task<> take_over(std::uint64_t era) {
     const auto reader = services_->actors.background_reader;
+    const auto since
+      = services_->now() - in_ms(limits::presence_repeat_age_max);
+    std::set<user_id> recent;
     for (std::string after;;) {
       const auto names = AWAIT(ask(
         self_, reader, read_online{shard_, after, limits::online_page_max}));
@@ -219,9 +222,11 @@ private:
                          hidden ? presence_status::offline : row.status,
                          row.last_seen_ms},
                         row.status);
+        if (row.last_seen_ms >= since)
+          recent.insert(row.user);
       }
       if (names.size() < limits::online_page_max)
-        co_return serve();
+        co_return serve(std::move(recent));
       after = names.back().value();
     }
   }
@@ -243,8 +248,9 @@ private:
 
   /// Starts accepting requests. The router announces the new leader, and every
   /// node responds with its client connections. Until then, users keep their
-  /// previous presence status.
-  void serve() {
+  /// previous presence status. `recent` lists the online users whose stored
+  /// presence changed recently, in case the Raft log no longer shows that.
+  void serve(std::set<user_id> recent = {}) {
     serving_ = true;
     services_->status.presence.set_serving(shard_, true);
     untold_ = {services_->actors.node};
@@ -261,7 +267,12 @@ private:
     announce_missed_changes(
       self_, services_->actors, services_->now, {shard_, term_},
       [this, term = term_] { return serving_ && term_ == term; },
-      [this](std::set<user_id> users) { to_repeat_.merge(users); });
+      [this, recent = std::move(recent)](std::set<user_id> users,
+                                         bool is_partial) {
+        to_repeat_.merge(users);
+        if (is_partial)
+          to_repeat_.insert(recent.begin(), recent.end());
+      });
     arm_tick();
   }
 
