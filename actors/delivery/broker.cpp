@@ -32,6 +32,13 @@ cluster::audience audience_of(const fan_out& frame) {
   return all;
 }
 
+/// Returns the id under which `held_frames` keeps this event in order. An event
+/// about a user has no seq, and the next one may come from another actor, such
+/// as the user's next presence actor. Such events are ordered by their topic.
+std::uint64_t source_of(const net::outgoing& frame, caf::actor_id sender) {
+  return frame.conv.value().empty() && frame.topic != 0 ? frame.topic : sender;
+}
+
 class broker_state {
 public:
   static inline const char* name = "broker";
@@ -89,8 +96,9 @@ private:
       });
     constexpr caf::actor_id no_actor = 0;
     const auto& sender = self_->current_sender();
-    frames_.publish(sender ? sender->id() : no_actor, audience_of(frame),
-                    current_message(self_), mono_now(self_));
+    frames_.publish(
+      source_of(frame.content.outgoing, sender ? sender->id() : no_actor),
+      audience_of(frame), current_message(self_), mono_now(self_));
     if (frame.content.outgoing.kind != net::traffic::ephemeral)
       frames_.publish(no_actor, feed_readers_, wake_up_, mono_now(self_));
     carry_out();
