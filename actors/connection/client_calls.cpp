@@ -315,10 +315,9 @@ void client_calls::failed(ticket id, const caf::error& why) {
         || scheduler_.retry(id, code, mono_now(client_.self), client_.rng,
                             has_outlived_predecessor(id)))
       return;
-    // The user may have lost access after an earlier attempt succeeded. A
-    // continuation interprets a denial itself.
-    if ((code == errc::conv_not_found || code == errc::forbidden)
-        && !scheduler_.at(id).then && scheduler_.may_have_run(id))
+    // An earlier attempt may have succeeded before the user lost access, or
+    // the message was deleted. A continuation interprets a rejection itself.
+    if (!scheduler_.at(id).then && scheduler_.may_have_run(id))
       code = errc::timeout;
     if (code == errc::conv_not_found) {
       scheduler_.at(id).held_error = why;

@@ -162,6 +162,23 @@ TEST_CASE_FIXTURE(fixture, "a conversation that is gone counts as deleted, "
   CHECK(has(response_to(conn, end), "forbidden"));
 }
 
+TEST_CASE_FIXTURE(fixture, "no error of a retry says that a command failed, "
+                           "if an earlier try may have succeeded") {
+  auto conn = enter_as(user_role::service);
+  for (int i = 1; i <= static_cast<int>(errc::last); ++i) {
+    CAPTURE(i);
+    errc why = errc::timeout;
+    script.on_conv = [&](const conv_call&) -> caf::result<frame::reply> {
+      return caf::make_error(std::exchange(why, static_cast<errc>(i)));
+    };
+    say(conn, R"({"op":"msg.pin","rid":2,"conv":"g:1","seq":1,"as":"ann"})");
+    advance(limits::command_retry_time + limits::not_found_time);
+    const auto frames = out->take();
+    REQUIRE(frames.size() == 1);
+    CHECK(has(frames[0], R"("code":"timeout")"));
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   auto conn = enter_as(user_role::service);
   CHECK(has(response_to(conn, send_as("ann", "g:1")), R"("ok")"));
