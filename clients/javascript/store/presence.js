@@ -58,13 +58,7 @@ export class Presence {
     });
     this.watches = new Loader({
       ...options,
-      // The server rejects a presence subscription if there are too many, or if the user may not look up other users
-      // (the `find` permission). Then fetch the presence once. Changes are still pushed for direct-message peers and
-      // members of watched groups.
-      load: users =>
-        this.fetch(() =>
-          client.watch(users).catch(error => (error.retry ? Promise.reject(error) : client.presence(users))),
-        ),
+      load: users => this.#watch(users),
       unload: user => {
         this.#confirmed.delete(user);
         client.unwatch([user]).catch(() => {}); // a disconnect also ends the watch
@@ -106,6 +100,19 @@ export class Presence {
       if (!this.watches.isWatched(user)) this.#guard.record(user);
     }
     this.#onChange();
+  }
+
+  async #watch(users) {
+    const client = this.#client;
+    // The server rejects a presence subscription if there are too many, or if the user may not look up other users
+    // (the `find` permission). Then fetch the presence once. Changes are still pushed for direct-message peers and
+    // members of watched groups.
+    const { presence } = await this.fetch(() =>
+      client.watch(users).catch(error => (error.retry ? Promise.reject(error) : client.presence(users))),
+    );
+    // An event that arrived meanwhile may predate the subscription, and then be older than the response.
+    const differing = presence.filter(({ user, status }) => this.get(user)?.status !== status).map(({ user }) => user);
+    if (differing.length > 0) await this.fetch(() => client.presence(differing, {}));
   }
 
   /** Refreshes cached statuses. The response omits the users who have the most common status, `unless`. */

@@ -29,6 +29,24 @@ describe("the presence of visible users", () => {
     assert.deepEqual([calls.length, presence.get("ann").status, presence.get("bob").status], [1, "online", "busy"]);
   });
 
+  it("is fetched again if an event contradicts the response to a new subscription", async () => {
+    const { calls, client, presence } = makeScene();
+    let respond;
+    client.watch = () => new Promise(resolve => (respond = resolve));
+    ["ann", "bob"].forEach(user => presence.watches.watch(user));
+    await settled();
+    client.emit("presence", { user: "bob", status: "busy" });
+    respond({ presence: ["ann", "bob"].map(user => ({ user, status: "away" })) });
+    await settled();
+    assert.deepEqual(
+      calls.map(({ users }) => users),
+      [["bob"]],
+    );
+    calls[0].resolve({ presence: [{ user: "bob", status: "away" }] });
+    await settled();
+    assert.equal(presence.get("bob").status, "away");
+  });
+
   it("is only confirmed after a reconnect, until `last_seen` is shown", async () => {
     const { calls, client, presence } = makeScene();
     client.emit("presence", { user: "ann", status: "offline", last_seen: 5 });

@@ -221,7 +221,13 @@ void device::load_presence() {
   if (source == presence_source::contacts)
     call("presence.get", users, take);
   else if (source == presence_source::watched_users)
-    call("presence.watch", users, take);
+    call("presence.watch", users, [=, this](const operation& op) {
+      take(op);
+      // An event that arrived meanwhile may predate the subscription.
+      for (const auto& row : op.result["presence"].items())
+        if (presence[row["user"].text()].status != row["status"].text())
+          return void(call("presence.get", users, take));
+    });
   else
     call("presence.watch", {{"conv", lobby_}}, [=, this](const operation&) {
       call("conv.members", users.with("conv", lobby_), take);
