@@ -32,8 +32,10 @@ public:
     if (random().percent(30)) // so that self-healing starts during a fault
       site_.settings["replace-after"] = "2s";
     site_.serve = std::bind_front(&workload::serve, clients_.get());
-    if (node_count() > 1 && random().percent(15))
+    if (node_count() > 1 && random().percent(15)) {
       site_.links.spread_out(node_count());
+      raise_limits_for_distance(loop_);
+    }
     start_cluster();
     bool is_set_up = false;
     clients_->set_up([&is_set_up] { is_set_up = true; });

@@ -13,4 +13,8 @@ void capture_libraries(event_loop& loop);
 /// Lowers a random subset of the `constinit` limits.
 void draw_small_limits(event_loop& loop);
 
+/// Between distant nodes, the smallest outbox delivers only five rows per
+/// second. That is a lasting overload, for which the model has no time bounds.
+void raise_limits_for_distance(event_loop& loop);
+
 } // namespace caucus::simulator

@@ -4,6 +4,8 @@
 #include "model/limits/pubsub.hpp"
 #include "tests/simulator/cluster/globals.hpp"
 
+#include <algorithm>
+
 namespace caucus::simulator {
 
 void draw_small_limits(event_loop& loop) {
@@ -48,6 +50,13 @@ void draw_small_limits(event_loop& loop) {
   LOWER(log_keep_time, 0, 1);
   LOWER(log_keep_timeout, 1, 3);
 #undef LOWER
+}
+
+void raise_limits_for_distance(event_loop& loop) {
+  for (auto* limit :
+       {&limits::outbox_worker_window, &limits::outbox_worker_rows_max})
+    *limit = std::max<std::size_t>(*limit, 8);
+  loop.trace("the outbox's limits are at least 8, because nodes are distant");
 }
 
 } // namespace caucus::simulator

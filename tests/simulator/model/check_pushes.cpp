@@ -1,7 +1,9 @@
 // Checks that due push notifications are sent, and no others.
+#include "model/limits.hpp"
 #include "tests/simulator/model/model.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace caucus::simulator {
 
@@ -109,9 +111,13 @@ seq_number find_due(const model& facts, const conversation_log& log,
     const auto since = facts.known_everywhere(entry.earliest);
     const auto levels
       = facts.get("level", user, log.conv).values(entry.earliest, never);
+    // The server searches only this far back for a plain message (KI-29).
+    const bool needs_mention
+      = levels.contains("mentions")
+        || std::cmp_greater_equal(log.head() - seq, limits::alert_search_max);
     if (!levels.contains("nothing")
         && !has_wrong_clock(facts, entry.earliest, entry.latest)
-        && (!levels.contains("mentions") || mentions(entry.stored, user))
+        && (!needs_mention || mentions(entry.stored, user))
         && facts.get("block", user, author).must_be("", since, never)
         && facts.get("block", author, user).must_be("", since, never))
       due = seq;
