@@ -295,6 +295,7 @@ export class CatchUp {
   async #sync(round) {
     const { conversations } = this.#inbox;
     const touched = [...this.#touched];
+    this.#inbox.forgetAnnounced();
     let after;
     do {
       const heads = this.#inbox.heads();

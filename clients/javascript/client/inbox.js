@@ -42,6 +42,8 @@ export class Inbox {
   /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
   #asked = new Map();
   #rechecked = new Set();
+  /** The conversations that had a `conv.added` event since the last `sync` began. */
+  #announced = new Set();
   #groupDefault = { groupLevel: "all", teamOnly: false };
 
   /**
@@ -220,11 +222,19 @@ export class Inbox {
 
   /**
    * Handles `conv.added`, which announces that the user is in a new conversation. The event usually arrives twice and
-   * may be stale, so the conversation's current summary is fetched.
+   * may be stale, so the conversation's current summary is fetched. A cached conversation is fetched too: the user's
+   * removal may have been missed, and joining again resets their read position and preferences.
    */
   takeAdded({ conv }) {
     this.#invalidateRequest(conv, { wasAdded: true });
-    if (this.conversations.get(conv)?.unknown ?? true) this.loadRow(conv).catch(() => {});
+    const isRepeated = this.#announced.has(conv) && this.conversations.get(conv)?.unknown === false;
+    this.#announced.add(conv);
+    if (!isRepeated) this.loadRow(conv).catch(() => {});
+  }
+
+  /** Call this before each `sync`: events may have been missed, so the next `conv.added` may be a new join. */
+  forgetAnnounced() {
+    this.#announced.clear();
   }
 
   /** Handles the `conv.expired` event, which reports that a conversation's oldest messages are gone. */
@@ -257,17 +267,8 @@ export class Inbox {
   takeEntry(event) {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed" && event.members.includes(this.me);
-    const known = this.conversations.get(conv);
-    // The user's removal was missed, and joining again has reset their read position and preferences.
-    if (
-      event.ev === "conv.member_added" &&
-      event.members.includes(this.me) &&
-      known?.unknown === false &&
-      seq > known.log.seen
-    )
-      this.loadRow(conv).catch(() => {});
     if (!putOut) this.deliver(this.ensure(conv, seq - 1), [event]);
-    else if (seq > (known?.log.seen ?? 0))
+    else if (seq > (this.conversations.get(conv)?.log.seen ?? 0))
       // The user was removed from the conversation. Comparing seqs ignores an old removal that arrives after a rejoin.
       this.drop(conv);
   }

@@ -63,11 +63,15 @@ describe("a client that misses its user's removal from a group", () => {
   it("takes the new read position when the user joins again", async () => {
     const { node, group } = oneGroup(3);
     const { client, timers } = await connected(node);
+    node.tell({ ev: "conv.added", conv: "c" });
+    await timers.advance(1000);
     assert.equal(client.conversations.get("c").unread, 3);
+    node.tell({ ev: "resync", within_ms: 0 });
+    await timers.advance(1000);
     group.remove("ben", ["anna"]);
     const joined = group.add("ben", ["anna"]);
     group.row.read = joined.seq;
-    node.tellEntry(joined);
+    node.tell({ ev: "conv.added", conv: "c" }); // an offline client has also missed the entry
     await timers.advance(1000);
     assert.equal(client.conversations.get("c").unread, 0);
   });

@@ -45,9 +45,11 @@ void device::take_event(const json& event) {
     invalidate(conv);
     if (event["kind"] == "direct" && source == presence_source::contacts)
       load_presence();
-    if (!conversations.contains(conv))
+    // A removal may have been missed, and joining again resets the user's
+    // state.
+    if (type == "conv.added" || !conversations.contains(conv))
       load_row(conv);
-    else if (type == "conv.preferences")
+    else
       conversations[conv].draft = event["draft"];
   } else if (type == "mark" && event["user"].text() == user) {
     take_read(conv, event["read"].number());
@@ -69,10 +71,6 @@ void device::take_entry(const json& entry) {
   if (type_of(entry) == "conv.member_removed" && entry["members"].contains(user)
       && seq > cache.complete_to)
     return drop(conv);
-  // The user's removal was missed, and joining again resets their state.
-  if (type_of(entry) == "conv.member_added" && entry["members"].contains(user)
-      && seq > cache.head)
-    load_row(conv);
   if (seq == cache.complete_to + 1) {
     cache.complete_to = seq;
     const auto target = cache.messages.find(entry["target"].number());
