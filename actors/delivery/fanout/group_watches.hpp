@@ -59,11 +59,13 @@ public:
   }
 
   /// Activates a presence subscription, unless it has been dropped since `ask`
-  /// registered it.
+  /// registered it. The node must have subscribed to the group's channel.
   void grant(watcher who, const conv_id& conv) {
-    if (const auto i = groups_.find(conv); i != groups_.end())
-      if (i->second.watchers.contains(who))
-        i->second.watchers[who] = true;
+    const auto i = groups_.find(conv);
+    if (i == groups_.end() || !i->second.watchers.contains(who))
+      return;
+    i->second.watchers[who] = true;
+    i->second.is_subscribed = true;
   }
 
   void drop(watcher who, const conv_id& conv) {
@@ -103,7 +105,7 @@ public:
                         : std::make_shared<std::vector<user_id>>(hidden_from)};
     for (const auto& conv : groups) {
       const auto i = groups_.find(conv);
-      if (i == groups_.end())
+      if (i == groups_.end() || !i->second.is_subscribed)
         continue;
       if (i->second.changes.empty())
         wait(conv, i->second, now);
@@ -188,6 +190,10 @@ private:
     std::map<watcher, bool> watchers; // true: granted
     std::map<user_id, change> changes;
     mono_ms due = 0; // when `changes` is sent
+    /// Until then, the node can receive one change of a member through another
+    /// channel and miss the next. The first would later overwrite the status
+    /// that the watcher has read.
+    bool is_subscribed = false;
   };
 
   /// A change that is queued in a group which the user has left would reach

@@ -87,6 +87,18 @@ TEST_CASE(
   CHECK(groups.due(9 * batch_ms).empty());
 }
 
+TEST_CASE("a change from before the group's subscription is not sent later") {
+  group_watches groups;
+  REQUIRE(groups.ask(1, tea));
+  groups.changed(row("ann", presence_status::away), {tea}, 0);
+  groups.grant(1, tea); // the node may have missed ann's next change
+  groups.changed(row("bob"), {tea}, 1);
+  const auto told = groups.due(2 * batch_ms);
+  REQUIRE(told.size() == 1);
+  REQUIRE(told[0].event.rows.size() == 1);
+  CHECK(told[0].event.rows[0].user == user_id{"bob"});
+}
+
 TEST_CASE("a watch ends alone, with its session, or with all others") {
   group_watches groups;
   for (const group_watches::watcher who : {1, 2, 3}) {
