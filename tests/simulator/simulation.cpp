@@ -122,14 +122,17 @@ private:
       // The clients have stopped, and only writes reveal a slow disk.
       caf::anon_send(target.services().actors.router,
                      read_barrier{control_shard});
-      return find_leadership_of(nodes_, target, how);
+      const auto unknown = find_unknown_obstacle(nodes_, target, how);
+      return unknown.empty() ? find_leadership_of(nodes_, target) : unknown;
     };
     // It may still win the election of a shard whose leader has just crashed.
     run_phase("elections", [this] { return find_unready(); });
     run_phase("leadership transfer", find);
     loop_.run_for(in_ms(limits::leader_settle) * millisecond + second);
-    if (const auto found = find(); !found.empty())
+    if (const auto found = find_leadership_of(nodes_, target); !found.empty())
       fail("during a lasting fault: " + found);
+    // A peer forgets the obstacle while a direct link replaces a relayed one.
+    run_phase("obstacle reports", find);
     repair();
   }
 

@@ -140,14 +140,19 @@ std::string find_misplaced_leader(machines& nodes) {
   return {};
 }
 
-std::string find_leadership_of(machines& nodes, machine& degraded,
-                               lead_obstacle expected) {
+std::string find_unknown_obstacle(machines& nodes, machine& degraded,
+                                  lead_obstacle expected) {
   const auto& actors = degraded.services().actors;
   for (auto& node : nodes)
     if (node.services().status.obstacles.get()
         != lead_obstacles{{actors.node, expected}})
       return fmt::format("n{} does not see {} on n{} alone", node.number,
                          name_of(expected), degraded.number);
+  return {};
+}
+
+std::string find_leadership_of(machines& nodes, machine& degraded) {
+  const auto& actors = degraded.services().actors;
   if (const auto led = actors.leaders.led_by(actors.node).size();
       led > 0 && nodes.size() > 1)
     return fmt::format("n{} leads {} shards", degraded.number, led);

@@ -14,10 +14,13 @@ std::string find_unfinished_work(machines& nodes);
 /// preferred leader.
 std::string find_misplaced_leader(machines& nodes);
 
-/// Unless `degraded` alone has an obstacle, namely `expected`, and leads no
-/// shard that another node could lead.
-std::string find_leadership_of(machines& nodes, machine& degraded,
-                               lead_obstacle expected);
+/// A node that does not know that `degraded` alone has an obstacle, namely
+/// `expected`.
+std::string find_unknown_obstacle(machines& nodes, machine& degraded,
+                                  lead_obstacle expected);
+
+/// A shard that `degraded` leads although another node could.
+std::string find_leadership_of(machines& nodes, machine& degraded);
 
 /// A row that differs between two replicas at the same log index.
 std::string find_unequal_row(machines& nodes);
