@@ -82,6 +82,10 @@ public:
     std::lock_guard guard{mutex_};
     for (auto& [file, extent] : files_) {
       auto loose = extent.size - extent.synced;
+      // A synced file draws no random number. RocksDB's threads decide when an
+      // obsolete file is deleted, and a seed must still replay exactly.
+      if (loose == 0)
+        continue;
       auto kept = random() % 2 == 0 ? 0 : random() % (loose + 1);
       extent.size = extent.synced += kept;
       below.Truncate(file, extent.size, {}, nullptr).PermitUncheckedError();

@@ -323,4 +323,24 @@ TEST_CASE("a power cut between a new WAL and its flush damages nothing") {
   }
 }
 
+TEST_CASE("the simulated disk loses the same bytes, whichever synced files "
+          "exist") {
+  const auto bytes_kept = [](std::uint64_t seed, bool has_obsolete_file) {
+    test::cut_disk disk{seed};
+    const auto write = [&](const char* name, bool sync) {
+      return rocksdb::WriteStringToFile(disk.env(), std::string(1000, 'x'),
+                                        name, sync);
+    };
+    if (has_obsolete_file)
+      REQUIRE(write("/1.sst", true).ok());
+    REQUIRE(write("/2.log", false).ok());
+    disk.reboot();
+    std::uint64_t size = 0;
+    REQUIRE(disk.env()->GetFileSize("/2.log", &size).ok());
+    return size;
+  };
+  for (std::uint64_t seed = 0; seed < 10; ++seed)
+    CHECK(bytes_kept(seed, true) == bytes_kept(seed, false));
+}
+
 } // namespace power_cut_test
