@@ -10,6 +10,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "actors/services/dropped_frames.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
 #include "cluster/pubsub/channel.hpp"
@@ -149,9 +150,8 @@ private:
   }
 
   /// Whether the event comes from a deposed shard leader. Such an event can
-  /// arrive after the new leader's events, over a slower cluster link. Dropping
-  /// it is safe: the new leader republishes the latest seqs
-  /// (actors/shard/missed_changes.cpp), and clients fetch what they missed.
+  /// arrive after the new leader's events, over a slower cluster link, and must
+  /// not be delivered out of order.
   [[nodiscard]] bool is_outdated(const frame_origin& by) {
     if (by.term == log_term{})
       return false; // not from a leader
@@ -162,6 +162,16 @@ private:
     return by.term < newest;
   }
 
+  /// Makes clients fetch a conversation's event instead of receiving it. The
+  /// new leader also republishes seqs (actors/shard/missed_changes.cpp), but
+  /// only recent ones, and only those that its Raft log still has. Events about
+  /// a user are left to the new leader.
+  void replace_with_heads(const fan_out& outdated) {
+    if (dropped_frames missed; missed.dropped(outdated))
+      for (const auto& heads : missed.take_all())
+        groups_.admit(heads);
+  }
+
   // -- delivering events to connections ---------------------------------------
 
   void on_fan_out(const fan_out& broadcast) {
@@ -170,7 +180,7 @@ private:
     if (broadcast.about.is_profile)
       profile_changes_.note(broadcast.about.groups, mono_now(self_));
     if (is_outdated(broadcast.by))
-      return;
+      return replace_with_heads(broadcast);
     // `feed_awaited` flags that event feed consumers are waiting. A relaxed
     // load suffices on this hot path: the event was stored before it was sent
     // here, and consumers set the flag before they read.

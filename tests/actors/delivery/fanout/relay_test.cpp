@@ -115,6 +115,27 @@ TEST_CASE_FIXTURE(connection_fixture,
 }
 
 TEST_CASE_FIXTURE(connection_fixture,
+                  "a replaced leader's late message becomes a heads event") {
+  auto conn = enter("alice", out);
+  const auto come = [&](const char* conv, log_term term) {
+    fan_out broadcast;
+    broadcast.users
+      = std::make_shared<std::vector<user_id>>(std::vector{user_id{"alice"}});
+    broadcast.content.outgoing
+      = {std::make_shared<const std::string>(conv), net::traffic::message,
+         conv_id{conv}, message_seq{7}};
+    broadcast.by = {shard_id{1}, term};
+    tell(relay, broadcast);
+  };
+  come("g:new", log_term{4});
+  come("g:late", log_term{3});
+  run();
+  CHECK(out->take()
+        == std::vector<std::string>{"g:new",
+                                    R"({"ev":"heads","heads":{"g:late":7}})"});
+}
+
+TEST_CASE_FIXTURE(connection_fixture,
                   "under a flood, a quiet conversation's frame comes early") {
   auto conn = enter("alice", out);
   const auto come = [&](const char* conv) {
