@@ -125,7 +125,9 @@ private:
       const auto unknown = find_unknown_obstacle(nodes_, target, how);
       return unknown.empty() ? find_leadership_of(nodes_, target) : unknown;
     };
-    // It may still win the election of a shard whose leader has just crashed.
+    // It may still win the election of a shard whose leader has just crashed,
+    // or steps down only when its quorum has been unreachable for a while.
+    loop_.run_for(3 * second);
     run_phase("elections", [this] { return find_unready(); });
     run_phase("leadership transfer", find);
     loop_.run_for(in_ms(limits::leader_settle) * millisecond + second);
