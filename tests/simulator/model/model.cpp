@@ -7,9 +7,6 @@ namespace caucus::simulator {
 
 namespace {
 
-/// The failure model's longest bound: other nodes repair what a failed node did
-/// not send after 6 s.
-constexpr micros recovery_time = 6 * second + propagation_time;
 /// "Failover takes less than 3 s."
 constexpr micros failover_time = 3 * second;
 

@@ -23,6 +23,9 @@ void require(bool holds, const auto&... message) {
 
 /// How long a change may take to reach other nodes and shards without faults.
 inline constexpr micros propagation_time = second;
+/// The failure model's longest bound: other nodes repair what a failed node did
+/// not send after 6 s.
+inline constexpr micros recovery_time = 6 * second + propagation_time;
 
 struct final_user {
   std::map<std::string, json> rows; // from `conv.list`
