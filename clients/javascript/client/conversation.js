@@ -115,6 +115,8 @@ export class Conversation {
    * of those messages.
    */
   #unsure = false;
+  /** The seq of the latest deletion since the last summary was applied, or 0. */
+  #deletedAt = 0;
   /** The seq as of which the metadata (title, member count and so on) is current. */
   #asOf = 0;
 
@@ -217,7 +219,10 @@ export class Conversation {
     return this.last?.ts ?? this.created;
   }
 
-  /** Merges a conversation summary from `conv.list`, `conv.info` or `sync`. */
+  /**
+   * Merges a conversation summary from `conv.list`, `conv.info` or `sync`. Returns false if it must be fetched again,
+   * because its unread count and mentions may include a message that has been deleted since.
+   */
   absorb(row) {
     if (row.head >= this.#asOf || this.unknown) {
       for (const field of ROW_FIELDS) if (row[field] !== undefined) this[field] = row[field];
@@ -230,7 +235,8 @@ export class Conversation {
       this.byBackend = row.by_backend ?? false;
       this.#asOf = row.head;
     }
-    const last = row.last ?? row.messages?.findLast(isMessage);
+    let last = row.last ?? row.messages?.findLast(isMessage);
+    if (last && row.head < this.log.seen) last = this.log.withChanges(last); // events have overtaken the summary
     if (last && last.seq >= (this.#listed?.seq ?? 0))
       this.#listed = isOpen(last) && last.seq === this.#listed?.seq ? changed(this.#listed, last) : last;
     if (this.lostRead === this.read) this.read = this.delivered = 0;
@@ -241,6 +247,9 @@ export class Conversation {
     this.#listedMentions = row.mentioned ?? [];
     this.takePreferences(row);
     this.#raise(row);
+    const isCurrent = row.head >= this.#deletedAt;
+    this.#deletedAt = 0;
+    return isCurrent;
   }
 
   /** Applies the preferences and unread counts from a conversation summary or a `conv.preferences` event. */
@@ -287,6 +296,7 @@ export class Conversation {
     }
     switch (entry.ev) {
       case "message.deleted":
+        this.#deletedAt = entry.seq;
         this.#forgetMention(entry.target);
         if (entry.target >= this.firstUnread && entry.target <= this.#counted.head)
           this.#uncount(this.log.at(entry.target) ?? this.#listed, entry.target);
@@ -333,11 +343,12 @@ export class Conversation {
     const { head } = this.#counted;
     for (const message of [...older, ...messages]) {
       if (message.seq === this.#listed?.seq) this.#listed = changed(this.#listed, message);
-      if (message.deleted !== undefined) this.#forgetMention(message.seq);
-      if (message.deleted !== undefined) followReplies(this, message);
+      if (message.deleted === undefined) continue;
+      this.#deletedAt = to_seq;
+      this.#forgetMention(message.seq);
+      followReplies(this, message);
       // The server's unread count may or may not reflect this deletion, so refetch it.
-      this.#unsure ||=
-        message.deleted !== undefined && to_seq > head && message.seq >= this.firstUnread && message.seq <= head;
+      this.#unsure ||= to_seq > head && message.seq >= this.firstUnread && message.seq <= head;
     }
   }
 

@@ -206,7 +206,7 @@ export class Inbox {
     }
     this.#takeFirstSeq(one, row);
     const known = unreadMentions(one).map(({ seq }) => seq);
-    one.absorb(row);
+    if (!one.absorb(row)) this.#reloadRow(conv);
     one.mayHavePins ||= Boolean(row.has_pins);
     one.log.noteHead(head);
     // A response without `changed` omits edits to older messages, so appending it to an existing log would lose those

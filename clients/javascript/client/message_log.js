@@ -126,6 +126,13 @@ export class MessageLog {
     else if (target <= this.base) this.#early = [...this.#early.slice(1 - EARLY_MAX), [entry, target]];
   }
 
+  /** Returns a fetched message that is older than the loaded range, with the buffered changes to it applied. */
+  withChanges(message) {
+    return this.#early
+      .filter(([, target]) => target === message.seq)
+      .reduce((result, [entry]) => changed(result, entry, this.#user), message);
+  }
+
   #indexOf(seq) {
     let [low, high] = [0, this.lines.length];
     while (low < high) {

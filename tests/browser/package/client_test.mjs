@@ -77,6 +77,40 @@ describe("a client that misses its user's removal from a group", () => {
   });
 });
 
+describe("a conversation summary that an event overtakes", () => {
+  const changes = {
+    "a reaction": (group, seq) => group.react("ben", seq, "yes"),
+    "an edit": (group, seq) => group.edit("ben", seq, "new"),
+    "a pin": (group, seq) => group.pin("ben", seq),
+    "a deletion": (group, seq) => group.erase("ben", seq),
+  };
+  const summaryOf = ({ unread, last: { seq, body, deleted, reactions, pinned } }) => ({
+    unread,
+    last: { seq, body, deleted, reactions, pinned },
+  });
+  for (const [name, change] of Object.entries(changes))
+    for (const seq of [2, 3])
+      it(`does not undo ${name} of message ${seq} of 3`, async () => {
+        const { node, group } = oneGroup(3);
+        const { client, timers } = await connected(node);
+        const row = () => ({ ...group.rowFor("anna"), ...group.last() });
+        node.intercept = ({ op, rid }) => {
+          if (op !== "conv.info") return false;
+          node.intercept = () => false;
+          const stale = structuredClone(row());
+          queueMicrotask(() => {
+            node.tellEntry(change(group, seq));
+            node.tell({ re: rid, ok: stale });
+          });
+          return true;
+        };
+        node.tell({ ev: "conv.added", conv: "c" });
+        await timers.advance(1000);
+        assert.equal(group.log.length, 4);
+        assert.deepEqual(summaryOf(client.conversations.get("c")), summaryOf(row()));
+      });
+});
+
 describe("incoming messages", () => {
   it("are shown in order, even if their events are not", async () => {
     const node = oneConversation();
