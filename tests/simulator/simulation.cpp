@@ -115,6 +115,8 @@ private:
     const auto how = node_count() > 1 && random().percent(60)
                        ? lead_obstacle::slow_network
                        : lead_obstacle::slow_disk;
+    if (how == lead_obstacle::slow_network)
+      raise_limits_for_slow_network(loop_);
     const auto repair = faults_.degrade(target, how);
     loop_.run_for(duration);
     run_phase("other faults", [this] { return find_ongoing_fault(1); });

@@ -17,4 +17,8 @@ void draw_small_limits(event_loop& loop);
 /// second. That is a lasting overload, for which the model has no time bounds.
 void raise_limits_for_distance(event_loop& loop);
 
+/// With two batches in flight, a message waits for a round trip before it is
+/// sent. On a slow network, its response then misses Raft's election timeout.
+void raise_limits_for_slow_network(event_loop& loop);
+
 } // namespace caucus::simulator

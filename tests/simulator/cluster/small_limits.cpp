@@ -8,6 +8,12 @@
 
 namespace caucus::simulator {
 
+namespace {
+
+const auto default_link_batches = limits::link_batches_in_flight_max;
+
+} // namespace
+
 void draw_small_limits(event_loop& loop) {
   auto& random = loop.random();
   auto chance = random.one_of<std::size_t>({0, 30, 30, 70});
@@ -57,6 +63,11 @@ void raise_limits_for_distance(event_loop& loop) {
        {&limits::outbox_worker_window, &limits::outbox_worker_rows_max})
     *limit = std::max<std::size_t>(*limit, 8);
   loop.trace("the outbox's limits are at least 8, because nodes are distant");
+}
+
+void raise_limits_for_slow_network(event_loop& loop) {
+  limits::link_batches_in_flight_max = default_link_batches;
+  loop.trace("links have their default window, because the network is slow");
 }
 
 } // namespace caucus::simulator
