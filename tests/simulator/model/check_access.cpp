@@ -32,11 +32,17 @@ void check_connection(const model& facts, const connection& link) {
 
 /// After a pause of over 4 s, a node verifies the tokens of waiting commands.
 bool has_waited_for_long_pause(const model& facts, const attempt& one) {
-  return std::ranges::any_of(facts.faults, [&](const fault& pause) {
-    return pause.kind == fault_kind::pause && pause.nodes[0] == one.via->node
-           && pause.end - pause.begin > 4 * second + millisecond
-           && pause.begin < one.sent && one.sent < pause.end;
-  });
+  bool has_waited = false;
+  for (const auto& any : facts.faults) { // in the order in which they began
+    if (any.begin >= one.sent || any.nodes != std::vector{one.via->node})
+      continue;
+    if (any.kind == fault_kind::crash) // the restarted process is not paused
+      has_waited = false;
+    else if (any.kind == fault_kind::pause)
+      has_waited
+        = any.end - any.begin > 4 * second + millisecond && one.sent < any.end;
+  }
+  return has_waited;
 }
 
 void check_credential(const model& facts, const operation& op) {
