@@ -317,7 +317,8 @@ void client_calls::failed(ticket id, const caf::error& why) {
       return;
     // An earlier attempt may have succeeded before the user lost access, or
     // the message was deleted. A continuation interprets a rejection itself.
-    if (!scheduler_.at(id).then && scheduler_.may_have_run(id))
+    if (const auto& own = scheduler_.at(id);
+        !own.then && !own.ref.is_read && scheduler_.may_have_run(id))
       code = errc::timeout;
     if (code == errc::conv_not_found) {
       scheduler_.at(id).held_error = why;

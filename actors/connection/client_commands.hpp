@@ -21,6 +21,7 @@ struct command_ref {
   std::chrono::nanoseconds since{}; // arrival time, from `client_context::now`
   /// How long it has waited for the client's own earlier commands.
   std::chrono::nanoseconds own_wait{};
+  bool is_read = false; // changes nothing, so no attempt has an unknown effect
 };
 
 /// A command that has passed the rate limits and is queued in `command_order`.

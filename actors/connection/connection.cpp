@@ -249,6 +249,7 @@ private:
     command_ref ref{command.rid, id, declared.is_paged,
                     &client_.node().metrics.commands.row_of(command.op),
                     queued.since};
+    ref.is_read = declared.does == effect::reads;
     if (queued.is_behind_others)
       ref.own_wait = client_.now() - queued.since;
     if (command.as.value().empty()) {

@@ -179,6 +179,22 @@ TEST_CASE_FIXTURE(fixture, "no error of a retry says that a command failed, "
   }
 }
 
+TEST_CASE_FIXTURE(fixture, "a read reports the rejection of its retry") {
+  auto conn = enter_as(user_role::service);
+  for (const std::string command :
+       {R"("op":"conv.info")", R"("op":"conv.members")", R"("op":"conv.pins")",
+        R"("op":"msg.history")", R"("op":"msg.votes","seq":1)"}) {
+    CAPTURE(command);
+    errc why = errc::timeout;
+    script.on_conv = [&why](const conv_call&) -> caf::result<frame::reply> {
+      return caf::make_error(std::exchange(why, errc::conv_not_found));
+    };
+    say(conn, "{" + command + R"(,"rid":2,"conv":"a:1"})");
+    advance(limits::command_retry_max + limits::not_found_time);
+    CHECK(has(out->take().at(0), R"("code":"conv_not_found")"));
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "a service acts for a user who exists") {
   auto conn = enter_as(user_role::service);
   CHECK(has(response_to(conn, send_as("ann", "g:1")), R"("ok")"));
