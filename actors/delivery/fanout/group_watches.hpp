@@ -36,7 +36,7 @@ public:
     if (convs.size() >= limits::group_watches_max)
       return false;
     convs.push_back(conv);
-    groups_[conv].watchers.emplace(who, false);
+    groups_[conv].watchers.try_emplace(who);
     return true;
   }
 
@@ -52,20 +52,24 @@ public:
   [[nodiscard]] std::vector<watcher> watchers_of(const conv_id& conv) const {
     std::vector<watcher> found;
     if (const auto i = groups_.find(conv); i != groups_.end())
-      for (const auto& [who, allowed] : i->second.watchers)
-        if (allowed)
+      for (const auto& [who, since] : i->second.watchers)
+        if (since)
           found.push_back(who);
     return found;
   }
 
   /// Activates a presence subscription, unless it has been dropped since `ask`
   /// registered it. The node must have subscribed to the group's channel.
+  ///
+  /// The watcher now reads the members' presence, so it gets none of the
+  /// changes that are already queued. Those may be outdated by a change or a
+  /// block that this node has not received.
   void grant(watcher who, const conv_id& conv) {
     const auto i = groups_.find(conv);
     if (i == groups_.end() || !i->second.watchers.contains(who))
       return;
-    i->second.watchers[who] = true;
-    i->second.is_subscribed = true;
+    if (auto& since = i->second.watchers[who]; !since)
+      since = next_number_;
   }
 
   void drop(watcher who, const conv_id& conv) {
@@ -99,13 +103,13 @@ public:
     if (groups_.empty())
       return;
     drop_changes_outside(row.user, groups);
-    const change news{row,
+    const change news{next_number_++, row,
                       hidden_from.empty()
                         ? nullptr
                         : std::make_shared<std::vector<user_id>>(hidden_from)};
     for (const auto& conv : groups) {
       const auto i = groups_.find(conv);
-      if (i == groups_.end() || !i->second.is_subscribed)
+      if (i == groups_.end())
         continue;
       if (i->second.changes.empty())
         wait(conv, i->second, now);
@@ -128,6 +132,7 @@ public:
   }
 
   struct change {
+    std::uint64_t number; // ascending, in the order of the calls to `changed`
     frame::presence_row row;
     /// Users who must not see this change: sorted, and null if there are none.
     /// Shared between all groups in which the change is queued.
@@ -138,29 +143,34 @@ public:
     }
   };
 
+  struct recipient {
+    watcher id;
+    std::uint64_t since; // the number of the first change that it receives
+  };
+
   /// One presence event and the connections that receive it.
   struct batch {
     frame::presence_batch_event event;
-    std::vector<watcher> who;
-    std::vector<change> restricted{}; // rows hidden from some viewers
+    std::vector<recipient> who{};
+    std::vector<change> changes{}; // one for each row of `event`
 
-    /// Returns a copy of the event without the presence changes hidden from
-    /// `viewer`, or nothing if `viewer` may see all of them.
+    /// Returns the event with only the changes that `to`, a connection of
+    /// `viewer`, receives. Returns nothing if it receives all of them.
     [[nodiscard]] std::optional<frame::presence_batch_event>
-    filter_for(const user_id& viewer) const {
-      std::optional<frame::presence_batch_event> own;
-      for (const auto& news : restricted) {
-        if (!news.is_hidden_from(viewer))
-          continue;
-        if (!own)
-          own = event;
-        std::erase_if(own->rows, [&news](const auto& row) {
-          return row.user == news.row.user;
-        });
-      }
+    filter_for(const recipient& to, const user_id& viewer) const {
+      const auto receives = [&](const change& news) {
+        return news.number >= to.since && !news.is_hidden_from(viewer);
+      };
+      if (std::ranges::all_of(changes, receives))
+        return std::nullopt;
+      frame::presence_batch_event own{event.conv, {}};
+      for (const auto& news : changes)
+        if (receives(news))
+          own.rows.push_back(news.row);
       return own;
     }
   };
+
   [[nodiscard]] std::vector<batch> due(mono_ms now) {
     std::vector<batch> result;
     while (!waiting_.empty() && waiting_.begin()->first <= now) {
@@ -187,13 +197,10 @@ public:
 
 private:
   struct group {
-    std::map<watcher, bool> watchers; // true: granted
+    /// The values are `recipient::since`, and empty until `grant`.
+    std::map<watcher, std::optional<std::uint64_t>> watchers;
     std::map<user_id, change> changes;
     mono_ms due = 0; // when `changes` is sent
-    /// Until then, the node can receive one change of a member through another
-    /// channel and miss the next. The first would later overwrite the status
-    /// that the watcher has read.
-    bool is_subscribed = false;
   };
 
   /// A change that is queued in a group which the user has left would reach
@@ -234,14 +241,16 @@ private:
                  limits::presence_rows_per_second
                    * static_cast<std::size_t>(interval_of(watched)) / 1000
                    / watched.watchers.size());
-    batch result{{conv, {}}, watchers_of(conv)};
+    batch result{{conv, {}}};
+    for (const auto& [who, since] : watched.watchers)
+      if (since)
+        result.who.push_back({who, *since});
     auto& rows = result.event.rows;
     while (!watched.changes.empty() && rows.size() < rows_max) {
       auto next = watched.changes.extract(watched.changes.begin());
       queued_.erase({next.key(), conv});
       rows.push_back(next.mapped().row);
-      if (next.mapped().hidden_from)
-        result.restricted.push_back(std::move(next.mapped()));
+      result.changes.push_back(std::move(next.mapped()));
     }
     return result;
   }
@@ -251,6 +260,7 @@ private:
   std::set<std::pair<user_id, conv_id>> queued_; // indexes `changes` by user
   /// Groups with queued presence changes, ordered by due time.
   std::multimap<mono_ms, conv_id> waiting_;
+  std::uint64_t next_number_ = 0; // see `change::number`
 };
 
 } // namespace caucus

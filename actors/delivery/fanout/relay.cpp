@@ -674,9 +674,9 @@ private:
     };
     for (const auto& batch : group_watches_.due(now)) {
       const auto whole = encode(batch.event);
-      for (const auto id : batch.who) {
-        const auto& watcher = clients_.at(id);
-        if (const auto own = batch.filter_for(watcher.user); !own)
+      for (const auto& to : batch.who) {
+        const auto& watcher = clients_.at(to.id);
+        if (const auto own = batch.filter_for(to, watcher.user); !own)
           post_shared(self_, watcher.handle, whole);
         else if (!own->rows.empty())
           post_shared(self_, watcher.handle, encode(*own));

@@ -28,6 +28,13 @@ void watch(group_watches& groups, group_watches::watcher who,
   groups.grant(who, conv);
 }
 
+std::vector<group_watches::watcher> ids_of(const group_watches::batch& batch) {
+  std::vector<group_watches::watcher> ids;
+  for (const auto& to : batch.who)
+    ids.push_back(to.id);
+  return ids;
+}
+
 } // namespace
 
 TEST_CASE("watchers get one batch per interval, with the latest status of each "
@@ -44,7 +51,7 @@ TEST_CASE("watchers get one batch per interval, with the latest status of each "
   const auto told = groups.due(1000 + batch_ms);
   REQUIRE(told.size() == 1);
   CHECK(told[0].event.conv == tea);
-  CHECK(told[0].who == std::vector<group_watches::watcher>{1, 2});
+  CHECK(ids_of(told[0]) == std::vector<group_watches::watcher>{1, 2});
   REQUIRE(told[0].event.rows.size() == 2);
   CHECK(told[0].event.rows[0].status == presence_status::away);
   CHECK(told[0].event.rows[1].user == user_id{"bob"});
@@ -87,16 +94,27 @@ TEST_CASE(
   CHECK(groups.due(9 * batch_ms).empty());
 }
 
-TEST_CASE("a change from before the group's subscription is not sent later") {
+TEST_CASE("a watcher gets exactly the changes that follow its grant") {
+  // Watcher i is granted just before user i changes.
+  constexpr group_watches::watcher count = 4;
   group_watches groups;
-  REQUIRE(groups.ask(1, tea));
-  groups.changed(row("ann", presence_status::away), {tea}, 0);
-  groups.grant(1, tea); // the node may have missed ann's next change
-  groups.changed(row("bob"), {tea}, 1);
-  const auto told = groups.due(2 * batch_ms);
-  REQUIRE(told.size() == 1);
-  REQUIRE(told[0].event.rows.size() == 1);
-  CHECK(told[0].event.rows[0].user == user_id{"bob"});
+  for (group_watches::watcher i = 0; i <= count; ++i)
+    REQUIRE(groups.ask(i, tea));
+  groups.changed(row("early"), {tea}, 0);
+  for (group_watches::watcher i = 0; i < count; ++i) {
+    groups.grant(i, tea);
+    groups.changed(row("user" + std::to_string(i)), {tea}, 0);
+  }
+  groups.grant(count, tea);
+  groups.grant(0, tea); // watching again loses nothing
+  const auto batch = groups.due(batch_ms).at(0);
+  REQUIRE(batch.who.size() == count + 1);
+  for (const auto& to : batch.who) {
+    const auto rows = batch.filter_for(to, user_id{"eve"}).value().rows;
+    REQUIRE(rows.size() == count - to.id);
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      CHECK(rows[i].user == user_id{"user" + std::to_string(to.id + i)});
+  }
 }
 
 TEST_CASE("a watch ends alone, with its session, or with all others") {
@@ -110,8 +128,8 @@ TEST_CASE("a watch ends alone, with its session, or with all others") {
   groups.changed(row("ann"), {tea, den}, 0);
   auto told = groups.due(batch_ms);
   REQUIRE(told.size() == 2);
-  CHECK(told[0].who == std::vector<group_watches::watcher>{3});
-  CHECK(told[1].who == std::vector<group_watches::watcher>{1, 3});
+  CHECK(ids_of(told[0]) == std::vector<group_watches::watcher>{3});
+  CHECK(ids_of(told[1]) == std::vector<group_watches::watcher>{1, 3});
   groups.changed(row("ann"), {tea, den}, 0);
   groups.clear();
   CHECK_FALSE(groups.next());
@@ -148,9 +166,10 @@ TEST_CASE("a block hides a presence change from one watcher, even if it is "
   groups.changed(row("bob"), {tea}, 0);
   groups.withdraw(user_id{"bob"}, user_id{"dan"});
   const auto batch = groups.due(batch_ms).at(0);
-  CHECK_FALSE(batch.filter_for(user_id{"eve"}));
+  CHECK_FALSE(batch.filter_for(batch.who.at(0), user_id{"eve"}));
   for (const auto& names : {std::pair{"cat", "bob"}, std::pair{"dan", "ann"}}) {
-    const auto rows = batch.filter_for(user_id{names.first}).value().rows;
+    const auto rows
+      = batch.filter_for(batch.who.at(0), user_id{names.first}).value().rows;
     REQUIRE(rows.size() == 1);
     CHECK(rows.front().user == user_id{names.second});
   }
