@@ -89,18 +89,6 @@ void check_causes(const conversation_log& log) {
   }
 }
 
-/// Whether the connection resent a message between these two (KI-176).
-bool has_resend_between(const conversation_log& log, const attempt& first,
-                        const attempt& last) {
-  std::set<std::string> known;
-  for (const auto* op : log.operations)
-    for (const auto& one : op->attempts)
-      if (op->name == "msg.send" && !known.insert(op->args["cid"].text()).second
-          && one.via == first.via && first.rid < one.rid && one.rid < last.rid)
-        return true;
-  return false;
-}
-
 /// Commands that share a connection take effect in the order sent.
 void check_pipelining(const conversation_log& log) {
   std::map<std::string, int> uses;
@@ -113,10 +101,8 @@ void check_pipelining(const conversation_log& log) {
         || (op->args["cid"] && uses[op->args["cid"].text()] > 1))
       continue;
     auto& before = previous[op->attempts.back().via->name];
-    if (before && before->attempts.back().rid > op->attempts.back().rid)
-      require(op->name == "msg.send" && before->name == "msg.send"
-                && has_resend_between(log, op->attempts.back(),
-                                      before->attempts.back()),
+    if (before)
+      require(before->attempts.back().rid < op->attempts.back().rid,
               "reordered writes: expected ", *op, " before ", *before,
               ", saw seqs ", op->result["seq"], " and ", before->result["seq"]);
     before = op;
