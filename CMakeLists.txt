@@ -6,7 +6,7 @@ if(POLICY CMP0144) # CMake 3.27 and later otherwise warn about CRAFT_ROOT
 endif()
 project(caucus LANGUAGES C CXX)
 # Set separately, because project() accepts only numeric versions.
-set(CAUCUS_VERSION 1.2.0)
+set(CAUCUS_VERSION 1.3.0-dev)
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds the previous release from this repository's history. Source lib.sh first.
 
-previous_commit=a8925417c0a0ddd65ea7a086ad0cadb2ab530363 # 1.1.0
+previous_commit=2b878bcdbe92239c97d2c262adc5c0dccdff5bc1 # 1.2.0
 previous_release="$caucus_cache/releases/$previous_commit"
 oldest_sdk_commit=b9fe023947201e6686c14f61738b30a1a2c1ad77 # 1.0.0
 oldest_sdk="$caucus_cache/releases/$oldest_sdk_commit"
