@@ -2,14 +2,13 @@
 // version may be raised.
 #include "cluster/version_rules.hpp"
 
+#include "cluster/migration.hpp"
 #include "cluster/node_label.hpp"
 
 #include <algorithm>
 #include <utility>
 
 namespace caucus::cluster {
-
-namespace {} // namespace
 
 expected<void> check_link_versions(link_end one, link_end other) {
   if (other.node < one.node)
@@ -20,6 +19,13 @@ expected<void> check_link_versions(link_end one, link_end other) {
     if (const auto compatible = check_compatibility(end.program, cluster);
         !compatible)
       return unexpected{node_label(end.node) + ' ' + compatible.error()};
+  // A node with older data already acts at its lowest version, which a node of
+  // another release might not know yet.
+  for (const auto& end : {one, other})
+    if (cluster.version != 0 && cluster.version < end.program.lowest
+        && one.program != other.program)
+      return unexpected{node_label(end.node) + ' '
+                        + describe_skipped_release(end.program, cluster)};
   if (one.program.shards != other.program.shards)
     return unexpected{node_label(one.node) + " has "
                       + std::to_string(one.program.shards) + " shards, but "

@@ -24,16 +24,11 @@ expected<void> check_compatibility(const program_format& program,
     return unexpected{"has " + std::to_string(program.shards)
                       + " shards, but the cluster has "
                       + std::to_string(cluster.shards)};
-  const auto supported = "supports " + describe_versions(program);
-  const auto found = std::to_string(cluster.version);
   if (cluster.version > program.highest)
-    return unexpected{supported + ", but the cluster is at version " + found
+    return unexpected{"supports " + describe_versions(program)
+                      + ", but the cluster is at version "
+                      + std::to_string(cluster.version)
                       + ": run a newer Caucus"};
-  if (cluster.version != 0 && cluster.version < program.lowest)
-    return unexpected{supported + ", but the data is at cluster version "
-                      + found + ": first start or restore it with "
-                      + previous_release
-                      + ", then run `caucus admin upgrade finish`"};
   return {};
 }
 

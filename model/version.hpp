@@ -11,24 +11,22 @@
 namespace caucus {
 
 /// The highest cluster version that this source tree supports.
-inline constexpr version_number newest_version = 5;
+inline constexpr version_number newest_version = 6;
 
-/// A release serves only its own cluster version and the previous one. It still
-/// replays Raft log entries and reads rows from `first_version` onwards.
+/// A release runs at its own cluster version or the previous one. It opens data
+/// from `first_version` onwards, and raises an older cluster to this version.
 inline constexpr version_number oldest_served_version = newest_version - 1;
 
-/// The release that upgrades a cluster to `oldest_served_version`.
-inline constexpr const char* previous_release = "Caucus 1.1";
+/// The cluster version of release 1.3. Until a cluster is upgraded to it, the
+/// nodes store and issue only what 1.2 understands.
+inline constexpr version_number version_1_3 = 6;
 
-/// The cluster version of release 1.2. Until a cluster is upgraded to it, the
-/// nodes store and issue only what 1.1 understands.
-inline constexpr version_number version_1_2 = 5;
-
-/// The cluster versions of releases 1.0 and 1.1. A running cluster is never
+/// The cluster versions of releases 1.0 to 1.2. A running node never acts
 /// below them, so only code that replays old Raft log entries may use them: see
 /// docs/internals/old_data.md.
 inline constexpr version_number version_1_0 = 3;
 inline constexpr version_number version_1_1 = 4;
+inline constexpr version_number version_1_2 = 5;
 
 /// The range of cluster versions, and the shard count, that a binary supports.
 struct program_format {
@@ -54,8 +52,8 @@ struct cluster_format {
 /// Formats the version range: `version 4`, or `versions 4 to 5`.
 [[nodiscard]] std::string describe_versions(const program_format& program);
 
-/// Fails if a binary is incompatible with the cluster. The error is a phrase
-/// such as "has 32 shards, but the cluster has 64".
+/// Fails if a binary cannot open the cluster's data, which is then too new. The
+/// error is a phrase such as "has 32 shards, but the cluster has 64".
 expected<void> check_compatibility(const program_format& program,
                                    const cluster_format& cluster);
 

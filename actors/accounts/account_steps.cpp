@@ -30,7 +30,6 @@ task<apply_result> account_steps::commit(shard_id shard, const command& command,
 }
 
 task<bool> account_steps::create_account(create_user row) {
-  row.group_level = services_->settings.group_level();
   const auto created = AWAIT_RESULT(commit(shard_of(row.user), row));
   if (created && created->fresh && row.claims && row.name != row.user.value())
     announce_profile(row.user);

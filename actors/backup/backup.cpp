@@ -347,8 +347,7 @@ private:
     backups::repository target{store, deps_.cluster, deps_.key};
     backup_report report{store->url()};
     std::optional<backups::background_fulls> background;
-    if (store == deps_.target
-        && services_.settings.cluster_version() >= version_1_2)
+    if (store == deps_.target)
       background = {time_budget, fulls_.finished()};
     try {
       const auto backup = write(target, store, background);

@@ -84,10 +84,7 @@ private:
     auto& store = held->second.store;
     if (!store)
       store = std::make_unique<storage::frozen_store>(db_);
-    const bool is_damaged
-      = services_->status.has_damaged_data()
-        && (request.reader == services_->actors.node
-            || services_->settings.cluster_version() >= version_1_2);
+    const bool is_damaged = services_->status.has_damaged_data();
     for (std::uint16_t i = 0; i < statuses.size(); ++i)
       if (const auto applied = store->applied(shard_id{i});
           applied != log_index{})

@@ -453,8 +453,7 @@ std::uint32_t client_authenticator::set_expiry(unix_ms expires_ms) {
 /// the renewal. Returns false if there is no lease to renew.
 bool client_authenticator::renew_device_lease() {
   auto& node = client_.node();
-  if (client_.has_key || client_.token.serial != 0 || push_endpoint_.empty()
-      || node.settings.cluster_version() < version_1_2)
+  if (client_.has_key || client_.token.serial != 0 || push_endpoint_.empty())
     return false;
   propose_command(
     client_.self, node.actors, shard_of(client_.user),

@@ -54,11 +54,13 @@ struct live_settings : synchronized<server_settings> {
 
   /// The highest format version that may be stored or sent. During bootstrap, a
   /// cluster has no version yet and consists of only this node, so the local
-  /// version applies. Never below `program.lowest`, because the node accepts
-  /// neither such a data directory nor such a map.
+  /// version applies. Never below `program.lowest`: a node with older data
+  /// links only to its own release, and the controller raises the cluster.
   [[nodiscard]] version_number cluster_version() const noexcept {
     const auto known = map.format().version;
-    return known != 0 ? known : std::min(directory_version, program.highest);
+    return std::max(program.lowest,
+                    known != 0 ? known
+                               : std::min(directory_version, program.highest));
   }
 
   /// False if the node may have missed a settings change. Check before `get()`.
@@ -74,20 +76,11 @@ struct live_settings : synchronized<server_settings> {
     return get().session_lifetime;
   }
 
-  /// The default notification level that a new account copies. Since cluster
-  /// version 5, accounts follow the setting instead: see `default_level_of`.
-  [[nodiscard]] notify_level group_level() const noexcept {
-    return cluster_version() < version_1_2
-               && get().group_level == server_default_level::mentions
-             ? notify_level::mentions
-             : notify_level::all;
-  }
-
   /// The default notification level for the user's groups: the user's own
   /// choice, or else the server's default. `std::nullopt` means `all`.
   [[nodiscard]] std::optional<default_level>
   default_level_of(const user_row& user) const {
-    if (user.groups || cluster_version() < version_1_2)
+    if (user.groups)
       return user.groups;
     const auto level = get().group_level;
     if (level == server_default_level::all)

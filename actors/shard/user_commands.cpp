@@ -373,7 +373,6 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   command.is_guest = request.is_guest;
   command.email = request.email;
   command.wants_digests = request.wants_digests;
-  command.group_level = services_->settings.group_level();
   if (command.name && command.name->empty())
     command.name = user.value(); // the same default as in self-registration
   const auto result = AWAIT_RESULT(commit(call, command));

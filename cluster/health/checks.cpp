@@ -5,31 +5,6 @@
 
 namespace caucus {
 
-namespace {
-
-/// Whether `fill_in` can turn `pattern` into `text`.
-bool fits_pattern(std::string_view pattern, std::string_view text) {
-  const auto open = pattern.find('{');
-  if (open == pattern.npos)
-    return text == pattern;
-  if (!text.starts_with(pattern.substr(0, open)))
-    return false;
-  const auto rest = pattern.substr(pattern.find('}') + 1);
-  for (auto end = open; end <= text.size(); ++end)
-    if (fits_pattern(rest, text.substr(end)))
-      return true;
-  return false;
-}
-
-} // namespace
-
-void cluster::recognise_check(node_problem& problem) {
-  for (const auto& row : check_table::rows)
-    if (problem.check.empty() && row.on_stop != stop_effect::none
-        && fits_pattern(row.cause, problem.text))
-      problem.check = row.name;
-}
-
 std::string cluster::fill_in(std::string_view text,
                              const check_values& values) {
   std::string filled;

@@ -262,10 +262,6 @@ inline constexpr health_check rows[]{
                             &health_check::name);
 }
 
-/// Gives `problem` the name of its check, if that check has a `stop_effect`.
-/// Until an upgrade from 1.1 is finished, nodes exchange only the texts.
-void recognise_check(node_problem& problem);
-
 /// A check, given by its name. A misspelt name does not compile.
 class check_ref {
 public:

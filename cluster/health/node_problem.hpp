@@ -21,9 +21,7 @@ struct node_problem {
   std::string advice{};                 // what the operator should do
   std::optional<node_id> quarantined{}; // set if the problem is a quarantine
   bool is_critical = false;
-  /// The name of the failing check. Other nodes receive it only once the
-  /// cluster has version 5.
-  std::string check{};
+  std::string check{}; // the name of the failing check
 
   static constexpr std::tuple added_fields{
     added_field{&node_problem::check, 5}};

@@ -132,8 +132,8 @@ inline constexpr std::string_view setting_shards = "shards";
 /// release 1.1. Absent if the cluster never issued such cursors.
 inline constexpr std::string_view setting_plain_cursors_end
   = "plain_cursors_end";
-/// The setting that holds the time of `upgrade finish` in release 1.2, in
-/// decimal. The lease of older push devices of unknown origin starts then.
+/// The setting that holds when the cluster rose to version 5, in decimal. The
+/// lease of older push devices of unknown origin starts then.
 inline constexpr std::string_view setting_device_leases = "device_leases";
 /// Each API key is stored in a setting named `key/NAME`. Setting an empty value
 /// deletes the key.

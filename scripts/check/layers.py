@@ -123,9 +123,9 @@ DETERMINISTIC = {"model", "cluster", "cluster/raft", "storage"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
 
-# No running cluster is below these versions, so only the state machine and its rules may compare with them.
-OLD_VERSIONS = re.compile(r"\bversion_1_[01]\b")
-REPLAY_CODE = ("model/version.hpp", "model/conversations/", "storage/apply/", "storage/format/")
+# No running node acts below these versions, so only the state machine and its rules may compare with them.
+OLD_VERSIONS = re.compile(r"\bversion_1_[012]\b")
+REPLAY_CODE = ("model/version.hpp", "model/conversations/", "storage/apply/", "storage/format/", "cluster/migration.cpp")
 
 
 def includes(path):

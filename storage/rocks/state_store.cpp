@@ -738,8 +738,7 @@ cluster_map state_store::cluster() {
       map.setup = setting(setting_setup).value_or("");
       map.settings = setting(setting_server).value_or("");
       map.plain_cursors_end_ms = unix_ms(number(setting_plain_cursors_end));
-      if (map.format.version >= version_1_2) // the setting is written earlier
-        map.device_leases_start_ms = unix_ms(number(setting_device_leases));
+      map.device_leases_start_ms = unix_ms(number(setting_device_leases));
       map.files = decode_layout(setting(setting_files).value_or(""));
       map.nodes = read_page<node_record>(
         handles_, keys.begin_of(data_table::node), {}, limits::node_count_max,

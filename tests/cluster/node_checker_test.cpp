@@ -149,14 +149,4 @@ TEST_CASE("a certificate must be valid already, and so must its chain") {
   CHECK(check_chain_at(501) == "certificate_chain_invalid");
 }
 
-TEST_CASE("each check that affects a stop is recognised by its text") {
-  for (const auto& row : check_table::rows) {
-    CAPTURE(row.name);
-    // The placeholders serve as their own values.
-    node_problem problem{.text = std::string{row.cause}};
-    recognise_check(problem);
-    CHECK(problem.check == (row.on_stop == stop_effect::none ? "" : row.name));
-  }
-}
-
 } // namespace node_checker_test

@@ -101,7 +101,6 @@ task<identity_link> link_named_account(link_context at, auth::claims who,
                            .now_ms = at.services->now(),
                            .restricted
                            = settings.get().restricts_provider_users,
-                           .group_level = settings.group_level(),
                            .jwt_issuer = who.token.issuer};
   const auto made
     = AWAIT_RESULT(commit_linking(at, shard_of(who.user), creation));
@@ -119,17 +118,14 @@ task<storage::credentials_row>
 open_named_account(link_context at, auth::claims who,
                    storage::credentials_row named) {
   const auto& settings = at.services->settings;
-  const create_user creation{
-    .user = who.user,
-    .name = who.user.value(),
-    .now_ms = at.services->now(),
-    .issuer = who.token.issuer,
-    .claims = who.may_claim_account,
-    .restricted = settings.get().restricts_provider_users,
-    .group_level = settings.group_level(),
-    .jwt_subject = settings.cluster_version() >= version_1_2
-                     ? hash_subject(who.subject)
-                     : std::string{}};
+  const create_user creation{.user = who.user,
+                             .name = who.user.value(),
+                             .now_ms = at.services->now(),
+                             .issuer = who.token.issuer,
+                             .claims = who.may_claim_account,
+                             .restricted
+                             = settings.get().restricts_provider_users,
+                             .jwt_subject = hash_subject(who.subject)};
   const bool is_own = is_jwt_account_of(at, named, who.issuer, who.subject);
   const bool is_settled
     = is_own && (creation.jwt_subject.empty() || !named.jwt_subject.empty());

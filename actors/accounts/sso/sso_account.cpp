@@ -67,7 +67,6 @@ task<user_id> take_free_id(account_steps& steps, sso_account request,
                        = (invite && passes_on_restriction(invite->creator))
                          || services.settings.get().restricts_provider_users,
                        .provenance = row.provenance,
-                       .group_level = services.settings.group_level(),
                        .invited_ms = invited_ms};
     creation.is_guest = row.for_guests && !creation.restricted;
     const auto created = AWAIT_RESULT(steps.commit(shard_of(user), creation));

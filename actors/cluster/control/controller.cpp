@@ -12,6 +12,7 @@
 #include "cluster/client_drain.hpp"
 #include "cluster/healing/absence_tracker.hpp"
 #include "cluster/map_rules.hpp"
+#include "cluster/migration.hpp"
 
 #include <algorithm>
 #include <map>
@@ -251,12 +252,6 @@ private:
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
           mine.notices = deps_.services->status.notices();
-          // Release 1.1 lacks these fields. No round trip is measured yet.
-          if (deps_.services->settings.cluster_version() < version_1_2) {
-            mine.notices->sync_us = 0;
-            for (auto& problem : mine.notices->problems)
-              problem.check.clear();
-          }
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -398,8 +393,11 @@ private:
     const auto id = std::to_string(deps_.cluster.value());
     const auto result
       = AWAIT(write(set_setting{std::string{setting_cluster_id}, id}));
+    bool is_current = result.error == errc::none;
+    if (is_current)
+      is_current = AWAIT(migrate());
     busy_ = false;
-    caught_up_ = result.error == errc::none && term == term_;
+    caught_up_ = is_current && term == term_;
     if (result.error == errc::conflict) {
       ended_ = true;
       deps_.fatal("msg=foreign_folder reason=\"the control group in this data "
@@ -411,6 +409,18 @@ private:
       co_return;
     publish(); // the previous leader may not have published its last change
     propose_next_command();
+  }
+
+  /// Returns whether the cluster is at a version that this release serves.
+  task<bool> migrate() {
+    const auto steps = cluster::plan_migration(
+      map_, deps_.services->settings.program, deps_.services->now());
+    for (const auto& step : steps) {
+      const auto result = AWAIT(write(step));
+      if (result.error != errc::none)
+        co_return false;
+    }
+    co_return true;
   }
 
   task<> propose_control_command(command planned) {

@@ -172,14 +172,8 @@ task<admin_response> operator_commands::finish_upgrade() {
   const cluster_format format{cluster::highest_version(programs),
                               core_.services().settings.program.shards};
   const raise_version raise{format, core_.map().version};
-  const set_setting leases{std::string{setting_device_leases},
-                           std::to_string(core_.services().now())};
   raises_version_ = true;
-  apply_result result;
-  if (core_.map().format.version < version_1_2)
-    result = AWAIT(core_.write(leases));
-  if (result.error == errc::none)
-    result = AWAIT(core_.write(raise));
+  const auto result = AWAIT(core_.write(raise));
   raises_version_ = false;
   auto response = AWAIT(make_response(result.error));
   // If leadership has just moved, this node has not applied the change yet.

@@ -369,10 +369,6 @@ private:
   }
 
   void send_fitness(const link_actor& link, lead_obstacle obstacle) {
-    // Release 1.1 does not know this value, and would return the leaderships.
-    if (obstacle == lead_obstacle::damaged_data
-        && services_->settings.cluster_version() < version_1_2)
-      obstacle = lead_obstacle::slow_disk;
     self_->send(link, node_fitness{services_->actors.node, obstacle});
   }
 

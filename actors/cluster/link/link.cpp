@@ -610,9 +610,7 @@ private:
     watch_silence(now);
   }
 
-  [[nodiscard]] std::optional<cluster::ping_timing> stamp_ping() {
-    if (deps_.services->settings.cluster_version() < version_1_2)
-      return std::nullopt;
+  [[nodiscard]] cluster::ping_timing stamp_ping() {
     const auto now = mono_now_us(self_);
     return cluster::ping_timing{
       now, meter_.take_echo(connection_->is_congested(), now),

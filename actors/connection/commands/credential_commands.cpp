@@ -27,19 +27,17 @@ void run_in_connection(const command_context& context,
     device.key = client.services->tokens->encrypt(device.key);
   if (context.by.user == client.user && !client.has_key)
     request.by_token = client.token;
-  if (client.node().settings.cluster_version() >= version_1_2) {
-    // Whole minutes, so that repeating a registration writes nothing.
-    const auto now = context.now();
-    const auto minute = now - now % in_ms(std::chrono::minutes{1});
-    device.owner = device_owner{
-      .key_id = client.key_id,
-      .key_ring = client.services->tokens->signing_keys().fingerprint(),
-      .token = client.token.hash,
-      .renewed_ms = minute};
-    if (client.has_key)
-      device.owner->api_key
-        = key_ref{client.user.value(), client.token.issued_ms};
-  }
+  // Whole minutes, so that repeating a registration writes nothing.
+  const auto now = context.now();
+  const auto minute = now - now % in_ms(std::chrono::minutes{1});
+  device.owner = device_owner{
+    .key_id = client.key_id,
+    .key_ring = client.services->tokens->signing_keys().fingerprint(),
+    .token = client.token.hash,
+    .renewed_ms = minute};
+  if (client.has_key)
+    device.owner->api_key
+      = key_ref{client.user.value(), client.token.issued_ms};
   context.calls.call_own_user(context.ref, context.by, std::move(request));
 }
 

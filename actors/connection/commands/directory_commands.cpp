@@ -78,9 +78,7 @@ reply_task run_in_connection(command_context context,
     return reject_command(errc::forbidden,
                           "only services and admins may list these groups");
   return context.call_list(
-    {groups_query{request.text, request.all, request.with_direct,
-                  context.client.node().settings.cluster_version()
-                    >= version_1_2},
+    {groups_query{request.text, request.all, request.with_direct, true},
      request.after, request.limit});
 }
 

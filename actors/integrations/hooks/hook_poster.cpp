@@ -170,12 +170,6 @@ private:
 
   task<> send_messages(net::hook_payload payload) {
     const auto& settings = services_->clients.node_services->settings;
-    // A 1.1 node checks the `mention_all` permission of an incoming webhook
-    // only for mentions that it finds in the text.
-    if (payload.mentions_all && settings.cluster_version() < version_1_2) {
-      payload.mentions_all.reset();
-      payload.links_names = true;
-    }
     for (auto& body : payload.bodies) {
       frame::msg_send message{
         .conv = hook_.conv,

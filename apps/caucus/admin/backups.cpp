@@ -54,8 +54,6 @@ backup_listing describe_backups(const files::object_store_ptr& store,
              + " bytes excluding uploaded files"
              + (backup.is_complete() ? "" : ", incomplete")
              + (listed.precedes_rollback ? ", the last before a rollback" : "");
-        if (backup.format.version < oldest_served_version)
-          out.append(", needs ").append(previous_release);
       }
       // `load_newest` skips a damaged manifest.
       (void)from.load<backups::manifest>(backups::manifests_directory

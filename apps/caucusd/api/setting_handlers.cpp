@@ -181,10 +181,7 @@ task<shown_settings> serve(api_context at, setting_put op) {
     co_return error_with(
       errc::upgrade_pending,
       node::describe_warning(make_problem("settings_missing")));
-  const bool is_new_value
-    = op.name == "group-notifications" && op.value == "team";
-  if (cluster.format.version
-      < (is_new_value ? version_1_2 : find_setting(op.name)->added_in))
+  if (cluster.format.version < find_setting(op.name)->added_in)
     co_return error_with(errc::upgrade_pending);
   if (source_of(op.name, here, stored) == setting_source::option)
     co_return error_with(errc::forbidden,

@@ -70,10 +70,6 @@ expected<void> load_identity(storage::node_store& facts, identity& out) {
     if (!from_bytes(*kept, out.map))
       return unexpected{"the stored cluster map is damaged"};
   }
-  // `save_map` stores the cluster version before the map. After a crash in
-  // between, the map can still have a version that this binary does not serve.
-  if (auto& version = out.map.format.version; version != 0)
-    version = std::max(version, this_program().lowest);
   return {};
 }
 

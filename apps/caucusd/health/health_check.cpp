@@ -58,8 +58,7 @@ cluster::health_facts gather_health_facts(const node_services& services,
   for (const auto& seen : response.nodes) {
     if (seen.row.state == node_state::removed)
       continue;
-    auto notices = seen.notices.value_or(node_notices{});
-    std::ranges::for_each(notices.problems, cluster::recognise_check);
+    const auto notices = seen.notices.value_or(node_notices{});
     facts.nodes.push_back(
       {.node = seen.row.node,
        .zone = seen.row.zone,

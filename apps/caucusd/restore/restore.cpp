@@ -12,10 +12,12 @@
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
 #include "storage/files/backup.hpp"
+#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/restore/offline_store.hpp"
 #include "storage/restore/reconcile.hpp"
+#include "storage/rocks/directory_lock.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
@@ -330,6 +332,12 @@ std::vector<fs::path> find_backup_copies(const std::vector<fs::path>& from,
 }
 
 std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
+  // RocksDB would open a truncated MANIFEST as an older database. A node or a
+  // repair that has used the directory has also changed the listed files.
+  if (!storage::directory_lock::was_taken(dir))
+    if (const auto verified = files::verify_database_checksums(dir);
+        !verified.ok())
+      stop_with(verified.problem);
   return open(dir, true);
 }
 

@@ -104,13 +104,16 @@ void write_control(restored_control control, storage::database& db) {
   // have been used since the backup.
   if (control.map.setup != setup_finished)
     control.map.setup = setup_on_demand;
+  // Like a node with older data, write at the lowest served version. The first
+  // start then raises the cluster (cluster/migration.hpp).
+  const auto version
+    = std::max(control.map.format.version, this_program().lowest);
   log_write job{.shard = control_shard};
   for (const auto& command : make_control_commands(control)) {
     const std::vector bytes{encode_command(command)};
-    job.entries.push_back({log_index{job.entries.size() + 2}, log_term{1},
-                           entry_kind::command,
-                           std::make_shared<const std::string>(
-                             encode_batch(bytes, control.map.format.version))});
+    job.entries.push_back(
+      {log_index{job.entries.size() + 2}, log_term{1}, entry_kind::command,
+       std::make_shared<const std::string>(encode_batch(bytes, version))});
   }
   stop_on_error(db.log().write({&job, 1}));
   // Also cache the API keys and settings locally, because they must take effect

@@ -2,9 +2,11 @@
 #include "apps/caucusd/restore/verify_backup.hpp"
 
 #include "apps/caucusd/data_directory/identity.hpp"
+#include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/format/checksum.hpp"
+#include "storage/rocks/directory_lock.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "support/stop_with.hpp"
@@ -66,6 +68,9 @@ backup_contents verify_backup(const std::vector<fs::path>& from,
   restored_rows rows{to};
   for (const auto& copy : find_backup_copies(from, stop_with)) {
     progress("reading all files in " + copy.string());
+    if (!storage::directory_lock::was_taken(copy)) // a backup of 1.0.0-rc.1
+      if (const auto verified = files::verify_checksums(copy); !verified.ok())
+        stop_with(verified.problem);
     const auto db = open_backup_copy(copy);
     stop_on_error(db->verify_tables(), copy.string() + " is damaged: ");
     rows.has_bucket = rows.has_bucket || uses_bucket(*db);

@@ -118,24 +118,12 @@ TEST_CASE_FIXTURE(directory_fixture,
   }
 }
 
-TEST_CASE_FIXTURE(
-  directory_fixture,
-  "a data directory that skipped a release is rejected unchanged") {
-  const auto read_files = [this] {
-    std::map<std::filesystem::path, std::string> files;
-    for (const auto& entry :
-         std::filesystem::recursive_directory_iterator{dir.path()})
-      files[entry.path()]
-        = entry.is_regular_file() ? read_whole_file(entry.path().string()) : "";
-    return files;
-  };
-  constexpr version_number too_old = oldest_served_version - 1;
-  REQUIRE(save_format(open_good()->node(), {too_old, limits::shard_count}));
-  const auto before = read_files();
-  rejects("cluster version " + std::to_string(too_old));
-  rejects(previous_release);
-  rejects("caucus admin upgrade finish");
-  CHECK(read_files() == before);
+TEST_CASE_FIXTURE(directory_fixture,
+                  "the data directory of every earlier version opens") {
+  for (auto version = first_version; version <= newest_version; ++version) {
+    REQUIRE(save_format(open_good()->node(), {version, limits::shard_count}));
+    CHECK(load_cluster_version(open_good()->node()) == version);
+  }
 }
 
 TEST_CASE_FIXTURE(
