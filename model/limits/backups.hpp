@@ -62,6 +62,9 @@ inline constexpr std::size_t backup_damage_records_max = 16;
 /// Maximum snapshots of one shard that a backup reads to tell deleted uploads
 /// from lost ones. The next backup decides about the remaining uploads.
 inline constexpr unsigned backup_shard_passes = 4;
+/// Maximum former clusters that a restored cluster remembers. It forgets the
+/// oldest, whose backups then no longer expire.
+inline constexpr std::size_t former_clusters_max = 256;
 
 /// Maximum Raft log entries and bytes that a replica retains for backups. A
 /// backup starts early at a quarter of either limit. Above the limit, the log

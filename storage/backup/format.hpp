@@ -7,6 +7,7 @@
 //   cluster-ID/shard-N/NUMBER-HASH       the target of an object_ref
 //   cluster-ID/erasures/RANDOM           an erasure_list (deleted accounts)
 //   cluster-ID/claim                     a `claim`; mutable
+//   cluster-ID/lineage                   a `lineage` (lineage.hpp); mutable
 //   cluster-ID/latest                    the last manifest's name; mutable
 //
 // Pins and damage records have no content and no directory of their own,

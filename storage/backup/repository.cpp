@@ -11,6 +11,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <ctime>
 #include <iomanip>
 #include <sstream>
 #include <tuple>
@@ -94,6 +95,14 @@ std::string prefix_of(std::uint64_t number) {
   std::ostringstream out;
   out << std::setfill('0') << std::setw(10) << number << '-';
   return out.str();
+}
+
+unix_ms time_in_name(const std::string& name) {
+  const auto time = name.substr(name.find('-') + 1);
+  std::tm fields{};
+  if (::strptime(time.c_str(), name_time_format, &fields) == nullptr)
+    return 0;
+  return in_ms(std::chrono::seconds{::timegm(&fields)});
 }
 
 std::string cluster_text(cluster_id cluster) {

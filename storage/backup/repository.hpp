@@ -32,12 +32,18 @@ using path_set = std::set<std::string>;
 inline constexpr const char* manifests_directory = "backups/";
 inline constexpr const char* erasures_directory = "erasures/";
 inline constexpr const char* claim_path = "claim";
+/// The `strftime` format of the part of a backup's name that follows
+/// `prefix_of`.
+inline constexpr const char* name_time_format = "%Y-%m-%dT%H%M%SZ-";
 
 [[nodiscard]] std::string directory_of(shard_id shard);
 [[nodiscard]] std::string path_of(shard_id shard, const object_ref& object);
 /// The name prefix of all objects that backup `number` uploads. It is
 /// zero-padded, so names sort by backup number.
 [[nodiscard]] std::string prefix_of(std::uint64_t number);
+/// When the backup called `name` began, rounded down to a second. 0 if the name
+/// is malformed.
+[[nodiscard]] unix_ms time_in_name(const std::string& name);
 /// Formats a cluster id in hex, as `caucus admin status` shows it.
 [[nodiscard]] std::string cluster_text(cluster_id cluster);
 /// Names the message or avatar that uses `file`, for the operator.
@@ -57,6 +63,9 @@ public:
   [[nodiscard]] static std::vector<cluster_id>
   find_clusters(const files::object_store_ptr& store);
 
+  [[nodiscard]] const files::object_store_ptr& store() const noexcept {
+    return store_;
+  }
   [[nodiscard]] cluster_id cluster() const noexcept { return cluster_; }
   [[nodiscard]] const cipher& key() const noexcept { return key_; }
   [[nodiscard]] std::uint64_t sent_bytes() const noexcept { return sent_; }

@@ -6,8 +6,10 @@
 #include "model/limits/backups.hpp"
 #include "model/log/command.hpp"
 #include "model/log/job.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/files/digest.hpp"
+#include "storage/format/first_epoch.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "support/bytes.hpp"
@@ -71,6 +73,8 @@ struct backup_run {
   std::optional<background_fulls> background{};
   std::map<shard_id, object_ref> pending{};
   std::vector<shard_id> gaps{};
+  bool was_restored = false;
+  std::optional<lineage> origin{}; // empty if the control group was not read
 };
 
 /// Takes the snapshots for the shards from `next` onwards.
@@ -150,6 +154,7 @@ private:
     const auto purge_through = read_purge_through();
     if (may_be_behind && state_.index < index_.applied)
       return;
+    read_origin();
     const bool has_rolled_back
       = purge_through < index_.purge_through
         || (shard_ != control_shard && is_log_replaced());
@@ -278,6 +283,21 @@ private:
   log_index read_purge_through() {
     const auto jobs = find_row(key_in(data_table::job_queue));
     return jobs ? decode_row<job_queue>(*jobs).purge_through : log_index{};
+  }
+
+  /// Every release's restore writes `setting_first_epoch` into every shard. The
+  /// control group is backed up last.
+  void read_origin() {
+    if (shard_ == shard_id{0})
+      run_.was_restored
+        = find_row(key_in(data_table::setting, storage::setting_first_epoch))
+            .has_value();
+    if (shard_ != control_shard)
+      return;
+    const auto row = find_row(key_in(data_table::setting, setting_lineage));
+    run_.origin
+      = row ? decode_lineage(decode_row<storage::setting_record>(*row).value)
+            : lineage{.has_unknown_origin = run_.was_restored};
   }
 
   /// Whether the Raft log contradicts the previous backup, because the data
@@ -584,7 +604,7 @@ void write_shards(backup_run& run, const object_list& earlier,
 }
 
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
-  return prefix_of(number) + format_utc(now, "%Y-%m-%dT%H%M%SZ-")
+  return prefix_of(number) + format_utc(now, name_time_format)
          + std::to_string(writer.value());
 }
 
@@ -647,6 +667,10 @@ written_backup write_backup(repository& target, const source& from,
     new_manifest.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(std::move(run.erasures), run.needs_all_erasures);
+  if (run.origin) {
+    run.origin->is_scheduled = background.has_value();
+    publish_lineage(target, *run.origin);
+  }
   target.write_manifest(new_manifest);
   // A record outlives the backup that replaces its object, because a concurrent
   // backup that has missed the record may become the next one's parent.

@@ -79,8 +79,9 @@ writers_of(const std::vector<std::string>& names);
 /// uploaded from scratch. After a failure, earlier backups remain
 /// intact, and the next call reuses the objects that were already uploaded.
 ///
-/// Without `background`, all full backups that are due are written now. Pass it
-/// only from cluster version 5, because pruning in 1.1 ignores `pending_full`.
+/// Pass `background` for the node's own destination. Without it, this is a
+/// one-off backup: all full backups that are due are written now, and no
+/// successor of this cluster will delete it.
 [[nodiscard]] written_backup
 write_backup(repository& target, const source& from, manifest new_manifest,
              const policy& rules,

@@ -3,6 +3,7 @@
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/compression.hpp"
 #include "storage/backup/format.hpp"
+#include "storage/backup/lineage.hpp"
 #include "support/codec.hpp"
 #include "tests/fuzz/target.hpp"
 
@@ -34,6 +35,8 @@ FUZZ_TARGET(backup, input) {
   decode_as<log_segment>(bytes);
   decode_as<file_list>(bytes);
   decode_as<erasure_list>(bytes);
+  decode_as<lineage>(bytes);
+  (void)time_in_name(bytes);
 }
 
 } // namespace caucus::backup_fuzz

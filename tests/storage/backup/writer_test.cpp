@@ -5,11 +5,14 @@
 #include "model/limits/backups.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/compression.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/backup/writer.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/orphans.hpp"
+#include "storage/format/first_epoch.hpp"
+#include "storage/restore/offline_store.hpp"
 #include "support/memory_guard.hpp"
 #include "support/utc_time.hpp"
 #include "tests/fixtures/temp_dir.hpp"
@@ -786,6 +789,22 @@ TEST_CASE_FIXTURE(rig, "new erasures do not replace a corrupt erasure list") {
   }
   CHECK_THROWS_AS(target.add_erasures({{ann}}, false), damage);
   CHECK(!target.has_erasures());
+}
+
+TEST_CASE_FIXTURE(rig, "each backup publishes where its cluster comes from") {
+  back_up();
+  CHECK(load_lineage(target) == lineage{});
+  storage::offline_store restored{*db};
+  restored.put(restored.keys(shard_id{0}).setting(storage::setting_first_epoch),
+               storage::setting_record{"1"});
+  back_up();
+  CHECK(load_lineage(target) == lineage{.has_unknown_origin = true});
+  const former_cluster former{cluster_id{7}, "name", 1, true};
+  commit(control_shard,
+         set_setting{std::string{setting_lineage}, extend_lineage("", former)});
+  background.emplace();
+  back_up();
+  CHECK(load_lineage(target) == lineage{{former}, false, true});
 }
 
 TEST_CASE_FIXTURE(rig, "an unencrypted backup contains no signing key") {
