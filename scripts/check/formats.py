@@ -27,6 +27,7 @@ HEADERS = [
     "cluster/raft/message.hpp",
     "storage/format/*s.hpp",
     "storage/backup/format.hpp",
+    "storage/backup/lineage.hpp",
     "actors/messages/*_messages.hpp",
     "actors/cluster/link/link_item_kind.hpp",
 ]
@@ -47,6 +48,7 @@ STORED = [
     "backups::shard_index",
     "backups::log_segment",
     "backups::claim",
+    "backups::lineage",
 ]
 SENT = ["replication::message", "link_item_kind"]
 # The state machine's sources, whose limits affect stored data. apply_view is skipped, because its
