@@ -77,6 +77,8 @@ class Node:
             cluster_name,
             "--files",
             self.directory.parent / "files",
+            "--backup-to",
+            self.directory.parent / "backups",
             "--listen",
             f"127.0.0.1:{self.port}",
             "--cluster-listen",

@@ -2,7 +2,9 @@
 // backup destination, and starts a backup when the latest one is too old.
 #include "actors/backup/backup.hpp"
 
+#include "actors/backup/backup_source.hpp"
 #include "actors/backup/full_backup_thread.hpp"
+#include "actors/backup/other_backups.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
@@ -11,6 +13,9 @@
 #include "cluster/health/checks.hpp"
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
+#include "model/limits/health.hpp"
+#include "storage/backup/disk_reserve.hpp"
+#include "storage/backup/expiry.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/writer.hpp"
 #include "storage/files/store_url.hpp"
@@ -19,7 +24,6 @@
 #include "support/text.hpp"
 
 #include <caf/scoped_actor.hpp>
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <thread>
@@ -170,13 +174,6 @@ std::string describe_gaps(const backups::written_backup& backup) {
               : backup.file_problem);
 }
 
-bool is_on_same_disk(const std::string& first, const std::string& second) {
-  struct stat a {};
-  struct stat b {};
-  return ::stat(first.c_str(), &a) == 0 && ::stat(second.c_str(), &b) == 0
-         && a.st_dev == b.st_dev;
-}
-
 class backup_state {
 public:
   static inline const char* name = "backup";
@@ -184,12 +181,13 @@ public:
   backup_state(backup_actor::pointer self, backup_deps deps)
     : self_(self), deps_(std::move(deps)), services_(*deps_.services) {
     status_.is_on = deps_.target != nullptr;
+    if (status_.is_on)
+      status_.deleted_text_days = deps_.rules.deleted_text_days();
     status_.last_ms
       = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
           .value_or(0);
     publish_status();
-    if (deps_.target && files::is_bucket(deps_.target->url())
-        && !deps_.key.has_key())
+    if (lacks_key())
       report_missing_key();
   }
 
@@ -200,8 +198,13 @@ public:
   }
 
 private:
-  /// Warns that backups are not encrypted. The health status stays OK, because
-  /// the backups work and the operator may trust the bucket.
+  /// Whether backups go to a bucket, and the operator has neither given a key
+  /// nor declined one.
+  [[nodiscard]] bool lacks_key() const {
+    return files::is_bucket(deps_.destination.url) && !deps_.key.has_key()
+           && !deps_.allows_plaintext;
+  }
+
   void report_missing_key() {
     const auto problem = make_problem("backup_unencrypted");
     services_.status.problems.set("backup_unencrypted", problem);
@@ -209,47 +212,51 @@ private:
                          problem.advice);
   }
 
-  /// Reports the backups of clusters that this one may have replaced. A cluster
-  /// that started empty may have done so by accident, so it warns for as long
-  /// as backups are retained. Afterwards, the advice is to delete them. They
-  /// are never pruned automatically: this cluster may be a restore drill, and
-  /// the other may be running with failing backups.
-  void report_other_clusters() {
-    const auto oldest = services_.now()
-                        - in_ms(std::chrono::days{deps_.rules.keep_daily + 1}
-                                + deps_.rules.interval);
-    const auto bootstrap_ms
-      = parse_number<unix_ms>(deps_.facts->get(fact_bootstrap_ms).value_or(""))
-          .value_or(0);
-    const bool is_new = bootstrap_ms > oldest;
-    // A backup's name has only whole seconds.
-    const auto ended_before = is_new ? bootstrap_ms + 1000 : oldest;
-    std::string directories;
-    try {
-      for (const auto id : backups::repository::find_clusters(deps_.target))
-        if (const auto names
-            = backups::repository{deps_.target, id, {}}.list_manifests();
-            id != deps_.cluster && !names.empty()
-            && backups::began_before(names.back(), ended_before))
-          directories += " cluster-" + backups::cluster_text(id);
-    } catch (const std::exception&) {
-      return; // the credentials may cover only this cluster's directory
-    }
-    const cluster::check_values values{{"destination", deps_.target->url()},
-                                       {"directories", directories}};
-    const auto problem = is_new ? make_problem("backup_not_restored", values)
-                                : make_problem("backup_abandoned", values);
-    if (directories.empty())
-      services_.status.problems.clear("other_backups");
-    else if (services_.status.problems.set("other_backups", problem))
-      services_.events.add(log_level::warning,
-                           is_new ? "backup_not_restored" : "backup_abandoned",
-                           {}, is_new ? problem.text : problem.advice);
+  /// Warns in a cluster that has no `--backup-to` on any node. The default
+  /// directory does not count, because it is lost with a single node.
+  void report_missing_destination() {
+    const auto map = services_.settings.map.get();
+    const auto is_by_peer = [this](const log_hold& hold) {
+      return hold.number != 0 && hold.writer != node()
+             && services_.now() - hold.at_ms < in_ms(limits::backup_age_max);
+    };
+    const auto problem = make_problem("backup_destination_missing");
+    if (!map || (deps_.target && map->nodes.size() <= 1)
+        || std::ranges::any_of(load_log_holds(*deps_.facts), is_by_peer))
+      services_.status.problems.clear("backup_destination");
+    else
+      services_.status.problems.set("backup_destination", problem);
+  }
+
+  [[nodiscard]] files::object_store_ptr
+  open_requested(const std::string& directory) const {
+    std::error_code error;
+    return directory.empty()
+               || (deps_.target
+                   && std::filesystem::equivalent(directory,
+                                                  deps_.target->url(), error))
+             ? deps_.target
+             : files::open_directory(directory);
+  }
+
+  /// Thread safe.
+  [[nodiscard]] backups::repository
+  open_repository(const files::object_store_ptr& store) const {
+    backups::repository target{store, deps_.cluster, deps_.key};
+    const bool is_regular = store == deps_.target;
+    target.may_hold_signing_key = is_regular && deps_.destination.is_default();
+    const auto reserve = deps_.min_free_bytes
+                         * (is_regular ? limits::backup_min_free_factor : 1);
+    if (backups::is_on_same_disk(store->url(), deps_.token_key.parent_path()))
+      target.before_write = [this, reserve](std::size_t bytes) {
+        if (deps_.free_bytes().value_or(UINT64_MAX) < reserve + bytes)
+          throw backups::no_space{};
+      };
+    return target;
   }
 
   caf::result<backup_report> run_now(const back_up& request) {
-    const auto store
-      = request.dir.empty() ? deps_.target : files::open_directory(request.dir);
+    const auto store = open_requested(request.dir);
     if (!store)
       return error_with(errc::conflict,
                         "this node has no backup destination: set --backup-to, "
@@ -257,36 +264,61 @@ private:
     const auto report = run(store, limits::backup_full_time_manual);
     if (report.name.empty())
       return error_with(errc::conflict, report.problem);
-    if (store == deps_.target)
-      report_other_clusters();
+    if (store == deps_.target) {
+      report_other_backups(deps_);
+      if (std::exchange(has_wasted_writes_, false)) {
+        retry_at_ = check_at_ = 0;
+        timer_.arm(self_, 0);
+      }
+    }
     return report;
   }
 
   void run_early(const back_up_early& request) {
     needed_after_ = std::max(needed_after_, request.after);
-    if (mono_now(self_) >= retry_at_)
-      tick();
+    if (mono_now(self_) < retry_at_)
+      return;
+    check_at_ = 0;
+    tick();
   }
 
   void tick() {
     timer_.ticked(mono_now(self_));
-    if (!deps_.target || services_.status.stopping)
+    if (services_.status.stopping)
       return;
+    if (deps_.destination.is_unset_in_cluster) {
+      report_missing_destination();
+      timer_.arm(self_,
+                 mono_now(self_) + in_ms(limits::backup_destination_poll));
+    }
+    if (deps_.target) {
+      schedule();
+    } else if (!deps_.destination.default_directory.empty()) {
+      report_other_backups(deps_);
+      timer_.arm(self_, mono_now(self_) + in_ms(deps_.rules.interval));
+    }
+  }
+
+  void schedule() {
     // A node is quarantined if its data directory was rolled back. It must not
     // make backups: they would be stale, and cause good ones to be pruned.
     if (services_.status.rollback.is_quarantined())
       return;
     if (!started_) {
       started_ = mono_now(self_);
-      report_other_clusters();
+      report_other_backups(deps_);
     }
     const auto map = services_.settings.map.get();
     const bool is_starting
       = (!map || map->format.version == 0
          || services_.status.shards_ready < limits::shard_count)
         && mono_now(self_) - *started_ < in_ms(limits::backup_start_wait);
-    const auto wait = is_starting ? in_ms(limits::control_tick) : run_if_due();
-    timer_.arm(self_, mono_now(self_) + wait);
+    if (mono_now(self_) >= check_at_) {
+      const auto wait
+        = is_starting ? in_ms(limits::control_tick) : run_if_due();
+      check_at_ = mono_now(self_) + wait;
+    }
+    timer_.arm(self_, check_at_);
   }
 
   /// Runs a backup if one is due. Returns the milliseconds until this function
@@ -311,10 +343,11 @@ private:
             ? deps_.rules.find_early_due_time(*newest, claimed, node(), now)
             : deps_.rules.find_due_time(newest, claimed, node(), now);
       if (due > now) {
-        report_other_clusters();
+        report_other_backups(deps_);
         return due - now;
       }
       const std::chrono::milliseconds interval = deps_.rules.interval;
+      has_wasted_writes_ = false;
       const auto report
         = run(deps_.target, interval / limits::backup_full_share_divisor);
       is_written = !report.name.empty();
@@ -326,7 +359,9 @@ private:
     } catch (const std::exception& why) {
       note_problem(note_failure("the backup", why.what()));
     }
-    const auto backoff = deps_.rules.retry_ms(++failures_in_a_row_);
+    const auto backoff
+      = std::max(deps_.rules.retry_ms(++failures_in_a_row_),
+                 has_wasted_writes_ ? in_ms(limits::backup_space_retry) : 0);
     // An incomplete backup still saves the other shards' logs from truncation.
     retry_at_ = is_written ? 0 : mono_now(self_) + backoff;
     return backoff;
@@ -344,13 +379,14 @@ private:
   /// See `background_fulls` for `time_budget`.
   backup_report run(const files::object_store_ptr& store,
                     std::chrono::milliseconds time_budget) {
-    backups::repository target{store, deps_.cluster, deps_.key};
+    auto target = open_repository(store);
     backup_report report{store->url()};
     std::optional<backups::background_fulls> background;
     if (store == deps_.target)
       background = {time_budget, fulls_.finished()};
     try {
-      const auto backup = write(target, store, background);
+      const auto backup = background ? write_regular(target, *background)
+                                     : write(target, store, {});
       if (background)
         is_closing_gaps_
           = backup.gaps > 0 && backup.gaps == backup.written.behind.size();
@@ -369,6 +405,8 @@ private:
                            report.name + ' ' + report.problem);
       backups::prune(target, backup.written, deps_.rules,
                      [this] { throw_if_stopping(); });
+      if (background && report.problem.empty())
+        report.problem = expire_others(time_budget);
     } catch (const std::exception& why) {
       is_closing_gaps_ = is_closing_gaps_ && !report.name.empty();
       report.problem = note_failure(report.name.empty()
@@ -385,6 +423,37 @@ private:
     note_problem(store == deps_.target && !is_first_gap ? report.problem
                                                         : status_.problem);
     return report;
+  }
+
+  /// Writes a backup to the node's own destination.
+  backups::written_backup
+  write_regular(backups::repository& target,
+                const backups::background_fulls& background) {
+    if (lacks_key())
+      backups::require_existing_plaintext(target);
+    try {
+      return write(target, deps_.target, background);
+    } catch (const backups::no_space&) {
+      if (deps_.destination.is_only_writer && target.sent_bytes() > 0) {
+        has_wasted_writes_ = true;
+        backups::discard_unfinished(target);
+      }
+      throw;
+    }
+  }
+
+  /// Returns a message for the operator if that fails.
+  std::string expire_others(std::chrono::milliseconds time_budget) {
+    const auto deadline = mono_now(self_) + time_budget.count();
+    try {
+      expire_other_backups(deps_, [&] {
+        return !services_.status.stopping && mono_now(self_) < deadline;
+      });
+      return {};
+    } catch (const std::exception& why) {
+      return note_failure("deleting the expired backups of a former cluster",
+                          why.what());
+    }
   }
 
   backups::written_backup
@@ -422,7 +491,7 @@ private:
   backups::full_backup write_in_background(shard_id shard,
                                            const backups::object_ref& index,
                                            const std::stop_token& stop) {
-    backups::repository target{deps_.target, deps_.cluster, deps_.key};
+    auto target = open_repository(deps_.target);
     frozen_cluster frozen{self_->system(), services_.actors, true};
     auto claimed_ms = services_.now();
     const auto on_step = [&] {
@@ -484,10 +553,6 @@ private:
     throw_if_stopping();
     if (!is_regular)
       return;
-    if (!services_.status.has_space_for_uploads
-        && is_on_same_disk(deps_.target->url(), deps_.token_key))
-      throw std::runtime_error{
-        "the backup would fill the disk that holds the data directory"};
     // A lock file ("claim") in the backup destination stops other nodes from
     // starting a backup. Write it only after a delay, so that a node that
     // always fails immediately cannot block them.
@@ -525,7 +590,9 @@ private:
 
   void publish_status() {
     status_.is_on_other_disk
-      = deps_.target && !is_on_same_disk(deps_.target->url(), deps_.token_key);
+      = deps_.target
+        && !backups::is_on_same_disk(deps_.target->url(),
+                                     deps_.token_key.parent_path());
     services_.status.backups.set(status_);
   }
 
@@ -543,6 +610,8 @@ private:
   std::optional<mono_ms> started_;
   unsigned failures_in_a_row_ = 0;
   mono_ms retry_at_ = 0;
+  mono_ms check_at_ = 0;           // when `run_if_due` runs next
+  bool has_wasted_writes_ = false; // the last backup ran out of space midway
   std::uint64_t needed_after_ = 0; // see `back_up_early`
   tick_timer timer_;
   std::atomic<std::uint64_t> background_bytes_{0}; // not yet in `status_`

@@ -3,11 +3,14 @@
 
 #include "actors/services/services.hpp"
 #include "storage/backup/cipher.hpp"
+#include "storage/backup/destination.hpp"
 #include "storage/backup/policy.hpp"
 #include "storage/files/object_store.hpp"
 #include "storage/rocks/database.hpp"
 
 #include <filesystem>
+#include <functional>
+#include <optional>
 
 namespace caucus {
 
@@ -19,12 +22,17 @@ inline constexpr std::string_view fact_bootstrap_ms = "bootstrap_ms";
 struct backup_deps {
   services_ptr services;
   cluster_id cluster;
+  backups::destination destination;
   // If null, only manual backups to an explicit directory are possible.
   files::object_store_ptr target;
   backups::cipher key;
+  bool allows_plaintext = false; // `--backup-key-file none`
   backups::policy rules;
   std::filesystem::path token_key; // signing key file in the data directory
   storage::node_store* facts;
+  /// Measures the data directory's disk. Thread safe.
+  std::function<std::optional<std::uint64_t>()> free_bytes;
+  std::uint64_t min_free_bytes = 0;
 };
 
 /// Runs for the node's lifetime on a dedicated thread, because backups block.

@@ -3,6 +3,7 @@
 #include "actors/backup/backup_source.hpp"
 
 #include "actors/backup/log_holds.hpp"
+#include "actors/backup/snapshot_revocation.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/sequencer/sequencer.hpp"
@@ -29,11 +30,8 @@ public:
                       storage::database* db, std::size_t cache_percent)
     : self_(self), services_(std::move(services)), db_(*db),
       holds_(limits::backup_log_memory_bytes * cache_percent / 100) {
-    std::vector<log_hold> stored;
-    // Losing the holds costs at most a full backup.
-    if (from_bytes(db_.node().get(log_holds_fact).value_or(""), stored))
-      for (const auto& hold : stored)
-        holds_.put(hold);
+    for (const auto& hold : load_log_holds(db_.node()))
+      holds_.put(hold);
     publish_holds();
   }
 
@@ -45,7 +43,7 @@ public:
             [this](const read_frozen& request) { return read(request); },
             [this](const log_hold& hold) { store_hold(hold); },
             [this](const truncation_notice& notice) { prepare(notice); },
-            [this](const revoke_backup_snapshots&) { revoke(); },
+            [this](const revoke_backup_snapshots&) { revoke_for_purge(); },
             [this](caf::tick_atom) { expire(); }};
   }
 
@@ -55,6 +53,7 @@ private:
   struct lease {
     std::unique_ptr<storage::frozen_store> store;
     mono_ms used = 0;
+    snapshot_revocation revocation;
   };
 
   struct noticed_purge {
@@ -66,7 +65,8 @@ private:
   /// contains every write that those leaders had acknowledged.
   task<store_copy> freeze(freeze_store request) {
     const lease_key key{request.reader, request.is_background};
-    leases_.erase(key);
+    if (request.releases)
+      leases_.erase(key);
     store_copy copy;
     if (request.releases && request.is_background)
       co_return copy;
@@ -75,6 +75,7 @@ private:
       publish_holds();
       co_return copy;
     }
+    leases_[key].store.reset();
     leases_[key].used = mono_now(self_);
     start_timer();
     const auto statuses = AWAIT(read_statuses());
@@ -82,8 +83,10 @@ private:
     if (held == leases_.end()) // the backup was abandoned meanwhile
       co_return error_with(errc::unavailable);
     auto& store = held->second.store;
-    if (!store)
+    if (!store) {
       store = std::make_unique<storage::frozen_store>(db_);
+      held->second.revocation.note_snapshot();
+    }
     const bool is_damaged = services_->status.has_damaged_data();
     for (std::uint16_t i = 0; i < statuses.size(); ++i)
       if (const auto applied = store->applied(shard_id{i});
@@ -113,6 +116,9 @@ private:
 
   caf::result<storage::frozen_page> read(const read_frozen& request) {
     const auto held = leases_.find({request.reader, request.is_background});
+    if (held != leases_.end()
+        && held->second.revocation.note_read(request.query.shard))
+      held->second.store.reset();
     if (held == leases_.end() || !held->second.store)
       return error_with(errc::conflict,
                         "the node has released its backup snapshot");
@@ -127,9 +133,10 @@ private:
     return page;
   }
 
-  void revoke() {
+  void revoke_for_purge() {
     for (auto& [reader, held] : leases_)
-      held.store.reset();
+      if (held.store && held.revocation.note_purge())
+        held.store.reset();
   }
 
   // -- retaining the Raft log -------------------------------------------------
@@ -238,8 +245,14 @@ private:
                   > in_ms(limits::backup_frozen_idle_max);
     });
     const bool has_space = services_->status.has_space_for_uploads;
-    if (std::exchange(had_space_, has_space) && !has_space)
-      revoke();
+    const bool has_run_low = std::exchange(had_space_, has_space) && !has_space;
+    for (auto& [reader, held] : leases_)
+      if (has_run_low
+          || (held.revocation.is_purge_waiting()
+              && (!has_space
+                  || mono_now(self_) - held.used
+                       > in_ms(limits::backup_idle_before_purge))))
+        held.store.reset();
     // After `backup_full_interval`, every shard needs a full backup anyway.
     holds_.release_if([this](const log_hold& hold) {
       return (hold.destination == 0 && !services_->actors.reaches(hold.writer))
@@ -270,6 +283,14 @@ private:
 };
 
 } // namespace
+
+std::vector<log_hold> load_log_holds(storage::node_store& facts) {
+  std::vector<log_hold> stored;
+  // Losing the holds costs at most a full backup.
+  if (!from_bytes(facts.get(log_holds_fact).value_or(""), stored))
+    stored.clear();
+  return stored;
+}
 
 backup_source_actor spawn_backup_source(caf::actor_system& system,
                                         services_ptr services,

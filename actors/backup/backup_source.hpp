@@ -14,4 +14,7 @@ backup_source_actor spawn_backup_source(caf::actor_system& system,
                                         storage::database* db,
                                         std::size_t cache_percent);
 
+/// The log holds of the finished backups that this node has been told about.
+[[nodiscard]] std::vector<log_hold> load_log_holds(storage::node_store& facts);
+
 } // namespace caucus

@@ -9,9 +9,11 @@
 namespace caucus {
 
 struct backup_status {
-  bool is_on = false;            // the node has `--backup-to`
+  bool is_on = false;            // the node makes scheduled backups
   bool is_on_other_disk = false; // also true for an S3 bucket
   unix_ms last_ms = 0; // when the last complete backup began; 0: never
+  /// The most days for which scheduled backups keep deleted text, if `is_on`.
+  std::uint32_t deleted_text_days = 0;
   /// A message for the operator if this node's last backup failed or is
   /// incomplete.
   std::string problem{};

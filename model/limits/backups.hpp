@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 
 namespace caucus::limits {
 
@@ -84,9 +85,21 @@ inline constexpr std::chrono::minutes backup_hold_poll{1};
 /// entries then move to memory, and no purge waits again until a backup has
 /// succeeded.
 inline constexpr std::chrono::seconds backup_before_purge_time{3};
-/// Maximum attempts to back up one shard, if purges keep revoking the snapshot.
+/// Maximum attempts to back up one shard, if nodes keep revoking the snapshot.
 /// The backup then fails, and the next backup reuses the uploaded objects.
 inline constexpr unsigned backup_shard_attempts = 16;
+/// A purge that waits for a backup to finish a shard revokes the snapshot once
+/// the backup has read nothing for this long.
+inline constexpr std::chrono::minutes backup_idle_before_purge{10};
+
+/// Scheduled backups on the data directory's disk leave this multiple of
+/// `--min-free` free, which is more than uploads need. Otherwise they fail.
+inline constexpr std::uint64_t backup_min_free_factor = 3;
+/// The delay after a backup that was abandoned midway for lack of space.
+inline constexpr std::chrono::hours backup_space_retry{1};
+/// How often a node without `--backup-to` checks whether another node of its
+/// cluster makes scheduled backups.
+inline constexpr std::chrono::seconds backup_destination_poll{5};
 
 /// Timeout for a request to another node. On timeout, the node is treated as
 /// absent, or the backup fails.

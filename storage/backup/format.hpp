@@ -122,7 +122,8 @@ struct manifest {
   std::uint64_t missing_files = 0;
   std::uint64_t lost_files = 0; // missing files that the file store has lost
   std::uint64_t bytes = 0;      // total size of rows and log entries
-  std::string token_key{};      // the signing key; only in encrypted backups
+  /// The signing key. Only in encrypted backups, and in the default directory.
+  std::string token_key{};
 
   [[nodiscard]] const std::string& name() const { return kept.at(0).name; }
   [[nodiscard]] unix_ms began_ms() const { return kept.at(0).began_ms; }

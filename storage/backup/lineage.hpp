@@ -37,8 +37,9 @@ struct lineage {
   // Only the published object sets the following fields.
   /// True if a release before 1.3 restored this cluster. `formers` is empty.
   bool has_unknown_origin = false;
-  /// False if the last backup here was a one-off backup (`--dir`).
-  bool is_scheduled = false;
+  /// The cluster's `policy::retention_ms`, or 0 if its last backup here was a
+  /// one-off backup (`--dir`).
+  unix_ms retention_ms = 0;
 
   bool operator==(const lineage&) const = default;
 };

@@ -52,6 +52,18 @@ policy::choose_kept(const std::vector<kept_backup>& all) const {
   return kept;
 }
 
+unix_ms policy::retention_ms() const {
+  return static_cast<unix_ms>(keep_daily + 1)
+           * in_ms(std::chrono::ceil<std::chrono::days>(interval))
+         + static_cast<unix_ms>(keep) * in_ms(interval);
+}
+
+std::uint32_t policy::deleted_text_days() const {
+  const std::chrono::milliseconds longest{full_interval_ms() + retention_ms()};
+  return static_cast<std::uint32_t>(
+    std::chrono::ceil<std::chrono::days>(longest).count());
+}
+
 unix_ms policy::full_interval_ms() const {
   return std::min(in_ms(limits::backup_full_interval),
                   static_cast<unix_ms>(keep_daily) * backup_day_ms);

@@ -24,6 +24,12 @@ struct policy {
   [[nodiscard]] std::vector<kept_backup>
   choose_kept(const std::vector<kept_backup>& all) const;
 
+  /// The longest time for which a backup is retained, while backups succeed.
+  [[nodiscard]] unix_ms retention_ms() const;
+
+  /// The most days for which backups contain deleted text, while they succeed.
+  [[nodiscard]] std::uint32_t deleted_text_days() const;
+
   /// The longest time between two full backups of a shard. A low `keep_daily`
   /// shortens this time, so that deleted text leaves the backups sooner. 0
   /// means that a full backup follows each purge.

@@ -65,6 +65,15 @@ namespace {
 
 constexpr const char* pin_prefix = "pin-";
 
+/// Returns the name of the backup that `pin` protects, unless it has expired.
+std::optional<std::string> read_pin(std::string_view pin, unix_ms now) {
+  (void)take_part(pin, '-');
+  const auto since = parse_number<unix_ms>(take_part(pin, '-')).value_or(0);
+  if (std::abs(now - since) >= in_ms(limits::backup_pin_time))
+    return std::nullopt;
+  return std::string{pin};
+}
+
 struct pruning {
   repository& target;
   std::uint64_t number;
@@ -129,16 +138,11 @@ struct pruning {
   /// Returns the paths of the pinned manifests, and deletes expired pins.
   path_set collect_pins(unix_ms now) const {
     path_set pinned;
-    for (const auto& pin : target.list(manifests_directory, pin_prefix)) {
-      std::string_view rest = pin;
-      (void)take_part(rest, '-');
-      const auto since
-        = parse_number<unix_ms>(take_part(rest, '-')).value_or(0);
-      if (std::abs(now - since) < in_ms(limits::backup_pin_time))
-        pinned.insert(manifests_directory + std::string{rest});
+    for (const auto& pin : target.list(manifests_directory, pin_prefix))
+      if (const auto backup = read_pin(pin, now))
+        pinned.insert(manifests_directory + *backup);
       else
         target.remove(manifests_directory + pin);
-    }
     return pinned;
   }
 
@@ -202,6 +206,12 @@ backup_pin::~backup_pin() {
   } catch (const std::exception&) {
     // Pruning deletes the pin when it has expired.
   }
+}
+
+bool is_pinned(repository& target, unix_ms now) {
+  return std::ranges::any_of(
+    target.list(manifests_directory, pin_prefix),
+    [now](const auto& pin) { return read_pin(pin, now).has_value(); });
 }
 
 void check_objects(repository& target, shard_id shard,

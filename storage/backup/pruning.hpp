@@ -32,6 +32,9 @@ private:
   std::string path_;
 };
 
+/// Whether a `backup_pin` protects any of the cluster's backups.
+[[nodiscard]] bool is_pinned(repository& target, unix_ms now);
+
 /// Returns the paths of all objects that these backups of one shard consist of.
 /// Each of `indexes` refers to a `shard_index`. Adds the numbers of their
 /// pending full backups to `pending`. Throws `damage`.

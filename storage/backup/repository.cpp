@@ -27,7 +27,6 @@ constexpr std::string_view cluster_prefix = "cluster-";
 constexpr const char* compressed_suffix = ".zst";
 constexpr const char* shard_directory_prefix = "shard-";
 constexpr std::string_view damage_prefix = "damaged-";
-constexpr const char* latest_path = "latest";
 
 std::string damage_record_of(std::string path) {
   std::ranges::replace(path, '/', '.');
@@ -162,6 +161,7 @@ void repository::check_size(const std::string& path, std::size_t bytes) const {
 
 void repository::upload(const std::string& path, const std::string& box) {
   check_size(path, box.size());
+  before_write(box.size());
   throw_if_failed(store_->write(root_ + path, box));
   sent_ += box.size();
 }

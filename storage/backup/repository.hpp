@@ -32,6 +32,7 @@ using path_set = std::set<std::string>;
 inline constexpr const char* manifests_directory = "backups/";
 inline constexpr const char* erasures_directory = "erasures/";
 inline constexpr const char* claim_path = "claim";
+inline constexpr const char* latest_path = "latest";
 /// The `strftime` format of the part of a backup's name that follows
 /// `prefix_of`.
 inline constexpr const char* name_time_format = "%Y-%m-%dT%H%M%SZ-";
@@ -67,6 +68,8 @@ public:
     return store_;
   }
   [[nodiscard]] cluster_id cluster() const noexcept { return cluster_; }
+  /// The cluster's directory in the store, with a trailing slash.
+  [[nodiscard]] const std::string& root() const noexcept { return root_; }
   [[nodiscard]] const cipher& key() const noexcept { return key_; }
   [[nodiscard]] std::uint64_t sent_bytes() const noexcept { return sent_; }
 
@@ -124,6 +127,11 @@ public:
   /// The paths of the objects that are recorded as damaged.
   [[nodiscard]] path_set list_damage();
   void forget_damage(const std::string& path);
+
+  /// Called with the size of each object before it is written. May throw.
+  std::function<void(std::size_t)> before_write = [](std::size_t) {};
+  /// Whether backups contain the signing key even without encryption.
+  bool may_hold_signing_key = false;
 
 private:
   [[nodiscard]] std::string download(const std::string& path);

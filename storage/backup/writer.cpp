@@ -164,12 +164,15 @@ private:
     // credentials.
     const bool needs_base = shard_ == control_shard || needs_all_rows
                             || has_rolled_back || index_.applied == log_index{};
+    // Hash the entry first: a purge during a long full backup removes it from
+    // this replica's log, and revokes the other replicas' snapshots.
+    const auto applied_hash = hash_entry(state_.index);
     const auto adopted = needs_base ? std::nullopt : adopt_full(purge_through);
     const bool wrote_base = needs_base ? write_base() : extend(purge_through);
     index_.full_due_ms = next_full_due(wrote_base);
     index_.purge_through = purge_through;
     index_.applied = state_.index;
-    index_.applied_hash = hash_entry(state_.index);
+    index_.applied_hash = applied_hash;
     write_files(wrote_base ? run_.number : adopted);
   }
 
@@ -663,12 +666,12 @@ written_backup write_backup(repository& target, const source& from,
   new_manifest.kept = rules.choose_kept(new_manifest.kept);
   new_manifest.high_water_mark_ms
     = std::max(new_manifest.high_water_mark_ms, parent.high_water_mark_ms);
-  if (!target.key().has_key())
+  if (!target.key().has_key() && !target.may_hold_signing_key)
     new_manifest.token_key.clear();
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(std::move(run.erasures), run.needs_all_erasures);
   if (run.origin) {
-    run.origin->is_scheduled = background.has_value();
+    run.origin->retention_ms = background ? rules.retention_ms() : 0;
     publish_lineage(target, *run.origin);
   }
   target.write_manifest(new_manifest);

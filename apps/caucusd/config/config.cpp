@@ -7,6 +7,7 @@
 #include "apps/caucusd/settings/setting_table.hpp"
 #include "model/limits/backups.hpp"
 #include "net/discovery/discovery_text.hpp"
+#include "storage/backup/destination.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/command_line.hpp"
 #include "support/parsed_url.hpp"
@@ -200,8 +201,9 @@ void describe_backups(CLI::App& app, backup_config& c) {
     return add_read<std::string>(app, name, placeholder, read_or_fail, help);
   };
   add(app, "backup-to", "LOCATION", c.to,
-      "Destination for scheduled backups of the whole cluster: s3://BUCKET or "
-      "a directory")
+      "Destination for scheduled backups of the whole cluster: s3://BUCKET, a "
+      "directory, or none. By default, a single node backs up to a directory "
+      "beside --data")
     ->check(check_if_given(files::complete_url, files::url_advice));
   add_parsed(
     "backup-interval", "DURATION",
@@ -219,9 +221,12 @@ void describe_backups(CLI::App& app, backup_config& c) {
     ->check(CLI::Range(std::size_t{0}, limits::backups_kept_max));
   add_parsed(
     "backup-key-file", "FILE",
-    [&c](const std::string& path) { c.key = backups::cipher::from_file(path); },
+    [&c](const std::string& path) {
+      c.allows_plaintext = path == backups::option_none;
+      c.key = backups::cipher::from_file(c.allows_plaintext ? "" : path);
+    },
     "File containing the backup encryption key. Generate one with `caucus "
-    "admin secret`");
+    "admin secret`. A new bucket needs a key, or the value none");
 }
 
 void describe_proxy(CLI::App& app, outbound_proxy& c) {
@@ -569,7 +574,7 @@ void warn_of_unknown_env(const CLI::App& app) {
   }
 }
 
-/// An unset shell variable in `--backup-key-file "$KEY"` turns encryption off.
+/// An unset shell variable in `--backup-key-file "$KEY"` leaves the key unset.
 /// This is only a warning, because release 1.1.0 accepts empty paths.
 void warn_of_empty_paths(const CLI::App& app) {
   for (const auto* option : app.get_options()) {

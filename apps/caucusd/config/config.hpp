@@ -66,11 +66,12 @@ struct access_config {
 };
 
 struct backup_config {
-  /// The directory or bucket for backups (storage/files/store_url.hpp). Empty
-  /// disables scheduled backups.
+  /// The directory or bucket for backups (storage/files/store_url.hpp), `none`,
+  /// or empty for the default (storage/backup/destination.hpp).
   std::string to{};
   backups::policy rules{};
   backups::cipher key{};
+  bool allows_plaintext = false; // `--backup-key-file none`
 };
 
 /// All options of a node.

@@ -20,7 +20,8 @@ options:
   # IP range of the ingress pods. Without this, all clients share one rate limit.
   # There is no safe default: a trusted address can claim any client address.
   # trusted-proxy: [10.42.0.0/16]
-  # Backups are encrypted with the key `backup.key` of your Secret.
+  # The pods share no disk, so there is no default backup destination, and the status
+  # warns until you set one, or `none`. The key is `backup.key` of your Secret.
   # backup-to: s3://chat-backups
   # backup-key-file: /etc/caucus/backup.key
 

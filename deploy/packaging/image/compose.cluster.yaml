@@ -17,6 +17,7 @@ x-node: &node
     - --bootstrap-expect=3
     - --discovery-seed=n1:7600,n2:7600,n3:7600
     - --files=/srv/caucus/files
+    - --backup-to=/srv/caucus/backups
 
 services:
   n1:

@@ -11,6 +11,8 @@ services:
     environment:
       CAUCUS_CLIENT_URL: ${CAUCUS_CLIENT_URL:-http://127.0.0.1:8080}
       CAUCUS_DATA: /var/lib/caucus/${CAUCUS_FOLDER:-data}
+      # On the data volume, so lost with its disk. Prefer s3://BUCKET with a key.
+      CAUCUS_BACKUP_TO: /var/lib/caucus/backups
       # The proxy's requests come from the gateway of the container's network.
       # Remove this line if you publish the port to other machines.
       CAUCUS_TRUSTED_PROXY: ${CAUCUS_SUBNET:-172.30.87.0/29}

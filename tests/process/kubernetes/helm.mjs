@@ -81,7 +81,7 @@ async function takeDown(name) {
 
 const steps = {
   async "the pods found one cluster in three zones"() {
-    await replacePods(3, () => api.helm("install", "chat", chart));
+    await replacePods(3, () => api.helm("install", "chat", chart, "--set", "options.backup-to=none"));
     const status = await admin("status");
     for (const zone of zones) assert.match(status, new RegExp(zone));
     assert.match(await admin("setup-link"), /http:\/\/127.0.0.1:8080\/#setup=/);

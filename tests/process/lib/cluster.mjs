@@ -42,7 +42,7 @@ export class Cluster {
   /// Starts one more node without waiting for it. `links` is the HOST:PORT for cluster links.
   /// `files` is the value of --files, or null for none. `expect` is the value of
   /// --bootstrap-expect. With `begins`, the node bootstraps the cluster alone and becomes node 0.
-  /// See Node for `wrap`, `program` and `realHashes`. With `ca`, the node is a TlsNode.
+  /// See Node for `wrap`, `program`, `realHashes` and `defaultBackups`. With `ca`, the node is a TlsNode.
   async launch({
     begins = false,
     expect = begins ? 1 : 0,
@@ -53,6 +53,7 @@ export class Cluster {
     wrap,
     program,
     realHashes,
+    defaultBackups,
     ca,
     files = this.filesDir,
   } = {}) {
@@ -64,6 +65,7 @@ export class Cluster {
       wrap,
       program,
       realHashes,
+      defaultBackups,
       args: [
         "--cluster-listen",
         links ?? `${host}:${await freePort()}`,

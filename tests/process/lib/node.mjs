@@ -1,6 +1,6 @@
 // Runs a real caucusd on a free port, with its own data directory.
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -68,7 +68,7 @@ export function tempDir() {
 /// Runs caucusd and collects its output, for nodes that should refuse to start.
 /// Returns { code, signal, stdout, stderr } when it has ended.
 export async function run(args, { program = binary, ...options } = {}) {
-  const child = spawn(program, args, { env: environment(), ...options });
+  const child = spawn(program, args, { env: { ...environment(), CAUCUS_BACKUP_TO: "none" }, ...options });
   let stdout = "";
   let stderr = "";
   child.stdout.on("data", bytes => (stdout += bytes));
@@ -93,6 +93,15 @@ function environment() {
   // of the sanitizer runtime.
   env.ASAN_OPTIONS = `${asan}quarantine_size_mb=4:malloc_context_size=6` + ":verify_asan_link_order=0";
   return env;
+}
+
+const oldPrograms = new Map();
+
+/// Whether `program` is a release without default backups, for which `--backup-to none` is a directory.
+function precedesDefaultBackups(program) {
+  if (!oldPrograms.has(program))
+    oldPrograms.set(program, /^caucusd 1\.[0-2]\./.test(spawnSync(program, ["--version"], { timeout: longMs }).stdout));
+  return oldPrograms.get(program);
 }
 
 /// Returns a command line that first calls the shell's `ulimit` with these
@@ -127,7 +136,8 @@ export class Node {
   /// `ulimit` has arguments for the shell's ulimit, such as `-n 700`. `wrap` is a command prefix
   /// that must `exec` caucusd. `realHashes` uses the production cost for password hashing.
   /// `program` is a binary to run instead of caucusd. `bare` keeps the default registration mode of
-  /// a node that other machines can reach. All five are optional.
+  /// a node that other machines can reach. `defaultBackups` keeps the default of `--backup-to`,
+  /// which is otherwise `none` unless there is a configuration file. All six are optional.
   constructor({
     data,
     port,
@@ -138,9 +148,10 @@ export class Node {
     realHashes = false,
     program = binary,
     bare,
+    defaultBackups = [...wrap, ...args].some(arg => /--config\b/.test(arg)),
     pushesAll = args.includes("--push-private"),
   }) {
-    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program, bare, pushesAll });
+    Object.assign(this, { data, port, host, args, ulimit, wrap, realHashes, program, bare, defaultBackups, pushesAll });
   }
 
   get http() {
@@ -196,6 +207,8 @@ export class Node {
     if (!this.bare && this.#defaultsToInvite()) env.CAUCUS_INITIAL_REGISTRATION = "open";
     // A new server is quiet in groups, but most push tests and the benchmarks need a push for every message.
     if (this.pushesAll) env.CAUCUS_GROUP_NOTIFICATIONS = "all";
+    // Backups would add to the I/O that tests measure or break, and a cluster without them warns.
+    if (!this.defaultBackups && !precedesDefaultBackups(this.program)) env.CAUCUS_BACKUP_TO = "none";
     if (!this.realHashes) env.LD_PRELOAD = preload("cheap_hashes");
     if (env.TEST_CORES) env.LD_PRELOAD = `${env.LD_PRELOAD ?? ""} ${preload("many_cores")}`;
     const child = spawn(line[0], line.slice(1), { stdio: ["ignore", "pipe", "pipe"], env });
@@ -294,13 +307,13 @@ export class Node {
     return Date.now() - begin;
   }
 
-  /// For `after` hooks: stops the node if it runs, and removes its data directory.
+  /// For `after` hooks: stops the node if it runs, and removes its data directory and default backups.
   async remove() {
     try {
       if (this.alive) await this.stop();
     } finally {
       this.#child?.kill("SIGKILL");
-      rmSync(this.data, { recursive: true, force: true });
+      for (const directory of [this.data, `${this.data}-backups`]) rmSync(directory, { recursive: true, force: true });
     }
   }
 

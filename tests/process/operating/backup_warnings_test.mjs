@@ -44,7 +44,7 @@ test("a new cluster warns about the backups of its predecessor, until they expir
   clocks.set("node", 9 * dayS * 1000);
   await node.up();
   assert.doesNotMatch(
-    await untilStatus(/expired backups of other clusters.*cluster-2020/),
+    await untilStatus(/expired backups still hold deleted data.*cluster-2020/),
     /cluster-2999|with no data/,
   );
   // The other cluster may still be running, so its backups are never pruned.
@@ -80,14 +80,43 @@ async function startBucket(t, dir) {
   });
   await once(server, "listening");
   t.after(() => server.close());
-  return { url: `s3://backups?endpoint=https://127.0.0.1:${server.address().port}`, connections, dead };
+  return { url: `s3://backups?endpoint=https://127.0.0.1:${server.address().port}`, connections, dead, objects };
 }
+
+const bucketAccess = dir => [
+  "env",
+  `SSL_CERT_FILE=${dir}/ca.pem`,
+  "AWS_ACCESS_KEY_ID=id",
+  "AWS_SECRET_ACCESS_KEY=secret",
+];
+
+test("a new bucket needs a key or `none`, and a used one continues with a warning", async t => {
+  const dir = tempDir();
+  const { url, objects } = await startBucket(t, dir);
+  const node = await Node.start({ args: ["--backup-to", url], wrap: bucketAccess(dir) });
+  t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
+  const restartWith = async (...args) => {
+    await node.stop();
+    node.args = ["--backup-to", url, ...args];
+    await node.up();
+    await succeeds(adminAt(node, "backup"));
+  };
+  const untilStatus = pattern =>
+    until(`${pattern} in the status`, async () => pattern.test((await adminAt(node, "status")).text), { pause: 100 });
+
+  assert.equal((await adminAt(node, "backup")).code, 1);
+  await untilStatus(/^WARNING[^]*a new bucket needs an encryption key/);
+  assert.deepEqual([...objects.keys()], []);
+  await restartWith("--backup-key-file", "none");
+  await untilStatus(/^OK(?![^]*not encrypted)/);
+  await restartWith();
+  await untilStatus(/^WARNING[^]*backups are not encrypted/);
+});
 
 test("a failed HTTP/2 connection to the bucket is not used again", async t => {
   const dir = tempDir();
   const { url, connections, dead } = await startBucket(t, dir);
-  const wrap = ["env", `SSL_CERT_FILE=${dir}/ca.pem`, "AWS_ACCESS_KEY_ID=id", "AWS_SECRET_ACCESS_KEY=secret"];
-  const node = await Node.start({ args: ["--backup-to", url], wrap });
+  const node = await Node.start({ args: ["--backup-to", url, "--backup-key-file", "none"], wrap: bucketAccess(dir) });
   t.after(() => node.remove().finally(() => rmSync(dir, { recursive: true })));
   const warns = async () => /the backup failed/.test((await adminAt(node, "status")).text);
   await until("the first backup", async () => (await node.counters("backup_sent_bytes"))[0] > 0);

@@ -1,6 +1,6 @@
 // Finds the successors of a cluster among the clusters in a destination.
 #include "model/limits/backups.hpp"
-#include "tests/storage/backup/destination.hpp"
+#include "tests/storage/backup/shared_store.hpp"
 
 #include <doctest/doctest.h>
 
@@ -11,7 +11,7 @@ namespace caucus::backups::lineage_test {
 using namespace fixtures;
 using kinds = std::map<std::uint64_t, succession>;
 
-struct family : destination {
+struct family : shared_store {
   [[nodiscard]] kinds successors_of(std::uint64_t cluster) const {
     kinds found;
     for (const auto& one : find_successors(store, cluster_id{cluster}))

@@ -5,6 +5,8 @@
 #include "model/limits/backups.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/compression.hpp"
+#include "storage/backup/disk_reserve.hpp"
+#include "storage/backup/expiry.hpp"
 #include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/unpack.hpp"
@@ -804,7 +806,7 @@ TEST_CASE_FIXTURE(rig, "each backup publishes where its cluster comes from") {
          set_setting{std::string{setting_lineage}, extend_lineage("", former)});
   background.emplace();
   back_up();
-  CHECK(load_lineage(target) == lineage{{former}, false, true});
+  CHECK(load_lineage(target) == lineage{{former}, false, rules.retention_ms()});
 }
 
 TEST_CASE_FIXTURE(rig, "an unencrypted backup contains no signing key") {
@@ -817,6 +819,31 @@ TEST_CASE_FIXTURE(rig, "an unencrypted backup contains no signing key") {
   CHECK(store->has_text("s3://chat"));
   for (const auto* text : {"KEY-ID", "SECRET", "signs tokens"})
     CHECK(!store->has_text(text));
+}
+
+TEST_CASE_FIXTURE(rig, "the default directory holds the signing key") {
+  target.may_hold_signing_key = true;
+  back_up();
+  CHECK(newest().token_key == "signs tokens");
+  target.may_hold_signing_key = false;
+  back_up();
+  CHECK(newest().token_key.empty());
+}
+
+TEST_CASE_FIXTURE(rig, "a backup that runs out of space can be discarded") {
+  back_up();
+  const auto before = store->objects;
+  for (int i = 0; i < 300; ++i)
+    say_noise();
+  const auto end = target.sent_bytes() + 2'000'000;
+  target.before_write = [&](std::size_t bytes) {
+    if (target.sent_bytes() + bytes > end)
+      throw no_space{};
+  };
+  CHECK_THROWS_AS(back_up(), no_space);
+  CHECK(store->objects.size() > before.size());
+  discard_unfinished(target);
+  CHECK((store->objects == before));
 }
 
 TEST_CASE_FIXTURE(

@@ -9,7 +9,7 @@ namespace caucus::backups::fixtures {
 
 inline constexpr unix_ms day = in_ms(std::chrono::days{1});
 
-struct destination {
+struct shared_store {
   [[nodiscard]] repository of(std::uint64_t cluster, cipher key = {}) const {
     return {store, cluster_id{cluster}, std::move(key)};
   }

@@ -1,0 +1,113 @@
+// Deletes or reports the backups that pruning does not reach.
+#include "actors/backup/other_backups.hpp"
+
+#include "cluster/health/checks.hpp"
+#include "storage/backup/expiry.hpp"
+#include "storage/backup/lineage.hpp"
+#include "storage/backup/writer.hpp"
+#include "support/text.hpp"
+
+namespace caucus {
+
+namespace {
+
+using backups::expiry;
+using backups::repository;
+
+/// The default directory, if this node backs up elsewhere or not at all.
+files::object_store_ptr open_left_directory(const backup_deps& deps) {
+  if (deps.destination.is_default()
+      || deps.destination.default_directory.empty())
+    return nullptr;
+  return files::open_directory(deps.destination.default_directory);
+}
+
+expiry judge_backups(const backup_deps& deps, repository& other) {
+  const auto now = deps.services->now();
+  if (other.store() == deps.target)
+    return backups::judge_former({deps.target, deps.cluster, deps.key},
+                                 other.cluster(), deps.rules, now);
+  return deps.target && other.cluster() == deps.cluster
+           ? backups::judge_left(other, deps.rules, now)
+           : expiry::never;
+}
+
+/// Lists the directories in `store` that do not expire, and whose newest backup
+/// began before `time`.
+std::string list_stale_directories(const backup_deps& deps,
+                                   const files::object_store_ptr& store,
+                                   unix_ms time) {
+  std::string directories;
+  for (const auto id : repository::find_clusters(store)) {
+    if (store == deps.target && id == deps.cluster)
+      continue;
+    repository other{store, id, {}};
+    if (const auto names = other.list_manifests();
+        !names.empty() && backups::began_before(names.back(), time)
+        && judge_backups(deps, other) == expiry::never)
+      directories += " cluster-" + backups::cluster_text(id);
+  }
+  return directories;
+}
+
+void report_stale_directories(const backup_deps& deps,
+                              const files::object_store_ptr& store) {
+  auto& services = *deps.services;
+  const auto oldest = services.now() - deps.rules.retention_ms();
+  const auto bootstrap_ms
+    = parse_number<unix_ms>(deps.facts->get(fact_bootstrap_ms).value_or(""))
+        .value_or(0);
+  const bool is_new = store == deps.target && bootstrap_ms > oldest;
+  std::string directories;
+  try {
+    // A backup's name has only whole seconds.
+    directories = list_stale_directories(deps, store,
+                                         is_new ? bootstrap_ms + 1000 : oldest);
+  } catch (const std::exception&) {
+    return; // the credentials may cover only this cluster's directory
+  }
+  const cluster::check_values values{{"destination", store->url()},
+                                     {"directories", directories}};
+  const auto problem = is_new ? make_problem("backup_not_restored", values)
+                              : make_problem("backup_abandoned", values);
+  const auto subject = "other_backups " + store->url();
+  if (directories.empty())
+    services.status.problems.clear(subject);
+  else if (services.status.problems.set(subject, problem))
+    services.events.add(log_level::warning,
+                        is_new ? "backup_not_restored" : "backup_abandoned", {},
+                        is_new ? problem.text : problem.advice);
+}
+
+} // namespace
+
+void expire_other_backups(const backup_deps& deps,
+                          const std::function<bool()>& may_continue) {
+  std::vector<repository> others;
+  const auto origin = backups::load_lineage({deps.target, deps.cluster, {}})
+                        .value_or(backups::lineage{});
+  for (const auto& former : origin.formers)
+    others.emplace_back(deps.target, former.cluster, backups::cipher{});
+  if (const auto left = open_left_directory(deps))
+    others.emplace_back(left, deps.cluster, backups::cipher{});
+  for (auto& other : others) {
+    bool is_due = false;
+    try {
+      is_due = judge_backups(deps, other) == expiry::due;
+    } catch (const std::exception&) {
+      continue; // the credentials may cover only this cluster's directory
+    }
+    if (is_due && backups::remove_cluster(other, may_continue))
+      deps.services->events.add(log_level::info, "backup_expired", {},
+                                "deleted the expired backups in "
+                                  + other.store()->url() + ": " + other.root());
+  }
+}
+
+void report_other_backups(const backup_deps& deps) {
+  for (const auto& store : {deps.target, open_left_directory(deps)})
+    if (store)
+      report_stale_directories(deps, store);
+}
+
+} // namespace caucus
