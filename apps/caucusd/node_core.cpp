@@ -296,15 +296,23 @@ void node_core::start_disk() {
 
 void node_core::start_backups() {
   const auto& given = options_.backup;
-  const auto url = files::complete_url(given.to);
+  backups::destination to;
+  if (outside_.has_data_directory)
+    to
+      = backups::choose_destination({given.to, options_.data, identity_.cluster,
+                                     options_.cluster.listen.has_value(),
+                                     options_.cluster.bootstrap_expect == 1});
   services_->actors.backup_source = keep(spawn_backup_source(
     *system_, services_, db_, options_.sizes.cache_percent));
   services_->actors.backup = keep(spawn_backup(
     *system_,
-    {services_, identity_.cluster,
-     url ? files::open_store(*url, services_->status.stopping, options_.proxy)
-         : nullptr,
-     given.key, given.rules, token_key_file(options_.data), &db_->node()}));
+    {services_, identity_.cluster, to,
+     to.url.empty()
+       ? nullptr
+       : files::open_store(to.url, services_->status.stopping, options_.proxy),
+     given.key, given.allows_plaintext, given.rules,
+     token_key_file(options_.data), &db_->node(), outside_.free_disk_bytes,
+     outside_.min_free_bytes}));
 }
 
 void node_core::start_search() {

@@ -7,6 +7,8 @@ caucus="$build/caucus"
 for program in "$build/caucusd" "$caucus"; do
   [ -x "$program" ] || fail "$program is missing; run: ./dev build release"
 done
+# The benchmarks that measure backups set their own destination.
+export CAUCUS_BACKUP_TO=none
 # Avoid /tmp, which is often a tmpfs: syncs must reach a real disk.
 mkdir -p "${CAUCUS_BENCH_DIR:-$build}"
 work="$(mktemp -d "${CAUCUS_BENCH_DIR:-$build}/bench-XXXXXX")"

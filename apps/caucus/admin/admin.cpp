@@ -556,7 +556,12 @@ int purge(const admin_options& options) {
   std::cerr
     << "  not purged: backups, and the disks of nodes that were removed "
        "or replaced\n";
-  return exit_code_of_purge(json::parse(response));
+  const auto result = json::parse(response);
+  if (const auto days = result.value("backup_days", 0); days > 0)
+    std::cerr << "  scheduled backups keep deleted text for up to " << days
+              << " days, and longer while backups fail\n";
+  std::cerr << "  one-off backups (--dir) keep it until you delete them\n";
+  return exit_code_of_purge(result);
 }
 
 // -- command-line options -----------------------------------------------------

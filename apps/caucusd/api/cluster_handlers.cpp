@@ -105,8 +105,11 @@ task<cluster_state> serve(api_context at, files_move op) {
   co_return AWAIT(show_cluster(at, {}));
 }
 
-task<purge_report> serve(const api_context& at, const purge&) {
-  return ask(at.self, at.actors().purge_coordinator, purge_now{});
+task<shown_purge> serve(api_context at, purge) {
+  const auto report
+    = AWAIT(ask(at.self, at.actors().purge_coordinator, purge_now{}));
+  co_return shown_purge{report,
+                        at.services().status.backups.get().deleted_text_days};
 }
 
 task<erasure_page> serve(api_context at, erasure_list op) {

@@ -291,10 +291,15 @@ struct backup_result : backup_report {
 };
 
 struct shown_purge : purge_report {
+  std::uint32_t backup_days = 0;
+
   void describe(auto& d) const {
     d.object("Purge", "The progress of a purge of deleted data on each node.");
     d.required("nodes", nodes);
     d.required("missing", missing, "Shards whose purge could not be started.");
+    d.optional("backup_days", api::when(backup_days != 0, backup_days),
+               "The most days for which scheduled backups keep the deleted "
+               "text, while they succeed. Absent if this node makes none.");
   }
 };
 

@@ -102,7 +102,7 @@ task<cluster_state> serve(const api_context&, const upgrade_finish&);
 task<stop_check> serve(api_context, upgrade_check);
 task<backup_report> serve(const api_context&, const backup&);
 task<cluster_state> serve(api_context, files_move);
-task<purge_report> serve(const api_context&, const purge&);
+task<shown_purge> serve(api_context, purge);
 task<erasure_page> serve(api_context, erasure_list);
 activity_curves serve(const api_context&, const cluster_activity&);
 task<explained_delivery> serve(api_context, msg_explain);
