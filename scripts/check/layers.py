@@ -4,6 +4,8 @@
 Usage: layers.py ROOT. Prints one line per forbidden include.
 """
 
+import graphlib
+import os
 import pathlib
 import re
 import sys
@@ -122,10 +124,17 @@ CAF_INTERNALS = re.compile(
 DETERMINISTIC = {"model", "cluster", "cluster/raft", "storage"}
 
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]([^>"]+)[>"]')
+IMPORT = re.compile(r'(?:^import\s|\bfrom\s|\bimport\()"(\.[^"]+)"', re.MULTILINE)
 
 # No running node acts below these versions, so only the state machine and its rules may compare with them.
 OLD_VERSIONS = re.compile(r"\bversion_1_[012]\b")
-REPLAY_CODE = ("model/version.hpp", "model/conversations/", "storage/apply/", "storage/format/", "cluster/migration.cpp")
+REPLAY_CODE = (
+    "model/version.hpp",
+    "model/conversations/",
+    "storage/apply/",
+    "storage/format/",
+    "cluster/migration.cpp",
+)
 
 
 def includes(path):
@@ -191,7 +200,23 @@ def problem(root, path, target):
     return None
 
 
+def web_import_cycle(root):
+    """Returns the modules of an import cycle in web/, or None."""
+    imports = {}
+    for directory, subdirectories, names in os.walk(root / "web"):
+        subdirectories[:] = [name for name in subdirectories if name != "node_modules"]
+        for path in (pathlib.Path(directory, name) for name in names if name.endswith(".js")):
+            imports[path.resolve()] = [(path.parent / target).resolve() for target in IMPORT.findall(path.read_text())]
+    try:
+        graphlib.TopologicalSorter(imports).prepare()
+    except graphlib.CycleError as error:
+        return [str(path.relative_to(root)) for path in reversed(error.args[1])]
+    return None
+
+
 def problems(root):
+    if cycle := web_import_cycle(root):
+        yield "these modules import each other: " + " -> ".join(cycle)
     for home in MAY_INCLUDE:
         for path in sorted((root / home).rglob("*")):
             if path.suffix not in ANYWHERE or library_of(path.relative_to(root)) != home:

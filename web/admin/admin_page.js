@@ -1,13 +1,11 @@
 // The page at /admin. Its tabs are loaded only for an admin.
 
-import { BASE } from "../base_url.js";
+import { ADMIN_URL, BASE } from "../base_url.js";
 import { loadAdminCatalogue, t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
 import { convOf } from "../ui/names.js";
 import { bannerView } from "../views/banner.js";
 import { toastView } from "../views/toast.js";
-
-export const ADMIN_URL = `${BASE}/admin`;
 
 export function isAtAdminPage() {
   return location.origin + location.pathname === ADMIN_URL;

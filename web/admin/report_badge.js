@@ -2,7 +2,7 @@
 
 import { numberText, t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
-import { ADMIN_URL } from "./admin_page.js";
+import { ADMIN_URL } from "../base_url.js";
 
 /** New abuse reports are polled. The server sends no event for them, because no shard has the list of all admins. */
 const POLL_MS = 15_000;

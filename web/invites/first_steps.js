@@ -4,7 +4,8 @@ import { isDefaultGroup } from "../admin/default_groups.js";
 import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { mayInviteTo, showInvites } from "./loader.js";
+import { showInvites } from "./loader.js";
+import { mayInviteTo } from "./rights.js";
 
 /** The prompt that admins see in an empty conversation list. Returns {element, draw}. */
 export function firstSteps(store, onNew) {

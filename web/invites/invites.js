@@ -9,7 +9,7 @@ import { h } from "../ui/dom.js";
 import { nameOf, shortTimeOf } from "../ui/format.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
 import { linkBox } from "./link_box.js";
-import { mayInviteTo } from "./loader.js";
+import { mayInviteTo } from "./rights.js";
 import { serverInfo } from "../api.js";
 import { hasVersion5 } from "../state/versions.js";
 

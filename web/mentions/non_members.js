@@ -6,7 +6,7 @@ import { mentionsIn } from "../ui/markdown.js";
 import { nameStarts, searchTexts } from "../ui/mentions.js";
 import { isUserId } from "../ui/names.js";
 import { addPeople } from "../views/group_members.js";
-import { withIds } from "./resolver.js";
+import { withIds } from "./typed_names.js";
 
 const LOOKUPS_MAX = 5;
 

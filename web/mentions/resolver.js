@@ -3,52 +3,13 @@
 import { isLargeGroup } from "../client/conversation.js";
 import { t } from "../i18n/i18n.js";
 import { mentionsIn } from "../ui/markdown.js";
-import { MENTION_SCOPES, nameFinder, nameStarts, searchTexts } from "../ui/mentions.js";
+import { MENTION_SCOPES, nameStarts, searchTexts } from "../ui/mentions.js";
 import { isUserId } from "../ui/names.js";
+import { withIds } from "./typed_names.js";
 
 /** Timeout for name lookups. After it, the message is sent with the mentions that can be resolved locally. */
 const LOOKUP_MS = 2000;
 const SEARCHES_MAX = 10;
-
-/** Replaces each range in `names` ([{start, length}], in text order) with `write(name, index)`. */
-function replaceNames(text, names, write) {
-  return names.reduceRight(
-    (result, name, i) => result.slice(0, name.start) + write(name, i) + result.slice(name.start + name.length),
-    text,
-  );
-}
-
-/** Filters out @names inside code and links, by substituting placeholders and running the Markdown parser. */
-function inProse(text, names) {
-  const probe = i => `probe${i}x`;
-  const found = mentionsIn(
-    replaceNames(text, names, (_, i) => probe(i)),
-    id => /^probe\d+x$/.test(id),
-  );
-  return names.filter((_, i) => found.includes(probe(i)));
-}
-
-/**
- * Turns "@Anna Lee" into "@alee". `users` maps user id -> display name. Returns {text, ambiguous}, where `ambiguous`
- * is the first typed name that matches several users.
- */
-export function withIds(text, users) {
-  const find = nameFinder(users);
-  const found = nameStarts(text).map(({ start, rest }) => ({ start, ...find(rest) }));
-  const typed = ({ start, length }) => text.slice(start, start + length);
-  const names = inProse(
-    text,
-    found.filter((name, i) => name.users && name.start + name.length < (found[i + 1]?.start ?? Infinity)),
-  );
-  return {
-    text: replaceNames(
-      text,
-      names.filter(({ users }) => users.length === 1),
-      ({ users }) => users[0],
-    ),
-    ambiguous: names.filter(({ users }) => users.length > 1).map(typed)[0],
-  };
-}
 
 export class MentionResolver {
   #store;

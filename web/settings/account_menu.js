@@ -1,6 +1,6 @@
 // The button with the user's name, and its menu.
 
-import { ADMIN_URL } from "../admin/admin_page.js";
+import { ADMIN_URL } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { showInvites } from "../invites/loader.js";
 import { arrowKeys } from "../ui/arrow_keys.js";

@@ -1,7 +1,7 @@
 // The lock that marks a private group.
 
 import { t } from "../i18n/i18n.js";
-import { isJoinable } from "../invites/loader.js";
+import { isJoinable } from "../invites/rights.js";
 import { h, icon } from "./dom.js";
 
 /** Direct messages are private too, but nobody expects otherwise. */

@@ -3,7 +3,8 @@
 import { avatarField } from "../files/avatar_field.js";
 import { mayManageHooks, showHooks } from "../hooks/loader.js";
 import { t } from "../i18n/i18n.js";
-import { isJoinable, mayInviteTo, showInvites } from "../invites/loader.js";
+import { showInvites } from "../invites/loader.js";
+import { isJoinable, mayInviteTo } from "../invites/rights.js";
 import { bansTab } from "../moderation/bans.js";
 import { groupPolicy } from "../moderation/group_policy.js";
 import { actingRole, outranks } from "../moderation/remove_member.js";

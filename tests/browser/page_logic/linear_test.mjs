@@ -9,7 +9,7 @@ import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/
 import { closeSpans } from "../../../web/editing/formatting.js";
 import { tableOf } from "../../../web/editing/pasted_table.js";
 import { widen } from "../../../web/search/scope.js";
-import { withIds } from "../../../web/mentions/resolver.js";
+import { withIds } from "../../../web/mentions/typed_names.js";
 import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
 import { contextOf } from "../../../web/search/context.js";

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { MemoryStorage } from "../../../web/browser/storage.js";
-import { withIds } from "../../../web/mentions/resolver.js";
+import { withIds } from "../../../web/mentions/typed_names.js";
 import { Store } from "../../../web/state/store.js";
 import { Written } from "../../../web/state/written.js";
 import { mentionsIn } from "../../../web/ui/markdown.js";
