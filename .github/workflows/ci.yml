@@ -19,10 +19,11 @@ jobs:
       options: --privileged --init
     steps:
       # Install git before the checkout, because ./dev check needs a real repository.
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git shellcheck
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          fetch-depth: 0 # ./dev check new compares with release 1.2.0
       - uses: ./.github/actions/prepare
         with:
           cache: quick

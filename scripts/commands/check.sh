@@ -28,10 +28,7 @@ check() {
 }
 
 check_format() {
-  if ! command -v clang-format-14 >/dev/null; then
-    echo "format: skipped, because clang-format 14 is not installed"
-    return 0
-  fi
+  command -v clang-format-14 >/dev/null || fail "clang-format 14 is missing, and only Debian 12 packages it"
   # Starting clang-format costs more than formatting a file, so compare whole batches first.
   # shellcheck disable=SC2016 # the inner shell expands this
   cxx_files | xargs -0 -r -n 50 -P "$(nproc)" bash -c '
@@ -54,14 +51,11 @@ check_machine_names() {
 }
 
 check_shell() {
-  if ! command -v shellcheck >/dev/null; then
-    echo "scripts: skipped, because shellcheck is not installed"
-    return 0
-  fi
   (cd "$root" && git_here ls-files -z -- dev .ci/run '*.sh' 'deploy/packaging/deb/p*rm' 'deploy/packaging/deb/p*inst' \
     | xargs -0 -r shellcheck --severity=warning --exclude=SC2154)
 }
 
+"$root/scripts/deps/install.sh" format lint
 . "$root/scripts/lint/tools.sh"
 check layers python3 "$root/scripts/check/layers.py" "$root"
 check "storage and wire formats" "$root/scripts/check/formats.py"

@@ -30,6 +30,10 @@ packages_of() {
       # Other versions of clang-format format the same code differently.
       command -v clang-format-14 >/dev/null || keep_offered clang-format-14
       ;;
+    lint)
+      command -v shellcheck >/dev/null || echo shellcheck
+      packages_of venv
+      ;;
     venv)
       python3 -c 'import ensurepip' 2>/dev/null || echo python3-venv
       ;;
