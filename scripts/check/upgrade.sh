@@ -9,12 +9,11 @@ messages="${1:-1000000}"
 . "$root/scripts/deps/previous_release.sh"
 
 build_previous_release quick bin
-unpack_oldest_sdk
 "$root/scripts/deps/install.sh" node
 [ -n "${CAUCUSD:-}" ] || "$root/dev" build quick caucusd caucus
 use_node
 install_npm_packages "$root/tests/process"
-export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release" OLDEST_SDK="$oldest_sdk"
+export CAUCUSD="${CAUCUSD:-$root/build/quick/caucusd}" PREVIOUS_RELEASE="$previous_release"
 for scenario in rollback stalled_disk rolling_upgrade; do
   # The timeout is needed because the SDK retries indefinitely after a failure.
   timeout --foreground $((1200 + messages / 200)) \

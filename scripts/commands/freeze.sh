@@ -18,6 +18,7 @@ if [[ "$release" == *-rc.* ]]; then
 else
   cp "$root"/{tests/formats.txt,docs/reference/{asyncapi,openapi}.yaml} "$root/$release"
 fi
-CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" \
-  node "$root/tests/process/releases/freeze.mjs" "$root/$release"
+for script in freeze freeze_cluster; do
+  CAUCUSD="${CAUCUSD:-$root/build/release/caucusd}" node "$root/tests/process/releases/$script.mjs" "$root/$release"
+done
 say "wrote $release"

@@ -3,19 +3,10 @@
 
 previous_commit=2b878bcdbe92239c97d2c262adc5c0dccdff5bc1 # 1.2.0
 previous_release="$caucus_cache/releases/$previous_commit"
-oldest_sdk_commit=b9fe023947201e6686c14f61738b30a1a2c1ad77 # 1.0.0
-oldest_sdk="$caucus_cache/releases/$oldest_sdk_commit"
 
 require_commit() {
   git_here cat-file -e "$1" 2>/dev/null \
     || fail "this clone lacks commit $1, an earlier release; run: git fetch --unshallow"
-}
-
-# Puts the oldest JavaScript SDK that must keep working into $oldest_sdk.
-unpack_oldest_sdk() {
-  require_commit "$oldest_sdk_commit"
-  mkdir -p "$oldest_sdk"
-  git_here archive "$oldest_sdk_commit" clients/javascript | tar -C "$oldest_sdk" -x
 }
 
 # Puts the release's sources into $previous_release, and its binaries into DIRECTORY

@@ -58,11 +58,13 @@ TEST_CASE(
   CHECK(rejection_between({1, 1, 64}, {1, 2, 64}, {2, 64})
         == "node 0 supports version 1, but the cluster is at version 2: run a "
            "newer Caucus");
-  CHECK(
-    rejection_between({4, 5, 64}, {2, 4, 64}, {3, 64})
-    == "node 0 supports versions 4 to 5, but the data is at cluster version 3: "
-       "first start or restore it with Caucus 1.1, then run `caucus admin "
-       "upgrade finish`");
+}
+
+TEST_CASE("a node with older data links only to its own release") {
+  CHECK(rejection_between({5, 6, 64}, {5, 6, 64}, {2, 64}).empty());
+  CHECK(rejection_between({5, 6, 64}, {4, 5, 64}, {4, 64})
+        == "node 0 supports versions 5 to 6, but the cluster is at version 4: "
+           "stop all nodes, and start them all with the new release");
 }
 
 TEST_CASE("a node that has missed `upgrade finish` still gets a link") {

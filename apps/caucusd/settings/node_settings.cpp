@@ -200,7 +200,12 @@ void node_settings::update() {
     next.options.push_back({"registration", *mode});
   // Only a new server starts quiet, because the users of an older one rely on
   // the default, `all`.
-  if (!next.stored && !find_row(next.options, "group-notifications"))
+  // A new cluster stores its settings before its first node, so a map with
+  // nodes and no settings comes from rc.1.
+  predates_settings_
+    |= map_.format.version == first_version || !map_.nodes.empty();
+  if (!next.stored && !predates_settings_
+      && !find_row(next.options, "group-notifications"))
     next.options.push_back({"group-notifications", "team"});
   if (next.is_single)
     next.stored = with_choices(known, next.options);

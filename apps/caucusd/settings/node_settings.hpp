@@ -89,6 +89,7 @@ private:
   const given_settings given_;
   mutable std::mutex mutex_; // guards the members below
   cluster_map map_;
+  bool predates_settings_ = false; // meaningful until settings are stored
   setting_rows options_;
   state state_;
   listener on_change_;

@@ -192,19 +192,14 @@ an_upgrade_and_a_rollback_keep_data_logins_and_options() {
   in_machine caucus admin backup verify --from "$backups" >/dev/null
 }
 
-# The previous release serves the data of 1.0.0, in a directory that only caucus.conf names.
-an_unfinished_upgrade_is_rejected_before_unpacking() {
+the_data_of_the_first_release_opens() {
   in_machine systemctl stop caucus
   mkdir "$machine/var/lib/caucus/old"
   tar -C "$machine/var/lib/caucus/old" -xf "$root/tests/releases/1.0.0/logs.tar.xz" data
   sed -i 's|^data .*|data = /var/lib/caucus/old/data|' "$machine/etc/caucus/caucus.conf"
-  expect_output 'Setting up caucus' install_over previous.deb
+  in_machine systemctl start caucus
   wait_until request readyz
-  expect_error 'cluster version 3.*caucus admin upgrade finish' install_over "${deb##*/}"
-  expect_output "$(dpkg-deb --field "$previous_deb" Version)" in_machine caucusd --version
   wait_until in_machine caucus admin upgrade finish
-  expect_output 'Setting up caucus' install_over "${deb##*/}"
-  wait_until request readyz
 }
 
 boot_for_tests() {
@@ -221,7 +216,7 @@ for suite in $(list_suites); do
   boot_for_tests "$suite"
   run_test the_previous_release_is_in_use
   run_test an_upgrade_and_a_rollback_keep_data_logins_and_options
-  run_test an_unfinished_upgrade_is_rejected_before_unpacking
+  run_test the_data_of_the_first_release_opens
   stop_machine
 
   boot_for_tests "$suite"

@@ -39,19 +39,6 @@ TEST_CASE(
   CHECK(found.map == kept.map);
 }
 
-TEST_CASE(
-  "a crash during `upgrade finish` leaves no unsupported version in the map") {
-  const auto db = open_memory();
-  const cluster_map before{
-    .version = 1, .format = {oldest_served_version - 1, limits::shard_count}};
-  const cluster_format after{oldest_served_version, limits::shard_count};
-  REQUIRE(save_map(db->node(), before));
-  REQUIRE(storage::save_format(db->node(), after));
-  identity found;
-  REQUIRE(load_identity(db->node(), found));
-  CHECK(found.map.format == after);
-}
-
 TEST_CASE("a damaged identity is reported with the damaged part") {
   const auto db = open_memory();
   identity found;

@@ -402,26 +402,17 @@ TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
   CHECK_FALSE(has_object(uploaded_later));
 }
 
-TEST_CASE_FIXTURE(
-  backups,
-  "a restore keeps the previous cluster version, and rejects older ones") {
+TEST_CASE_FIXTURE(backups, "a restore keeps the backup's cluster version") {
   const auto copy = make(1, all_groups(), 1, "1000");
-  const auto restore_at = [&](version_number version) {
-    REQUIRE(
-      storage::save_format(open(copy)->node(), {version, limits::shard_count}));
-    return run({copy.parent_path()});
-  };
+  auto version = first_version;
+  SUBCASE("the first version") {}
   SUBCASE("the previous version") {
-    REQUIRE(restore_at(oldest_served_version).error_or("") == "");
-    CHECK(storage::load_cluster_version(open(fresh)->node())
-          == oldest_served_version);
+    version = oldest_served_version;
   }
-  SUBCASE("an older version") {
-    CHECK(restore_at(oldest_served_version - 1)
-            .error()
-            .ends_with("`caucus admin upgrade finish`"));
-    check_nothing();
-  }
+  REQUIRE(
+    storage::save_format(open(copy)->node(), {version, limits::shard_count}));
+  REQUIRE(run({copy.parent_path()}).error_or("") == "");
+  CHECK(storage::load_cluster_version(open(fresh)->node()) == version);
 }
 
 } // namespace restore_test

@@ -13,7 +13,7 @@ import { until } from "../lib/wait.mjs";
 
 const minuteMs = 60_000;
 const clocks = new WrongClocks();
-let node, receiver, key, anna, hook;
+let node, receiver, key, anna;
 let sent = 0;
 
 const operate = (...request) => backEnd(node, adminToken(node, 86400))(...request);
@@ -57,34 +57,20 @@ after(async () => {
   clocks.remove();
 });
 
-const postToHook = payload => fetch(node.http + hook.path, { method: "POST", body: JSON.stringify(payload) });
-
-test("before the upgrade, an incoming webhook's tag still mentions everyone", async () => {
-  const conv = "a:alerts";
-  const owner = await addKey(node, "monitor");
-  await run(owner, "conv.put", { conv });
-  hook = await run(owner, "hook.create", { conv, name: "Alerts" });
-  await postToHook({ text: "<!here> down" });
-  assert.equal((await run(key, "msg.history", { conv })).messages.at(-1).mentions_all, "here");
-});
-
 test("an upgrade and routine rotations silence no device", async () => {
   [anna] = await node.accounts("anna");
   await register(anna.token, "old-session");
   await register(key, "old-key", { as: "anna" });
-  await operate("DELETE", "admin/keys/shop"); // the previous release kept the key's devices
-  key = await addKey(node, "shop");
   await run(key, "user.put", { user: "ben" });
   for (const device of ["old-active", "old-idle"]) await register(await tokenOf("ben"), device);
 
   await node.stop();
   node.program = binary;
   await node.up();
-  await (await connectFrom("old-active")).close(); // the new field must not wait for the upgrade
-  await until("the upgrade", async () => {
-    await call(node, adminToken(node), "POST", "admin/upgrade/finish");
-    return (await call(node, key, "POST", "commands", { op: "device.list" })).body.ok;
-  });
+  await until(
+    "the upgrade",
+    async () => (await call(node, adminToken(node), "POST", "admin/upgrade/finish")).status === 200,
+  );
   for (const device of ["active", "idle"]) await register(await tokenOf("ben"), device);
   await register(key, "key", { as: "ben" });
   await operate("POST", "admin/token-key/rotate", {});
@@ -94,11 +80,6 @@ test("an upgrade and routine rotations silence no device", async () => {
   await expectPushes("anna", { "old-session": "message", "old-key": "message" });
   const all = ["old-active", "old-idle", "active", "idle", "key"];
   await expectPushes("ben", Object.fromEntries(all.map(device => [device, "message"])));
-});
-
-test("an incoming webhook from before the upgrade accepts any channel except a user", async () => {
-  assert.equal((await postToHook({ channel: "#other", text: "up" })).status, 200);
-  assert.equal((await postToHook({ channel: "@anna", text: "up" })).status, 400);
 });
 
 test("only a device's own activity extends its lease or session", async () => {

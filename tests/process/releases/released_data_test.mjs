@@ -1,21 +1,23 @@
 // Tests that this build opens the data directory and the backup of every release, and gives the
 // same responses to that release's recorded requests. Also tests that the build reads and writes
-// each release's export format. The data of older releases than the previous one has first passed
-// through that release (upgrade_fixtures.mjs).
+// each release's export format.
 import assert from "node:assert/strict";
+import { randomInt } from "node:crypto";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
+import { succeeds } from "../files/album.mjs";
 import { caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { Importer } from "../lib/importer.mjs";
-import { Node, tempDir } from "../lib/node.mjs";
+import { Node, freePort, tempDir } from "../lib/node.mjs";
+import { longMs, rest } from "../lib/wait.mjs";
 import { unpack } from "./archives.mjs";
-import { replay } from "./exchanges.mjs";
+import { command, replay, send } from "./exchanges.mjs";
 import { expectExport, exportKinds, readExport, writeExports } from "./exports.mjs";
 import * as rc1 from "./rc1.mjs";
-import { fixturesAt, previousVersion, releases } from "./releases.mjs";
+import { previousVersion, releases } from "./releases.mjs";
 import { dropTables, isTransient, missingRows } from "./rows.mjs";
 import { logInWithSso, startProvider } from "./sso.mjs";
 
@@ -27,13 +29,7 @@ after(() => {
   rmSync(work, { recursive: true });
 });
 
-const unpackOriginal = ({ dir }, archive) => unpack(join(dir, archive), work);
-
-/// Unpacks the release's data at a cluster version that this build serves.
-const unpackServed = (release, archive) => ({
-  ...unpack(join(fixturesAt(release, previousVersion), archive), work),
-  version: release.version,
-});
+const unpackRelease = ({ dir, version }, archive) => ({ ...unpack(join(dir, archive), work), version });
 
 /// Sets the node's clock to the time at which the archive was written, so that nothing has expired.
 const wrapOf = ({ nowMs }) => [...clocks.wrap("release", nowMs - Date.now()), ...withProvider];
@@ -56,7 +52,11 @@ async function expectResponses(node, { version, nowMs, operator, exchanges }, mo
   assert.equal((await logInWithSso(node, nowMs)).user, "sam");
   await replay(node, operate("POST", "upgrade/finish", {}));
   await replay(node, operate("GET", "cluster", { jobs: [] }));
-  if (version === rc1.version) await rc1.expectEarlierSessions(node, exchanges);
+  if (version !== rc1.version) return;
+  await rc1.expectEarlierSessions(node, exchanges);
+  // rc.1 stored no settings, but its users must not get the quiet default of a new server.
+  const { settings } = (await send(node, operate("GET", "settings"))).answer;
+  assert.equal(settings.find(({ name }) => name === "group-notifications").value, "all");
 }
 
 /// Verifies the backup `name`, and restores it. Returns the name of the new data directory.
@@ -73,15 +73,32 @@ async function restore({ path, crashes }, name) {
   return restored;
 }
 
+/// Adds one backup to `backup` before `upgrade finish`, and one after it. Returns an exchange that depends on each.
+async function continueChain(node, { path, exchanges, operator }) {
+  const { token: key } = exchanges.find(({ body }) => body?.op === "report.list");
+  const ask = async (op, fields) => (await send(node, command(key, op, fields))).answer.ok;
+  const admin = (...words) => succeeds(caucus("admin", ...words, "--url", node.http, "--token", operator));
+  const conv = "a:chain";
+  async function addBackup(text) {
+    const { seq } = await ask("msg.send", { conv, cid: text, body: { text } });
+    await admin("backup", "--dir", path("backup"));
+    const answer = { ok: { messages: [{ body: { text } }] } };
+    return { ...command(key, "msg.get", { conv, seqs: [seq] }), status: 200, answer };
+  }
+  await ask("conv.put", { conv });
+  const before = await addBackup("before");
+  await admin("upgrade", "finish");
+  return [before, await addBackup("after")];
+}
+
 for (const release of releases) {
   const { version, formats, clusterVersion } = release;
-  const session = unpackServed(release, "data.tar.xz");
+  const session = unpackRelease(release, "data.tar.xz");
   const { path } = session;
   const crashes = Object.keys(session.crashes);
 
   test(`the data of ${version} has every kind of row`, () => {
-    const original = unpackOriginal(release, "data.tar.xz");
-    const missing = crashes.map(name => missingRows(original.path(name), formats));
+    const missing = crashes.map(name => missingRows(path(name), formats));
     assert.deepEqual(
       missing[0].filter(kind => missing.every(kinds => kinds.includes(kind))),
       [],
@@ -97,7 +114,7 @@ for (const release of releases) {
       ),
       [],
     );
-    // A restore must not raise the cluster version. That is left to `caucus admin upgrade finish`.
+    // Raising the cluster version above the previous one is left to `caucus admin upgrade finish`.
     await expectResponses(await start(t, session, restored), session, [
       {
         token: session.operator,
@@ -109,13 +126,35 @@ for (const release of releases) {
     ]);
   });
 
-  if (clusterVersion === previousVersion - 1)
-    test(`a backup whose chain began with ${version} is restored`, async t => {
-      await expectResponses(await start(t, session, await restore(session, "chain")), session, session.chain);
+  // rc.1 wrote plain database copies, which have no incremental backups.
+  if (version !== rc1.version)
+    test(`a backup that builds on the backup of ${version} is restored`, async t => {
+      const chain = unpackRelease(release, "data.tar.xz");
+      const added = await continueChain(await start(t, chain, crashes[0]), chain);
+      await expectResponses(await start(t, chain, await restore(chain, "backup")), chain, added);
       // Prove that the restore needed the release's own backup, which has the number 1.
-      for (const name of readdirSync(path("chain"), { recursive: true }))
-        if (/shard-\d+\/0+1-/.test(name)) rmSync(path(`chain/${name}`));
-      assert.match((await caucus("admin", "backup", "verify", "--from", path("chain"))).text, /0+1-\w+ is missing/);
+      for (const name of readdirSync(chain.path("backup"), { recursive: true }))
+        if (/shard-\d+\/0+1-/.test(name)) rmSync(chain.path(`backup/${name}`));
+      const { text } = await caucus("admin", "backup", "verify", "--from", chain.path("backup"));
+      assert.match(text, /0+1-\w+ is missing/);
+    });
+
+  if (clusterVersion < previousVersion)
+    test(`the migration of ${version} survives kills`, async t => {
+      const killed = unpackRelease(release, "data.tar.xz");
+      const options = { data: killed.path(crashes[0]), args: killed.args, wrap: wrapOf(killed) };
+      const node = new Node({ ...options, port: await freePort() });
+      t.after(() => node.remove());
+      // Each start gets a little further, until one has finished the migration, which readiness requires.
+      for (let ms = randomInt(20, 40), isReady = false; !isReady; ms *= 1.3) {
+        assert(ms < longMs, node.said);
+        node.launch();
+        await rest(ms);
+        isReady = await node.isReady();
+        await node.kill();
+      }
+      await node.up();
+      await expectResponses(node, killed, killed.crashes[crashes[0]]);
     });
 
   for (const name of crashes)
@@ -123,7 +162,7 @@ for (const release of releases) {
       expectResponses(await start(t, session, name), session, session.crashes[name]));
 
   test(`the log entries of ${version} are applied with the same result`, async t => {
-    const logs = unpackServed(release, "logs.tar.xz");
+    const logs = unpackRelease(release, "logs.tar.xz");
     dropTables(logs.path("data"));
     await expectResponses(await start(t, logs, "data"), logs);
   });
@@ -131,7 +170,7 @@ for (const release of releases) {
   // The new node replays the control group's log, which passes through versions that it does not serve.
   if (clusterVersion < previousVersion)
     test(`a new node joins a cluster that began with ${version}, and restarts`, async t => {
-      const logs = unpackServed(release, "logs.tar.xz");
+      const logs = unpackRelease(release, "logs.tar.xz");
       const cluster = new Cluster();
       t.after(() => cluster.remove());
       const options = { args: logs.args, wrap: wrapOf(logs), files: null };
@@ -155,24 +194,33 @@ for (const release of releases) {
       await expectResponses(joiner, { ...logs, exchanges });
     });
 
+  // Cluster version 5 began to check the `channel` of a post.
+  if (clusterVersion < 5)
+    test(`an incoming webhook of ${version} accepts any channel except a user`, async t => {
+      const logs = unpackRelease(release, "logs.tar.xz");
+      const node = await start(t, logs, "data");
+      const hook = logs.exchanges.find(({ path, status }) => path.startsWith("/hooks/") && status === 200);
+      const post = async channel => (await send(node, { ...hook, body: { channel, text: "up" } })).status;
+      assert.deepEqual([await post("#other"), await post("@ann")], [200, 400]);
+    });
+
   if (version === rc1.version) {
     test(`a purge removes the plaintext secrets of ${version}`, async t => {
-      const logs = unpackServed(release, "logs.tar.xz");
+      const logs = unpackRelease(release, "logs.tar.xz");
       await expectResponses(await rc1.hideSecrets(logs.path("data"), logs, () => start(t, logs, "data")), logs);
     });
     continue; // rc.1's archives have no export
   }
 
   test(`exports of the data of ${version} contain everything that the release exported`, async t => {
-    const logs = unpackServed(release, "logs.tar.xz");
+    const logs = unpackRelease(release, "logs.tar.xz");
     const directory = mkdtempSync(join(work, "exports-"));
     await writeExports(await start(t, logs, "data"), logs.key, directory);
-    const original = unpackOriginal(release, "logs.tar.xz");
-    for (const name in exportKinds) expectExport(join(directory, name), readExport(original.path(name)));
+    for (const name in exportKinds) expectExport(join(directory, name), readExport(logs.path(name)));
   });
 
   test(`an import of the export of ${version} brings all of it`, async t => {
-    const logs = unpackOriginal(release, "logs.tar.xz");
+    const logs = unpackRelease(release, "logs.tar.xz");
     const target = await Importer.start({ wrap: wrapOf(logs) });
     t.after(() => target.remove());
     const { code, text } = await target.run("caucus", logs.path("export"));

@@ -26,9 +26,3 @@ assert(releases.length > 0);
 
 /// For a release candidate, later versions must stay compatible only with its stored data.
 export const isCandidate = version => version.includes("-rc.");
-
-/// Returns the directory whose archives hold the release's data at `clusterVersion` or later.
-export const fixturesAt = (release, clusterVersion) =>
-  release.clusterVersion >= clusterVersion
-    ? release.dir
-    : `${directory}upgraded-to-${clusterVersion}/${release.version}`;

@@ -1,5 +1,6 @@
 // Tests how the controller sets and raises the cluster version.
 #include "actors/services/messaging.hpp"
+#include "cluster/migration.hpp"
 #include "tests/fixtures/cluster/controller_node.hpp"
 
 #include <doctest/doctest.h>
@@ -82,11 +83,27 @@ TEST_CASE_FIXTURE(
   CHECK(ask<apply_result>(control, proposal));
 }
 
-TEST_CASE_FIXTURE(older_node,
-                  "an upgrade does not revive unencrypted cursors") {
-  upgrade();
-  REQUIRE(finish());
-  CHECK(written().plain_cursors_end_ms == 0);
+TEST_CASE("a cluster of any earlier version rises to the lowest served one") {
+  for (auto version = first_version; version < newer.lowest; ++version) {
+    CAPTURE(int{version});
+    controller_node node{true, {version, version, limits::shard_count}};
+    node.advance(4 * limits::control_interval);
+    REQUIRE(node.written().format.version == version);
+    auto map = node.written();
+    const auto steps = cluster::plan_migration(map, newer, 1000);
+    node.services->settings.program = newer;
+    CHECK(node.services->settings.cluster_version() == newer.lowest);
+    for (const auto& step : steps) {
+      CHECK(node.written().format.version == version); // a crash repeats all
+      REQUIRE(node.ask<apply_result>(node.control,
+                                     make_proposal(control_shard, step)));
+    }
+    map = node.written();
+    CHECK(map.format.version == newer.lowest);
+    CHECK(map.device_leases_start_ms == 1000);
+    CHECK(map.plain_cursors_end_ms == 0);
+    CHECK(cluster::plan_migration(map, newer, 2000).empty());
+  }
 }
 
 TEST_CASE_FIXTURE(older_node, "only the operator raises the cluster version") {
@@ -134,7 +151,7 @@ TEST_CASE_FIXTURE(outer_node,
 
 TEST_CASE_FIXTURE(
   outer_node,
-  "a node never adopts a cluster version that it no longer serves") {
+  "a node never acts at a cluster version that it no longer serves") {
   const auto receive
     = [this](std::uint64_t map_version, version_number version) {
         tell(controller, cluster_map{.version = map_version,
@@ -150,10 +167,10 @@ TEST_CASE_FIXTURE(
     CHECK(maps.size() == 1);
     CHECK(services->settings.cluster_version() == oldest_served_version);
   }
-  SUBCASE("it stops if the cluster was never upgraded") {
-    receive(9, oldest_served_version - 1);
-    CHECK(incompatibility.ends_with("`caucus admin upgrade finish`"));
-    CHECK(maps.empty());
+  SUBCASE("it waits for the migration of an older cluster") {
+    receive(9, first_version);
+    CHECK(incompatibility.empty());
+    CHECK(services->settings.cluster_version() == oldest_served_version);
   }
 }
 

@@ -49,13 +49,6 @@ TEST_CASE_FIXTURE(rude_peer,
         == (round_trip == 1ms ? limits::raft_group_count : 0U));
 }
 
-TEST_CASE_FIXTURE(rude_peer, "heartbeats stay readable for release 1.1") {
-  a.services->settings.directory_version = version_1_2 - 1;
-  advance(limits::link_ping_interval);
-  REQUIRE_FALSE(said->all<link_ping>().empty());
-  CHECK_FALSE(said->all<link_ping>().back().timing);
-}
-
 TEST_CASE_FIXTURE(rude_peer, "a few acknowledgements cover many batches") {
   for (std::uint64_t seq = 1; seq <= 10; ++seq)
     tell(near_end(), link_batch{1, seq, mails(10)});

@@ -18,6 +18,3 @@ const release = process.env.PREVIOUS_RELEASE ?? assert.fail("run this with ./dev
 /// Each build has the paths of `caucusd` and `caucus`, and its JavaScript SDK module in `sdk`.
 export const previous = await load("previous", release, join(release, "bin"));
 export const current = await load("current", fileURLToPath(new URL("../../../..", import.meta.url)), dirname(binary));
-
-/// Only the SDK of 1.0.0, whose clients every release must serve.
-export const oldest = { name: "oldest", sdk: await loadSdk(process.env.OLDEST_SDK) };

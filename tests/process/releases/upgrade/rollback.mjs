@@ -44,8 +44,6 @@ before(async () => {
   await withNode(previous, "data");
   await withNode(current, "data", async node => {
     exchanges = await new Story(node).tell({ purges: false });
-    // This build adds `conv` to the response. The field is not stored, and the previous release lacks it.
-    for (const { answer } of exchanges) for (const hook of answer?.ok?.hooks ?? []) delete hook.conv;
     // A node that replays the log would send a pending push and delete its row, so the databases would differ.
     const isPendingPush = ([key]) => key[6] === PUSH_TABLE && key.includes("a:pushed");
     await until("the `clear` push", async () => /^caucus_pushes_sent_total 2$/m.test(await node.metrics()));

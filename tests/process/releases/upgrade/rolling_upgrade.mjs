@@ -1,5 +1,5 @@
 // ./dev check upgrade: follows docs/guides/upgrade.md from the previous release to this
-// build, while the SDKs of both releases and of 1.0.0 write.
+// build, while the SDKs of both releases write.
 //
 // Usage: node rolling_upgrade.mjs MESSAGES
 import assert from "node:assert/strict";
@@ -21,7 +21,7 @@ import { LongHistory } from "../../lib/traffic/long_history.mjs";
 import { Traffic } from "../../lib/traffic/traffic.mjs";
 import { longMs, parallel, rest, until } from "../../lib/wait.mjs";
 import { command, replay, send } from "../exchanges.mjs";
-import { current, oldest, previous } from "./builds.mjs";
+import { current, previous } from "./builds.mjs";
 import { SdkUser } from "./sdk_user.mjs";
 
 const messageCount = Number(process.argv[2]);
@@ -46,7 +46,7 @@ before(async () => {
   await registerDevices();
   await issueAt(nodes[0]);
   const key = await addKey(nodes[0], "shop");
-  sdkUsers = await parallel([oldest, previous, current], 1, build => SdkUser.start(build, nodes, key));
+  sdkUsers = await parallel([previous, current], 1, build => SdkUser.start(build, nodes, key));
   // Use a long client timeout, because a client that failed over early would hide a rejection.
   traffic = await Traffic.begin(cluster, { pause: 100, patience: longMs });
 });
@@ -173,7 +173,6 @@ test("two nodes are upgraded, one crashes after its first start, and the cluster
 test("a node rolls back after all were upgraded, and reads what they wrote", async () => {
   await install(nodes[2], current);
   assert.equal(await servedVersion(nodes[2]), version);
-  assert.equal((await ask(nodes[2], "device.list", {})).err.code, "upgrade_pending");
   const sent = await ask(nodes[1], "msg.send", { conv, cid: "plain", body: { text: "Hi" } });
   await install(nodes[1], previous);
   const { ok } = await ask(nodes[1], "msg.get", { conv, seqs: [sent.ok.seq] });
@@ -209,7 +208,6 @@ test("the controller crashes during `upgrade finish`, and repeating the command 
 test("after `upgrade finish`, every node has the new version, nobody is logged out, and pushes continue", async () => {
   for (const node of nodes)
     await until("the node to learn the new version", async () => (await servedVersion(node)) === version + 1);
-  assert.ok((await ask(nodes[2], "device.list", {})).ok.devices);
   await install(nodes[0], current); // a restart, so that clients reconnect
 });
 
