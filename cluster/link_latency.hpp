@@ -19,6 +19,12 @@ struct ping_timing {
   /// time since then. 0: the receiver must take no sample.
   std::int64_t echo_us = 0;
   std::int64_t node_round_trip_us = 0; // see network_health.hpp; 0: unknown
+  bool loses_packets = false;          // from the sender, on this link
+  bool is_node_lossy = false;          // see network_health.hpp
+
+  static constexpr std::tuple added_fields{
+    added_field{&ping_timing::loses_packets, 6},
+    added_field{&ping_timing::is_node_lossy, 6}};
 };
 
 /// The latest measurements of one cluster link. They outlive its connection, so
@@ -27,6 +33,8 @@ struct link_latency {
   std::int64_t round_trip_us = 0;
   std::int64_t peer_round_trip_us = 0; // the peer's `network_health` value
   bool is_up = false;
+  bool is_lossy = false; // in either direction
+  bool is_peer_lossy = false;
 };
 
 /// By peer. Contains only the links that have been measured.

@@ -5,10 +5,27 @@
 
 namespace caucus::cluster {
 
+void network_health::look_at_loss(const link_latencies& links, mono_ms now) {
+  std::size_t lossy_links = 0;
+  bool has_better_peer = false;
+  bool has_unexplained_link = false;
+  for (const auto& [peer, link] : links) {
+    lossy_links += link.is_lossy ? 1 : 0;
+    has_better_peer |= !link.is_peer_lossy;
+    has_unexplained_link |= link.is_up && link.is_lossy && !link.is_peer_lossy;
+  }
+  has_mostly_lossy_links_ = links.size() > 1 && 2 * lossy_links > links.size();
+  lossy_.observe(has_mostly_lossy_links_ && has_better_peer, now);
+  lossy_link_.observe(
+    has_mostly_lossy_links_ ? !has_better_peer : has_unexplained_link, now);
+}
+
 void network_health::look(const link_latencies& links, mono_ms now) {
+  look_at_loss(links, now);
   std::vector<std::int64_t> round_trips;
   for (const auto& [peer, link] : links)
-    round_trips.push_back(link.round_trip_us);
+    if (link.round_trip_us != 0)
+      round_trips.push_back(link.round_trip_us);
   round_trip_us_ = median_of(std::move(round_trips));
 
   const auto margin
@@ -17,6 +34,9 @@ void network_health::look(const link_latencies& links, mono_ms now) {
   bool has_unexplained_link = false;
   for (const auto& [peer, link] : links) {
     const auto excess = round_trip_us_ - link.peer_round_trip_us;
+    // Retransmissions make round trips erratic, so they prove nothing.
+    if (link.is_peer_lossy)
+      continue;
     has_faster_peer |= link.peer_round_trip_us != 0 && excess >= margin;
     const bool is_peer_slow = -excess >= in_us(limits::network_well);
     has_unexplained_link

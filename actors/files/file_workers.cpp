@@ -11,6 +11,7 @@ namespace {
 
 struct file_worker_state {
   static inline const char* name = "file_worker";
+  static constexpr auto activity = activities::file_store;
 
   file_worker_actor::behavior_type make_behavior() {
     return {[](const file_work& work) { work.run(); }};

@@ -212,6 +212,7 @@ void local_parts::put(const part_ptr& upload) {
     [services = services_, source,
      name = object_name(upload->id, source.sha256)] {
       const auto result = services->file_store->put(name, source);
+      services->metrics.transferred.uploads.succeeded += result.ok() ? 1 : 0;
       return net::file_response{result.ok() ? errc::none : errc::unavailable,
                                 result.problem};
     },
@@ -246,7 +247,7 @@ void local_parts::end_finish(const part_ptr& upload,
 /// Logs the cause and returns a generic error: the cause may reveal paths and
 /// hosts.
 net::file_response local_parts::report(const std::string& problem) {
-  ++services_->metrics.transferred.failures;
+  ++services_->metrics.transferred.uploads.failed;
   services_->events.add(log_level::warning, "upload_failed", {}, problem);
   return {errc::unavailable, "file storage is temporarily unavailable"};
 }

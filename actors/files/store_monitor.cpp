@@ -29,6 +29,7 @@ admin_call layout_change(const store_layout& before,
 class store_monitor_state : actor_scoped {
 public:
   static inline const char* name = "store_keeper";
+  static constexpr auto activity = activities::file_store;
 
   store_monitor_state(store_monitor_actor::pointer self, services_ptr services,
                       files::manager_options options,

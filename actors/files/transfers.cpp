@@ -25,9 +25,10 @@ net::file_response read_from_store(node_services& services,
     return {errc::message_not_found, "this file no longer exists"};
   if (read.ok() && read.bytes.size() == request.length) {
     services.metrics.transferred.downloaded_bytes += request.length;
+    ++services.metrics.transferred.downloads.succeeded;
     return {.bytes = std::move(read.bytes)};
   }
-  ++services.metrics.transferred.failures;
+  ++services.metrics.transferred.downloads.failed;
   services.events.add(log_level::warning, "download_failed", {},
                       read.ok() ? request.object + " is truncated"
                                 : read.problem);

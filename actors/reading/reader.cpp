@@ -250,6 +250,7 @@ load_credentials(storage::state_store& store, const read_credentials& query) {
 class reader_state {
 public:
   static inline const char* name = "reader";
+  static constexpr auto activity = activities::client_reads;
 
   reader_state(reader_actor::pointer self, storage::state_store* state,
                storage::log_store* log, fatal_handler fatal,

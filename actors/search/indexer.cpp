@@ -13,6 +13,7 @@ namespace {
 class indexer_state {
 public:
   static inline const char* name = "indexer";
+  static constexpr auto activity = activities::search_index;
 
   indexer_state(indexer_actor::pointer self, services_ptr services,
                 search::node_index* index)

@@ -63,7 +63,12 @@ struct frame_counts {
 struct transfer_counts {
   std::atomic<std::uint64_t> uploaded_bytes{0};
   std::atomic<std::uint64_t> downloaded_bytes{0};
-  std::atomic<std::uint64_t> failures{0};
+  struct outcomes {
+    std::atomic<std::uint64_t> succeeded{0};
+    std::atomic<std::uint64_t> failed{0}; // by the disk or the file store
+  };
+  outcomes uploads;
+  outcomes downloads; // in pieces
 };
 
 /// The background work of this node.

@@ -128,6 +128,7 @@ struct node_status {
   std::atomic<std::int64_t> sync_us{0};
   /// Updated by the cluster links.
   synchronized<cluster::link_latencies> link_latencies;
+  std::atomic<bool> has_mostly_lossy_links{false};
   /// The time to reach a quorum and back, or 0. Updated by the rebalancer.
   std::atomic<std::int64_t> round_trip_us{0};
   /// Why this node or any reachable peer is unfit to lead shards, such as a

@@ -12,6 +12,7 @@
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "auth/signed_codes.hpp"
+#include "cluster/health/checks.hpp"
 #include "cluster/map_rules.hpp"
 #include "model/limits.hpp"
 #include "storage/rocks/stop_on_error.hpp"
@@ -270,18 +271,29 @@ std::string node::load_secret() {
 
 namespace {
 
-void log_reload(const char* part, const expected<void>& reloaded) {
-  if (reloaded)
+/// A failure stays in `status`, because the next start would fail too.
+void report_reload(node_problems& problems, const char* part,
+                   const expected<void>& reloaded) {
+  const auto subject = std::string{"reload "} + part;
+  if (reloaded) {
     spdlog::info("msg={}_reloaded", part);
-  else
-    spdlog::error("msg={}_kept reason=\"{}\"", part, reloaded.error());
+    problems.clear(subject);
+    return;
+  }
+  spdlog::error("msg={}_kept reason=\"{}\"", part, reloaded.error());
+  std::string name = part;
+  std::ranges::replace(name, '_', ' ');
+  problems.set(subject,
+               make_problem("reload_failed",
+                            {{"part", name}, {"cause", reloaded.error()}}));
 }
 
 } // namespace
 
 bool node::reload_certificates(bool always) {
-  const auto reload_one = [always](const char* part, certificate_watch& watch,
-                                   const auto& load) {
+  const auto reload_one = [this, always](const char* part,
+                                         certificate_watch& watch,
+                                         const auto& load) {
     if (!watch.read() && !always)
       return false;
     if (!always && watch.is_premature(now_ms())) { // keep the one that works
@@ -291,7 +303,7 @@ bool node::reload_certificates(bool always) {
     const auto reloaded = load();
     if (reloaded)
       watch.mark_loaded();
-    log_reload(part, reloaded);
+    report_reload(services_->status.problems, part, reloaded);
     return true;
   };
   const bool for_clients
@@ -308,9 +320,9 @@ bool node::reload_certificates(bool always) {
 bool node::reload() {
   bool has_files = reload_certificates(/*always=*/true);
   const auto tell
-    = [&has_files](const char* part, const expected<void>& reloaded) {
+    = [this, &has_files](const char* part, const expected<void>& reloaded) {
         has_files = true;
-        log_reload(part, reloaded);
+        report_reload(services_->status.problems, part, reloaded);
       };
   if (const auto& file = options_.access.metrics_token_file; !file.empty())
     tell("metrics_token", frontend_.load_metrics_token(file));
@@ -322,13 +334,14 @@ bool node::reload() {
            return !row.files.empty();
          }))
     try {
+      has_files = true;
       settings->reload();
+      services_->status.problems.clear("reload key_files");
       if (settings->get().is_single)
         tell("key_files", {});
-      else
-        tell("key_files",
-             unexpected{
-               "in a cluster, update key files with `caucus admin settings`"});
+      else // nothing is wrong with the files, so `status` does not warn
+        spdlog::error("msg=key_files_kept reason=\"in a cluster, update key "
+                      "files with `caucus admin settings`\"");
     } catch (const bad_setting& why) {
       tell("key_files", unexpected{why.what()});
     }

@@ -1,6 +1,7 @@
 // Evaluates the health checks that depend on one node's counters and gauges.
 #include "cluster/health/node_checker.hpp"
 
+#include "cluster/health/activities.hpp"
 #include "model/limits/health.hpp"
 #include "support/utc_time.hpp"
 
@@ -66,6 +67,7 @@ node_checker::update(const node_measurements& measured, mono_ms now,
   for (const auto& certificate : measured.certificates)
     if (auto problem = check_certificate(certificate, wall_ms))
       found_.push_back(std::move(*problem));
+  check_hangs(measured.hanging);
   check_errors(measured);
   check_symptom("slow_sends", measured.slow_sends, limits::degraded_percent);
   check_symptom("slow_delivery", measured.slow_deliveries,
@@ -90,6 +92,25 @@ node_checker::update(const node_measurements& measured, mono_ms now,
   return std::exchange(found_, {});
 }
 
+void node_checker::check_hangs(std::set<std::string> hanging) {
+  if (hanging.erase(std::string{activities::client_reads}) > 0)
+    found_.push_back(make_problem("reads_hanging"));
+  std::string names;
+  for (const auto& activity : hanging)
+    names += (names.empty() ? "" : ", ") + activity;
+  if (!names.empty())
+    found_.push_back(make_problem("work_hanging", {{"activities", names}}));
+}
+
+bool node_checker::symptom::fails_rarely(mono_ms now) const {
+  if (failed_at.size() < limits::symptom_failures)
+    return false;
+  auto interval = in_ms(limits::symptom_memory);
+  for (std::size_t i = 1; i < failed_at.size(); ++i)
+    interval = std::min(interval, failed_at[i] - failed_at[i - 1]);
+  return now - failed_at.back() <= limits::symptom_intervals * interval;
+}
+
 /// Good samples do not end a symptom, because one user's requests may fail
 /// while other users' requests succeed. Only limits::symptom_gap does.
 bool node_checker::has_symptom(check_ref check, const std::string& request,
@@ -103,7 +124,22 @@ bool node_checker::has_symptom(check_ref check, const std::string& request,
     seen.first_at = seen.first_at.value_or(now_);
     seen.last_at = now_;
   }
-  return seen.first_at && seen.last_at - *seen.first_at >= in_ms(check->delay);
+  auto& failed_at = seen.failed_at;
+  if (counts.total - before.total > bad
+      || (!failed_at.empty()
+          && now_ - failed_at.back() > in_ms(limits::symptom_memory)))
+    failed_at.clear();
+  if (bad > 0 && counts.total - before.total <= bad) {
+    if (!failed_at.empty()
+        && now_ - failed_at.back() <= in_ms(limits::symptom_gap))
+      failed_at.pop_back(); // a retry
+    failed_at.push_back(now_);
+  }
+  if (failed_at.size() > limits::symptom_failures)
+    failed_at.erase(failed_at.begin());
+  const auto delay = in_ms(check->delay);
+  return (seen.first_at && seen.last_at - *seen.first_at >= delay)
+         || seen.fails_rarely(now_);
 }
 
 /// Judges each kind of request by itself, so that frequent requests that work,

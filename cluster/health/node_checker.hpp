@@ -5,6 +5,7 @@
 #include "model/time.hpp"
 
 #include <optional>
+#include <set>
 #include <vector>
 
 namespace caucus::cluster {
@@ -27,12 +28,14 @@ struct loaded_certificate {
 };
 
 struct node_measurements {
-  /// Server errors, by client command, `connect`, `login` or `file transfer`.
+  /// Server errors, by client command, `connect`, `login`, `upload` or
+  /// `download`.
   std::map<std::string, request_counts> errors{};
   request_counts slow_sends{};      // see limits::slow_request
   request_counts slow_deliveries{}; // the same for the fan-out queue
   request_counts incomplete_searches{};
   request_counts overload_rejections{};
+  std::set<std::string> hanging{}; // see activities.hpp
 
   std::vector<loaded_certificate> certificates{};
   std::uint64_t connections = 0;
@@ -69,10 +72,15 @@ private:
     request_counts counted{}; // at the previous sample
     std::optional<mono_ms> first_at{};
     mono_ms last_at = 0;
+    /// When the last few bursts of failures ended. Cleared by a success.
+    std::vector<mono_ms> failed_at{};
+
+    [[nodiscard]] bool fails_rarely(mono_ms now) const;
   };
 
   [[nodiscard]] bool has_symptom(check_ref check, const std::string& request,
                                  request_counts counts, unsigned percent);
+  void check_hangs(std::set<std::string> hanging);
   void check_errors(const node_measurements& measured);
   void check_symptom(check_ref check, request_counts counts, unsigned percent);
   void check_condition(check_ref check, bool is_failing);

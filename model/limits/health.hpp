@@ -10,6 +10,14 @@ namespace caucus::limits {
 inline constexpr std::chrono::seconds health_sample_interval{2};
 /// A symptom ends once no sample has shown it for this long.
 inline constexpr std::chrono::seconds symptom_gap{25};
+/// Rare requests show a symptom once this many samples in a row have had only
+/// failures, at most `symptom_memory` apart. It ends with the first success, or
+/// after `symptom_intervals` of their usual intervals without a failure.
+inline constexpr unsigned symptom_failures = 3;
+inline constexpr std::chrono::hours symptom_memory{1};
+inline constexpr int symptom_intervals = 3;
+/// A thread that makes no progress for this long is hanging.
+inline constexpr std::chrono::seconds hang_time{30};
 /// The share of failed requests in a sample that is a symptom. It is below one
 /// shard's share.
 inline constexpr unsigned failed_percent = 1;

@@ -75,6 +75,12 @@ inline constexpr auto network_well = 125ms;
 /// `status` shows a warning if a link's round trip is at least `network_slow`
 /// for this long, and neither end has a slow network.
 inline constexpr auto slow_link_time = 10s;
+/// A link loses packets if most of its last `link_loss_samples` samples have
+/// lost `link_loss_percent`. A sample covers at least one heartbeat interval,
+/// and `link_loss_sample_segments` TCP segments.
+inline constexpr std::size_t link_loss_samples = 7;
+inline constexpr std::uint64_t link_loss_percent = 5;
+inline constexpr std::uint32_t link_loss_sample_segments = 16;
 /// If a peer is unreachable or a shard is leaderless for longer than this,
 /// clients are asked to fetch missed events (`resync`) once all shards have a
 /// leader. If a shard is still leaderless after a second such period, clients

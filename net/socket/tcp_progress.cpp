@@ -7,6 +7,7 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <poll.h>
 
 namespace caucus::net {
@@ -29,6 +30,12 @@ std::uint64_t tcp_bytes_acked(int socket) noexcept {
 
 std::uint32_t tcp_silence_ms(int socket) noexcept {
   return read_tcp_info(socket).tcpi_last_data_sent;
+}
+
+tcp_segments tcp_segment_counts(int socket) noexcept {
+  const auto info = read_tcp_info(socket);
+  const auto needless = std::min(info.tcpi_dsack_dups, info.tcpi_total_retrans);
+  return {info.tcpi_delivered, info.tcpi_total_retrans - needless};
 }
 
 tcp_buffers tcp_buffer_bytes(int socket) noexcept {

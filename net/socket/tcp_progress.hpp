@@ -15,6 +15,15 @@ namespace caucus::net {
 /// call.
 [[nodiscard]] std::uint32_t tcp_silence_ms(int socket) noexcept;
 
+/// Totals of the segments that this end has sent. They wrap around.
+struct tcp_segments {
+  std::uint32_t delivered = 0;
+  std::uint32_t lost = 0; // retransmitted, unless both copies have arrived
+};
+
+/// Returns zeros on error. Makes a system call.
+[[nodiscard]] tcp_segments tcp_segment_counts(int socket) noexcept;
+
 /// Bytes of kernel memory, including the overhead of each packet.
 struct tcp_buffers {
   std::uint32_t input = 0;  // received, but not read

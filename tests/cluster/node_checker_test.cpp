@@ -75,6 +75,32 @@ TEST_CASE_FIXTURE(watched_node, "short outages and rare errors raise nothing") {
   CHECK_FALSE(has_warned);
 }
 
+TEST_CASE("a rare request that always fails is reported until one succeeds") {
+  for (const std::chrono::seconds interval : {30s, 90s, 600s, 3000s}) {
+    CAPTURE(interval.count());
+    watched_node node;
+    for (unsigned failures = 1; failures <= 6; ++failures) {
+      node.add("upload", 0, 1);
+      node.add("download", 100, 0);
+      CHECK(node.run(interval).empty()
+            == (failures < limits::symptom_failures));
+    }
+    node.add("upload", 1, 0);
+    CHECK(node.run(2s).empty());
+  }
+}
+
+TEST_CASE_FIXTURE(watched_node,
+                  "a burst of failures counts as one rare failure") {
+  for (unsigned burst = 1; burst <= limits::symptom_failures; ++burst) {
+    CHECK_FALSE(has_warned);
+    run(10s, [&] { add("conv.create", 0, 1); });
+    run(10min);
+  }
+  CHECK(has_warned);
+  CHECK(run(25min).empty());
+}
+
 TEST_CASE_FIXTURE(watched_node,
                   "a tenth of the sends must be slow for a warning") {
   const auto sends = [&](std::uint64_t slow) {

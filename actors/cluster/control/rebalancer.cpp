@@ -304,24 +304,30 @@ private:
 
   void watch_network() {
     auto& status = services_->status;
-    const bool was_slow = network_.is_slow();
+    const bool could_lead = network_.may_lead();
     network_.look(status.link_latencies.get(), mono_now(self_));
     status.round_trip_us = network_.round_trip_us();
-    if (network_.is_slow())
+    status.has_mostly_lossy_links = network_.has_mostly_lossy_links();
+    if (network_.is_lossy())
+      status.problems.set("network", make_problem("network_lossy"));
+    else if (network_.is_slow())
       status.problems.set("network", make_problem("network_slow"));
+    else if (network_.has_lossy_link())
+      status.problems.set("network", make_problem("link_lossy"));
     else if (network_.has_slow_link())
       status.problems.set("network", make_problem("link_slow"));
     else
       status.problems.clear("network");
-    if (network_.is_slow() == was_slow)
+    if (network_.may_lead() == could_lead)
       return;
-    if (was_slow)
+    if (!could_lead)
       services_->events.add(log_level::info, "network_well", {},
                             "the network has recovered");
     else
       services_->events.add(
         log_level::warning, "network_slow", {},
-        "this node's round trip is much longer than that of other nodes: "
+        "this node's network is much slower than that of other nodes, or loses "
+        "packets: "
         "leadership moves to them until the network recovers");
     on_fitness({services_->actors.node, reported_obstacle_});
   }
@@ -331,7 +337,7 @@ private:
       if (quiesce_since_)
         return;
       reported_obstacle_ = fitness.obstacle;
-      if (fitness.obstacle == lead_obstacle::none && network_.is_slow())
+      if (fitness.obstacle == lead_obstacle::none && !network_.may_lead())
         fitness.obstacle = lead_obstacle::slow_network;
     }
     services_->status.low_disks.put(fitness.node, fitness.obstacle

@@ -10,9 +10,11 @@
 #include "actors/runtime/backoff.hpp"
 #include "actors/runtime/fresh_seed.hpp"
 #include "actors/runtime/mailbox.hpp"
+#include "actors/runtime/transport/segment_counts.hpp"
 #include "actors/services/dropped_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "cluster/map_rules.hpp"
+#include "cluster/packet_loss_meter.hpp"
 #include "cluster/round_trip_meter.hpp"
 #include "cluster/version_rules.hpp"
 #include "support/expected.hpp"
@@ -294,7 +296,7 @@ private:
       return;
     meter_.receive(*ping.timing, connection_->is_congested(),
                    mono_now_us(self_));
-    peer_round_trip_us_ = ping.timing->node_round_trip_us;
+    peer_timing_ = *ping.timing;
     publish_latency();
   }
 
@@ -608,19 +610,39 @@ private:
     if (pulse_.suspects_peer())
       send_via_all(ping);
     watch_silence(now);
+    measure_loss();
   }
 
   [[nodiscard]] cluster::ping_timing stamp_ping() {
     const auto now = mono_now_us(self_);
-    return cluster::ping_timing{
+    const auto& services = *deps_.services;
+    cluster::ping_timing timing{
       now, meter_.take_echo(connection_->is_congested(), now),
-      deps_.services->status.round_trip_us};
+      services.status.round_trip_us};
+    if (services.settings.cluster_version() >= version_1_3) {
+      timing.loses_packets = loss_->get().is_lossy();
+      timing.is_node_lossy = services.status.has_mostly_lossy_links;
+    }
+    return timing;
+  }
+
+  void measure_loss() {
+    if (remote_ && remote_->node() != self_->node())
+      read_segment_counts(self_->system(), remote_->node(),
+                          [loss = loss_](net::tcp_segments sent) {
+                            loss->update([sent](auto& meter) {
+                              meter.observe(sent.delivered, sent.lost);
+                            });
+                          });
   }
 
   void publish_latency() {
     const cluster::link_latency latency{
-      meter_.round_trip_us(), peer_round_trip_us_, connection_.has_value()};
-    if (latency.round_trip_us != 0)
+      meter_.round_trip_us(), peer_timing_.node_round_trip_us,
+      connection_.has_value(),
+      loss_->get().is_lossy() || peer_timing_.loses_packets,
+      peer_timing_.is_node_lossy};
+    if (latency.round_trip_us != 0 || latency.is_lossy)
       deps_.services->status.link_latencies.update(
         [&](auto& links) { links[peer_.node] = latency; });
   }
@@ -818,7 +840,10 @@ private:
   std::uint32_t failures_ = 0;  // failed dials since the last success
   link_pulse pulse_;
   cluster::round_trip_meter meter_{mono_now_us(self_)};
-  std::int64_t peer_round_trip_us_ = 0; // from the peer's last heartbeat
+  cluster::ping_timing peer_timing_; // from the peer's last heartbeat
+  /// Updated on CAF's I/O thread.
+  std::shared_ptr<synchronized<cluster::packet_loss_meter>> loss_
+    = std::make_shared<synchronized<cluster::packet_loss_meter>>();
   bool ended_ = false;
   /// The members below belong to the current connection to the peer, and are
   /// empty while the link is down.

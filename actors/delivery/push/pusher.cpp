@@ -35,6 +35,7 @@ namespace {
 class pusher_state : actor_scoped {
 public:
   static inline const char* name = "pusher";
+  static constexpr auto activity = activities::pushes;
 
   pusher_state(pusher_actor::pointer self, pusher_deps deps)
     : self_(self), deps_(std::move(deps)), rng_(deps_.seed) {}

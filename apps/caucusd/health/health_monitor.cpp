@@ -8,6 +8,7 @@
 #include "apps/caucusd/health/measurements.hpp"
 #include "model/limits.hpp"
 #include "model/limits/health.hpp"
+#include "support/watchdog.hpp"
 
 #include <algorithm>
 
@@ -38,10 +39,11 @@ private:
     auto& services = *deps_.services;
     for (;;) {
       const auto now = mono_now(self_);
+      auto measured = add_measurements(deps_.measure(), services, now);
+      measured.hanging = watchdog_.find_blocked(
+        limits::hang_time / limits::health_sample_interval);
       services.status.problems.set_all(
-        "measurements",
-        checker_.update(add_measurements(deps_.measure(), services, now), now,
-                        services.now()));
+        "measurements", checker_.update(measured, now, services.now()));
       AWAIT(delay(self_, limits::health_sample_interval));
     }
   }
@@ -82,6 +84,7 @@ private:
   health_monitor_actor::pointer self_;
   health_monitor_deps deps_;
   cluster::node_checker checker_;
+  watchdog watchdog_;
 };
 
 } // namespace

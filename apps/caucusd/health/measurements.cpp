@@ -36,8 +36,12 @@ void add_requests(cluster::node_measurements& measured,
   measured.overload_rejections.bad = metrics.frames.sends_rejected;
   measured.slow_deliveries = count_slow(metrics.frames.delay_ms);
   measured.errors["login"] = {metrics.logins, metrics.login_errors};
-  // Nothing counts the successful transfers, so every failure is a symptom.
-  measured.errors["file transfer"] = {0, metrics.transferred.failures};
+  const auto& files = metrics.transferred;
+  for (const auto& [name, counts] : {std::pair{"upload", &files.uploads},
+                                     std::pair{"download", &files.downloads}}) {
+    const std::uint64_t failed = counts->failed;
+    measured.errors[name] = {counts->succeeded + failed, failed};
+  }
 }
 
 } // namespace

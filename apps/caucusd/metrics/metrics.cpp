@@ -156,7 +156,7 @@ void append_transfer_metrics(std::string& out, const transfer_counts& counts) {
      {"caucus_transfer_failures_total",
       "Uploads and downloads that failed because of a disk or file store "
       "error.",
-      counts.failures}});
+      counts.uploads.failed + counts.downloads.failed}});
 }
 
 void append_frame_metrics(std::string& out, const frame_counts& counts) {

@@ -124,4 +124,19 @@ describe("a cluster whose nodes are 30 to 80 ms apart", { skip: Network.problem(
     await statusWhen("leadership to return", status => leaders(status) > 0 && status.health === "ok");
     for (const node of others) assert.doesNotMatch(node.said, /msg=network_slow/);
   });
+
+  test("names the node that loses a fifth of its packets, and no other", async () => {
+    const [lossy, ...others] = cluster.nodes;
+    for (const peer of [1, 2]) {
+      await network.delay(0, peer, 15, 20);
+      await network.delay(peer, 0, 15, 20);
+    }
+    const begin = performance.now();
+    const named = new RegExp(`^node ${lossy.number}\\b.*the network loses packets`);
+    await statusWhen("the node to be named", ({ problems }) => problems.some(text => named.test(text)));
+    console.log(`packet loss: named after ${Math.round(performance.now() - begin)} ms`);
+    for (const node of others) assert.doesNotMatch(node.said, /msg=network_slow/);
+    await spreadOut();
+    await statusWhen("the warning to end", ({ health }) => health === "ok");
+  });
 });

@@ -2,7 +2,7 @@
 // do something for a minute, or its sends take seconds, the status is not OK. The faults run side by side, because
 // most of the time is spent waiting. health_checks.mjs does the same for partitions and the soak test.
 import assert from "node:assert/strict";
-import { randomUUID } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
 import { rmSync, statfsSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -44,6 +44,7 @@ class Oracle {
       login: async () => assert.equal((await node.post("/api/v1/login", { user: "bob", password })).status, 200),
       send,
       read: () => ask("msg.history", { conv, limit: 1 }),
+      scroll: () => ask("msg.history", { conv, before: 10, limit: 4 }),
       search: async () => assert(!(await ask("msg.search", { conv, text: "needle" })).incomplete),
       upload: () => upload(node, account.token, "bytes", { conv }, { retryDelays: [] }),
     };
@@ -144,6 +145,14 @@ async function moderate({ node, shop }, decide) {
   return () => receiver.stop();
 }
 
+/// Stores old messages, and restarts the node to empty its caches. The search index must be off, or it would fill them.
+async function hangTableReads({ node, client, disks }) {
+  for (let i = 0; i < 40; ++i) await client.send(conv, randomBytes(4000).toString("hex"));
+  await node.stop();
+  await node.up();
+  disks.hang("disk", ".sst");
+}
+
 const privateWebhooks = () => ({ args: ["--webhook-private"] });
 
 /// Returns the options that set --min-free to this share of the free disk space.
@@ -187,6 +196,27 @@ const faults = {
       blockDirectory(join(data, "search"));
       return { data };
     },
+  },
+  "hanging reads of table files": {
+    breaks: "scroll",
+    check: "reads_hanging",
+    heals: true,
+    options: () => ({ args: ["--search=off"] }),
+    inject: hangTableReads,
+  },
+  "a hanging search index": {
+    breaks: "search",
+    check: "work_hanging",
+    says: /search indexing/,
+    heals: true,
+    inject: ({ disks }) => disks.hang("disk", "/search/"),
+  },
+  "a hanging file store": {
+    breaks: "upload",
+    check: "work_hanging",
+    says: /the file store/,
+    heals: true,
+    inject: ({ disks }) => disks.hang("disk", "/files"),
   },
   "a slow moderation webhook": {
     breaks: "send",
@@ -256,6 +286,20 @@ describe("the status of a node", { concurrency: true }, () => {
         }
         if (heals) await until("OK", async () => (await statusOf(node)).code === 0, { pause: pauseMs });
       }));
+
+  it("is not OK while every upload fails, one each 30 s", () =>
+    withNode({}, async ({ node, account }) => {
+      const repair = blockDirectory(join(node.data, "uploads"));
+      const send = () => upload(node, account.token, "bytes", { conv }, { retryDelays: [] });
+      for (let i = 0; i < 3; ++i) {
+        if (i > 0) await rest(30000);
+        await assert.rejects(send());
+      }
+      await until("the warning", async () => /these requests: upload/.test((await statusOf(node)).text));
+      repair();
+      await send();
+      await until("OK", async () => (await statusOf(node)).code === 0, { pause: pauseMs });
+    }));
 
   it("stays OK while a client makes mistakes", () =>
     withNode({}, async ({ node, account, client }) => {

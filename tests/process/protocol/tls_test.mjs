@@ -81,12 +81,15 @@ describe("a client port with TLS", () => {
     process.kill(node.pid, "SIGHUP");
     await until("the mistake to be said", () => /msg=certificate_kept/.test(node.said));
     assert.equal((await node.handshake()).name, "first");
+    const warns = async () => /^caucus_health_check\{[^}]*"reload_failed".*\} 1$/m.test(await node.metrics());
+    await until("the warning", warns, { pause: 200 });
     copyFileSync(join(next, "second.key"), join(certs, "first.key"));
     process.kill(node.pid, "SIGHUP");
     await until("the new one to be said", () => /msg=certificate_reloaded/.test(node.said));
     await assert.rejects(node.handshake(), /certificate|self-signed|issuer/);
     node.tls = { ca };
     assert.equal((await node.handshake()).name, "second");
+    await until("the warning to end", async () => !(await warns()), { pause: 200 });
     await a.ask("conv.list");
     await a.close();
   });

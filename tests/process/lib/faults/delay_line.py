@@ -1,11 +1,13 @@
 """Delays Ethernet frames on a bridge, like netem, which many kernels lack. See `delay` in network.mjs.
 
-A frame for the unused MAC address 02:01:HH:LL:00:NN is sent on to 02:00:00:00:01:NN after 0xHHLL ms.
+A frame for the unused MAC address 02:01:HH:LL:PP:NN is sent on to 02:00:00:00:01:NN after 0xHHLL ms,
+except that 0xPP percent of them are dropped.
 Usage: delay_line.py BRIDGE. Ends when its standard input closes.
 """
 
 import heapq
 import itertools
+import random
 import select
 import socket
 import sys
@@ -29,7 +31,7 @@ while True:
         break
     if wire in readable:
         frame = bytearray(wire.recv(1 << 17))
-        if frame[HEADER : HEADER + 2] == b"\x02\x01":
+        if frame[HEADER : HEADER + 2] == b"\x02\x01" and random.randrange(100) >= frame[HEADER + 4]:
             delay = int.from_bytes(frame[HEADER + 2 : HEADER + 4], "big") / 1000
             frame[HEADER : HEADER + 5] = b"\x02\x00\x00\x00\x01"
             heapq.heappush(waiting, (time.monotonic() + delay, next(order), frame))

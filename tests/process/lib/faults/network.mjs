@@ -89,15 +89,16 @@ export class Network {
     this.#divert(from, to, nowhere);
   }
 
-  /// Delays everything that `from` sends to `to` by `ms`, but not the opposite direction.
-  async delay(from, to, ms) {
+  /// Delays everything that `from` sends to `to` by `ms`, and drops `lossPercent` of it. The opposite direction
+  /// is not affected.
+  async delay(from, to, ms, lossPercent = 0) {
     if (!this.#delayLine) {
       ip("link", "set", this.#name, "promisc", "on");
       const script = fileURLToPath(new URL("delay_line.py", import.meta.url));
       this.#delayLine = spawn("python3", [script, this.#name], { stdio: ["pipe", "pipe", "inherit"] });
       await within(longMs, "the delay line to start", once(this.#delayLine.stdout, "data"));
     }
-    this.#divert(from, to, mac(2, 1, ms >> 8, ms & 255, 0, to + 1));
+    this.#divert(from, to, mac(2, 1, ms >> 8, ms & 255, lossPercent, to + 1));
   }
 
   #divert(from, to, address) {

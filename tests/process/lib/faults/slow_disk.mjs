@@ -17,6 +17,7 @@ export class SlowDisks {
       "env",
       `SLOW_SYNC=${this.#knob(name)}`,
       `FROZEN_DISK=${this.#knob(`${name}.frozen`)}`,
+      `HANGING_FILES=${this.#knob(`${name}.hanging`)}`,
       "sh",
       "-c",
       'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"',
@@ -34,6 +35,10 @@ export class SlowDisks {
   /// Blocks all writes and fsyncs on the disk `name` until `thaw` or `remove` is called.
   freeze(name) {
     writeFileSync(this.#knob(`${name}.frozen`), "");
+  }
+  /// Blocks the reads and syncs of the files whose path contains `part`, until `remove` is called.
+  hang(name, part) {
+    writeFileSync(this.#knob(`${name}.hanging`), part);
   }
   thaw(name) {
     this.repair(`${name}.frozen`);

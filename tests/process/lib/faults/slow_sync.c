@@ -2,6 +2,8 @@
 // exists, each sync is delayed by the number of milliseconds in that file.
 // While the file $FROZEN_DISK exists, syncs, file writes and statvfs block.
 // If $FROZEN_THREAD is set, only the threads with that name block.
+// While the file $HANGING_FILES exists, positioned reads and writes, and syncs,
+// block for each file whose path contains the text in that file.
 #define _GNU_SOURCE
 #include <sys/prctl.h>
 #include <sys/stat.h>
@@ -27,7 +29,38 @@ static void wait_for_thaw(void) {
   errno = saved;
 }
 
-static void wait_for_disk(void) {
+static void wait_if_hanging(int fd) {
+  const char* knob = getenv("HANGING_FILES");
+  const int saved = errno;
+  FILE* file = knob != NULL ? fopen(knob, "re") : NULL;
+  if (file != NULL) {
+    char part[256], link[64], path[4096] = {0};
+    snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+    const int hangs = fgets(part, sizeof part, file) != NULL
+                      && readlink(link, path, sizeof path - 1) > 0
+                      && strstr(path, part) != NULL;
+    fclose(file);
+    while (hangs && access(knob, F_OK) == 0)
+      usleep(20000);
+  }
+  errno = saved;
+}
+
+#define HANGS(name, buffer)                                                    \
+  ssize_t name(int fd, buffer bytes, size_t size, off64_t offset) {            \
+    wait_if_hanging(fd);                                                       \
+    static __thread __typeof__(&name) next;                                    \
+    if (next == NULL)                                                          \
+      next = (__typeof__(&name))dlsym(RTLD_NEXT, #name);                       \
+    return next(fd, bytes, size, offset);                                      \
+  }
+
+HANGS(pread, void*)
+HANGS(pread64, void*)
+HANGS(pwrite64, const void*)
+
+static void wait_for_disk(int fd) {
+  wait_if_hanging(fd);
   wait_for_thaw();
   const char* path = getenv("SLOW_SYNC");
   FILE* file = path != NULL ? fopen(path, "re") : NULL;
@@ -44,12 +77,12 @@ static void wait_for_disk(void) {
 typedef int (*sync_call)(int);
 
 int fsync(int fd) {
-  wait_for_disk();
+  wait_for_disk(fd);
   return ((sync_call)dlsym(RTLD_NEXT, "fsync"))(fd);
 }
 
 int fdatasync(int fd) {
-  wait_for_disk();
+  wait_for_disk(fd);
   return ((sync_call)dlsym(RTLD_NEXT, "fdatasync"))(fd);
 }
 
