@@ -272,9 +272,11 @@ struct conv_put {
   std::optional<std::string> topic{};
   bool is_group_dm = false; // only for a new group
   bool is_team = false;     // only for a new group
+  bool unless_deleted = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&conv_put::is_group_dm, 5}, added_field{&conv_put::is_team, 5}};
+    added_field{&conv_put::is_group_dm, 5}, added_field{&conv_put::is_team, 5},
+    added_field{&conv_put::unless_deleted, 6}};
 
   static constexpr declaration declared{.name = "conv.put",
                                         .where = runs_at::conversation,
@@ -315,6 +317,8 @@ struct conv_put {
     d.optional("team", is_team,
                "If true, a new group belongs to a team, like an imported "
                "channel, and is not marked as `by_backend`.");
+    d.optional("unless_deleted", unless_deleted,
+               "If true, a deleted conversation is not created again.");
     d.check(!is_group_dm
               || (title.value_or("").empty() && topic.value_or("").empty()
                   && open != true),
@@ -331,6 +335,8 @@ struct conv_put {
       policy = patch;
     d.error(errc::user_not_found, "A user in `members` does not exist.");
     d.error(errc::too_many_members, "The group would exceed the member limit.");
+    d.error(errc::conflict,
+            "The conversation was deleted, and `unless_deleted` is true.");
   }
   static constexpr bool is_compound = true;
 

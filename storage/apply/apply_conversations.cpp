@@ -118,6 +118,8 @@ struct conversation_commands : state_machine {
 
   apply_result put_conversation(const conversation_row& row,
                                 const create_conversation& command) {
+    if (command.unless_deleted && view_.exists(keys_.former(row.conv)))
+      return rejected(errc::conflict, "this conversation was deleted");
     if (version_ >= version_1_0 && view_.exists(keys_.former(row.conv))
         && !list_members(row.conv, {}, 1).empty())
       return rejected(errc::unavailable,

@@ -35,6 +35,7 @@ reply_task put_direct(command_context context, frame::conv_put request) {
   const auto addition = participants_of(conv);
   frame::conv_create create{conv_kind::direct, addition, {}};
   create.policy = request.policy;
+  create.unless_deleted = request.unless_deleted;
   auto created = AWAIT(context.call_conversation(context.by, conv, create));
   if (request.policy)
     AWAIT(update_and_add(context, request));
@@ -63,7 +64,8 @@ frame::conv_create group_creation(const frame::conv_put& request) {
           .restore = request.restore,
           .topic = request.topic.value_or(""),
           .is_group_dm = request.is_group_dm,
-          .is_team = request.is_team};
+          .is_team = request.is_team,
+          .unless_deleted = request.unless_deleted};
 }
 
 } // namespace
