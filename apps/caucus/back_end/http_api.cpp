@@ -5,9 +5,11 @@
 #include "apps/caucus/http_client.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/encoding/json_view.hpp"
+#include "support/text.hpp"
 
 #include <iostream>
 #include <thread>
+#include <utility>
 
 namespace caucus::cli {
 
@@ -23,6 +25,11 @@ constexpr seconds api_chunk_timeout{600};
 /// How long to retry while the cluster is unavailable.
 constexpr seconds api_outage_timeout{120};
 constexpr seconds pause_between_tries{1};
+/// How long one chunk of a download may take.
+constexpr seconds api_download_timeout{120};
+/// How often to request a chunk while the node responds to commands. The
+/// download then fails, because the file itself is probably at fault.
+constexpr int download_tries_max = 5;
 /// The chunk size for file transfers. It fits nginx's default request body
 /// limit.
 constexpr std::size_t file_chunk_bytes = 1 << 20;
@@ -121,13 +128,14 @@ public:
   std::string download(const std::string& path, std::ostream& into) {
     std::string type;
     for (std::size_t offset = 0;; offset += file_chunk_bytes) {
-      const auto chunk
-        = retry_through_outage([&] { return read_chunk(path, offset); });
+      const auto chunk = read_chunk_or_reject(path, offset);
       if (offset == 0)
         type = http_.header("Content-Type");
       into << chunk.body;
-      if (chunk.status != 206 || chunk.body.size() < file_chunk_bytes)
+      if (chunk.status != 206 || offset + chunk.body.size() == total_size())
         return type;
+      if (chunk.body.size() != file_chunk_bytes)
+        throw node_rejection{"the file is truncated"};
     }
   }
 
@@ -150,20 +158,54 @@ private:
                       headers);
   }
 
-  /// Downloads one chunk. The response body is empty at the end of the file.
+  /// The size of the whole file, from the last response's `Content-Range`.
+  [[nodiscard]] std::optional<std::size_t> total_size() const {
+    const auto range = http_.header("Content-Range");
+    return parse_number<std::size_t>(range.substr(range.rfind('/') + 1));
+  }
+
+  /// Waits through an outage of the node, but not for a single file: a node
+  /// cannot always tell a damaged file from an unavailable file store.
+  http_reply read_chunk_or_reject(const std::string& path, std::size_t offset) {
+    // After one file has failed, the next may well fail too, so do not wait.
+    const bool is_patient = !std::exchange(has_failed_download_, true);
+    const auto until = steady_clock::now() + api_download_timeout;
+    for (int tries = 1;; ++tries) {
+      try {
+        auto chunk = read_chunk(path, offset);
+        has_failed_download_ = false;
+        return chunk;
+      } catch (const node_rejection&) {
+        throw;
+      } catch (const unknown_key&) {
+        throw;
+      } catch (const std::runtime_error& why) {
+        if (tries == download_tries_max
+            || (tries > 1 && (!is_patient || steady_clock::now() > until)))
+          throw node_rejection{why.what()};
+      }
+      if (is_patient)
+        std::this_thread::sleep_for(pause_between_tries);
+      retry_through_outage(
+        [this] { return run(R"([{"op":"user.list","limit":1}])"); });
+    }
+  }
+
   http_reply read_chunk(const std::string& path, std::size_t offset) {
-    http_.set_deadline(steady_clock::now() + api_chunk_timeout);
+    http_.set_deadline(steady_clock::now() + api_download_timeout);
     auto reply = http_.send("GET", path, {},
                             {"Range: bytes=" + std::to_string(offset) + '-'
                              + std::to_string(offset + file_chunk_bytes - 1)});
     // An empty file has no valid range. Fetch it whole to get its content type.
     if (reply.status == 416 && offset == 0)
       reply = http_.send("GET", path, {}, {});
-    return reply.status == 416 ? http_reply{}
-                               : require_success(std::move(reply));
+    if (reply.status == 200 && offset > 0)
+      throw node_rejection{"the response ignores the requested range"};
+    return require_success(std::move(reply));
   }
 
   http_client http_;
+  bool has_failed_download_ = false; // the last one
 };
 
 } // namespace

@@ -34,7 +34,8 @@ struct node_api {
   std::function<std::string(const upload_details&, std::istream& content)>
     upload{};
   /// Downloads a `path`, such as one that the `file.link` command returned.
-  /// Returns its content type.
+  /// Returns its content type. Throws `node_rejection` for any failure while
+  /// the node is otherwise available.
   std::function<std::string(const std::string& path, std::ostream& into)>
     download{};
   /// Whether registration is open to anyone.

@@ -86,6 +86,13 @@ public:
     auto head = json_object{}
                   .set("format", "caucus")
                   .set("version", export_format_version);
+    // Lets an import detect truncated files, and repeat this export's failure.
+    if (user_.empty())
+      head.set("users", summary_.users)
+        .set("conversations", summary_.conversations)
+        .set("messages", summary_.messages);
+    if (summary_.lost.count > 0)
+      head.set("lost", summary_.lost.count);
     json_lines_file file{directory_ / "export.json"};
     file.add(user_.empty() ? head : head.set("user", user_));
     file.close();
@@ -161,6 +168,9 @@ private:
       const auto path
         = "messages/" + std::to_string(summary_.conversations + 1) + ".jsonl";
       std::optional<json_object> row;
+      const auto messages_before = summary_.messages;
+      const auto files_before = summary_.files;
+      new_files_.clear();
       try {
         row = export_conversation(conv, path);
       } catch (const node_rejection& reason) {
@@ -175,7 +185,12 @@ private:
         file.add(row->set("messages", path));
         ++summary_.conversations;
       } else {
-        std::filesystem::remove(directory_ / path);
+        // An import reports every file that nothing refers to.
+        new_files_.push_back(path);
+        for (const auto& unused : new_files_)
+          std::filesystem::remove(directory_ / unused);
+        summary_.messages = messages_before;
+        summary_.files = files_before;
       }
       meter.show(++done, convs.size());
     }
@@ -210,7 +225,7 @@ private:
     if (user_.empty()) {
       row.copy(info.ok(), {"topic", "open", "public", "data", "keep_messages_s",
                            "group_dm", "by_backend"});
-      add_picture(row, info.ok(), "avatar");
+      add_picture(row, info.ok(), "avatar", conv);
       row.set_list("bans", read_bans(conv));
     }
     return row.set_list("members", members);
@@ -283,7 +298,8 @@ private:
       if (!original.empty())
         row.set("reply_to", original.end() - seqs.begin())
           .copy(message, {"thread_only"});
-      file.add(row.set_list("files", save_attachments(message)));
+      add_attachments(row, message, conv);
+      file.add(row);
     });
     file.close();
     summary_.messages += cids.size();
@@ -337,7 +353,7 @@ private:
     const auto user = account["user"].text();
     read_all_rows(
       node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
-      [&](json_view profile) { add_picture(row, profile, "avatar"); });
+      [&](json_view profile) { add_picture(row, profile, "avatar", user); });
     // An import could not add contacts on behalf of a disabled user.
     if (user_.empty() && account["disabled"].is_true())
       return;
@@ -363,36 +379,50 @@ private:
 
   // -- files ------------------------------------------------------------------
 
-  std::vector<std::string> save_attachments(json_view message) {
-    std::vector<std::string> rows;
-    for (const auto file : message["files"])
-      if (auto row = save_file(file["id"].text(), file)) {
-        add_picture(*row, file, "thumbnail");
-        rows.push_back(
-          row->copy(file, {"name", "width", "height", "preview"}).text());
+  void add_attachments(json_object& row, json_view message,
+                       const std::string& conv) {
+    std::vector<std::string> saved;
+    std::vector<std::string> missing;
+    for (const auto file : message["files"]) {
+      const auto subject = file["name"].text() + " in " + conv;
+      auto fields = save_file(file["id"].text(), file, subject);
+      if (!fields) {
+        missing.push_back(json_object{}.copy(file, {"name", "type"}).text());
+        continue;
       }
-    return rows;
+      add_picture(*fields, file, "thumbnail", subject);
+      saved.push_back(
+        fields->copy(file, {"name", "width", "height", "preview"}).text());
+    }
+    row.set_list("files", saved).set_list("missing_files", missing);
   }
 
-  void add_picture(json_object& row, json_view owner, const char* field) {
+  void add_picture(json_object& row, json_view owner, const std::string& field,
+                   const std::string& subject) {
     if (const auto id = owner[field].text(); !id.empty())
-      if (const auto file = save_file(id, {}))
+      if (const auto file
+          = save_file(id, {}, "the " + field + " of " + subject))
         row.set(field, raw_json{file->text()});
   }
 
   /// Downloads a file into the export. `known` is the file's metadata from its
   /// message. Returns nullopt if the file is missing, damaged or was just
   /// deleted.
-  std::optional<json_object> save_file(const std::string& id, json_view known) {
+  std::optional<json_object> save_file(const std::string& id, json_view known,
+                                       const std::string& subject) {
     const auto part = directory_ / "files" / "part";
     try {
       const auto type = download(id, part);
       const auto file = files::measure_file(part.string());
-      if (!file || (!known.is_null() && known["sha256"].text() != file->sha256))
+      if (!file)
+        throw std::runtime_error{"cannot read " + part.string()};
+      if (!known.is_null() && known["sha256"].text() != file->sha256)
         throw node_rejection{"the file is damaged"};
       const auto path
         = "files/" + file->sha256
           + safe_extension(known.is_null() ? type : known["name"].text());
+      if (!std::filesystem::exists(directory_ / path))
+        new_files_.push_back(path);
       std::filesystem::rename(part, directory_ / path);
       ++summary_.files;
       return json_object{}
@@ -400,7 +430,7 @@ private:
         .set("type", known.is_null() ? type : known["type"].text());
     } catch (const node_rejection& reason) {
       std::filesystem::remove(part);
-      summary_.lost.add(id + ' ' + known["name"].text() + ": " + reason.what());
+      summary_.lost.add(subject + " (file " + id + "): " + reason.what());
       return std::nullopt;
     }
   }
@@ -425,6 +455,7 @@ private:
   std::set<std::string> members_; // of all conversations so far
   /// The folder, draft and notification level of `user_`, by conversation.
   std::map<std::string, json_object> own_state_;
+  std::vector<std::string> new_files_; // first saved for this conversation
   export_summary summary_;
 };
 
