@@ -81,7 +81,7 @@ void import_as_own(const std::string& text) {
     return std::make_unique<std::istringstream>(files[path]);
   };
   try {
-    const auto summary = import_caucus_export(open, {}, node);
+    const auto summary = import_caucus_export({open}, {}, node);
     if (!summary.users.adds_up() || !summary.rooms.adds_up()
         || !summary.messages.adds_up())
       std::abort();

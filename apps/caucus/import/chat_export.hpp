@@ -7,6 +7,7 @@
 // members and counts.
 #pragma once
 
+#include "apps/caucus/import/file_inventory.hpp"
 #include "apps/caucus/import/source_files.hpp"
 #include "apps/caucus/import/user_mapping.hpp"
 
@@ -76,6 +77,7 @@ struct old_post {
   std::string body{}; // a JSON object
   std::vector<old_file> files{};
   bool is_edited = false;
+  bool has_cid_from_text = false; // an edit in the source changes `cid`
 };
 
 /// A skipped message. The import summary shows the reason.
@@ -103,6 +105,15 @@ inline constexpr const char* rejected = "rejected by the node";
 inline constexpr const char* after_rejected_file
   = "messages at or after a rejected file (fix the cause and import again, or "
     "pass --skip-rejected-files)";
+inline constexpr const char* after_missing_file
+  = "messages at or after a missing or damaged file (add it to the export and "
+    "import again, or pass --skip-missing-files)";
+inline constexpr const char* deleted_here = "deleted on this server";
+inline constexpr const char* erased
+  = "messages of users who were erased on this server";
+inline constexpr const char* expired
+  = "messages older than those that retention has kept";
+inline constexpr const char* unused_files = "attachments of skipped messages";
 inline constexpr const char* profiles
   = "profile pictures, job titles and status texts";
 } // namespace reasons
@@ -145,11 +156,10 @@ public:
 
   /// `--authors-as-members`.
   bool adds_authors = false;
-  /// `--skip-rejected-files`.
-  bool skips_rejected_files = false;
   user_mapping users{};
   std::vector<old_room> rooms{};
   file_opener open_file = [](const std::string&) { return nullptr; };
+  file_inventory inventory{};
   /// Users in the source that were skipped.
   reason_counts users_left_out{};
   /// Skipped items other than users, rooms and messages.
@@ -189,8 +199,10 @@ struct file_source {
                                                       const id_options& ids);
 
 /// Throws if this is not a Mattermost export. `file` must outlive the result.
+/// `data` is the directory of that name beside the file.
 [[nodiscard]] std::unique_ptr<chat_export>
-open_mattermost(std::istream& file, const id_options& ids);
+open_mattermost(std::istream& file, const id_options& ids,
+                const source_directory& data = {});
 
 // -- Redis --------------------------------------------------------------------
 

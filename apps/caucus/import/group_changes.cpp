@@ -5,6 +5,11 @@
 
 namespace caucus::cli {
 
+bool has_expired_entries(json_view info) {
+  return info["first_seq"].number().value_or(1)
+         > info["start"].number().value_or(0) + 1;
+}
+
 group_changes::group_changes(const node_api& node, const std::string& conv,
                              const std::string& importer) {
   read_all_entries(node, conv, 0, [&](json_view entry) {
@@ -26,8 +31,7 @@ group_changes::group_changes(const node_api& node, const std::string& conv,
     }
   });
   const auto info = call_node(node, make_op("conv.info").set("conv", conv));
-  has_expired_ = info.ok()["first_seq"].number().value_or(1)
-                 > info.ok()["start"].number().value_or(0) + 1;
+  has_expired_ = has_expired_entries(info.ok());
 }
 
 /// Each entry lists all settings, so compare it with the previous one.

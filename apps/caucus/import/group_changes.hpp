@@ -16,6 +16,10 @@ namespace caucus::cli {
 inline constexpr const char* restored_settings[]{
   "read_only", "history", "check", "right_overrides", "keep_messages_s"};
 
+/// Whether retention has deleted part of the history. `info` is the response to
+/// `conv.info`.
+[[nodiscard]] bool has_expired_entries(json_view info);
+
 /// Scans a group's system messages for changes to roles, timeouts and settings.
 /// An import may set only what nobody has changed, not even an earlier import.
 /// If part of the history has expired, assumes that anything may have changed.

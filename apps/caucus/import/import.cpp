@@ -29,7 +29,8 @@ struct import_options {
   std::vector<std::string> renames{}; // OLD=NEW
   bool allows_open_registration = false;
   bool adds_authors = false;
-  bool skips_rejected_files = false;
+  std::vector<std::string> restored_conversations{};
+  import_rules rules{};        // only its flags
   std::string team_channels{}; // public, private, or empty
 };
 
@@ -45,13 +46,18 @@ id_options read_id_options(const import_options& options) {
   return ids;
 }
 
-std::set<std::string> read_existing_users(const import_options& options) {
-  std::set<std::string> users{options.existing_users.begin(),
-                              options.existing_users.end()};
+import_rules read_rules(const import_options& options) {
+  auto rules = options.rules;
+  rules.restored_conversations.insert(options.restored_conversations.begin(),
+                                      options.restored_conversations.end());
+  rules.existing_users.insert(options.existing_users.begin(),
+                              options.existing_users.end());
   std::ifstream file{options.existing_users_file};
-  for (std::string user; file >> user;)
-    users.insert(user);
-  return users;
+  for (std::string user; file >> user;) {
+    remove_byte_order_mark(user);
+    rules.existing_users.insert(user);
+  }
+  return rules;
 }
 
 std::unique_ptr<chat_export> open_export(const import_options& options,
@@ -64,19 +70,13 @@ std::unique_ptr<chat_export> open_export(const import_options& options,
   file.open(options.file, std::ios::binary);
   if (!file)
     throw std::runtime_error{"cannot open " + options.file};
-  auto from = open_mattermost(file, ids);
   // Read attachments only from `data/`, because private files may be next to
   // the export.
   const auto data = std::filesystem::path{options.file}.parent_path() / "data";
-  if (std::filesystem::is_directory(std::filesystem::symlink_status(data)))
-    from->open_file
-      = [open = open_directory(data.string())](const std::string& path) {
-          auto content = open(path);
-          if (!content)
-            throw std::runtime_error{"not found in the directory data/"};
-          return content;
-        };
-  return from;
+  const bool has_data
+    = std::filesystem::is_directory(std::filesystem::symlink_status(data));
+  return open_mattermost(
+    file, ids, has_data ? open_directory(data.string()) : source_directory{});
 }
 
 /// Fails early unless the API key has the `service` role. An admin key could
@@ -119,25 +119,23 @@ void apply_team_channels(chat_export& from, const std::string& visibility) {
 
 import_summary import_source(const import_options& options) {
   const auto node = open_http_api(options.service);
-  const auto existing_users = read_existing_users(options);
+  const auto rules = read_rules(options);
   if (options.source == "caucus") {
     require_service(node);
     reject_open_registration(node, options);
-    return import_caucus_export(open_directory(options.file), existing_users,
-                                node);
+    return import_caucus_export(open_directory(options.file), rules, node);
   }
   std::ifstream file;
   const auto from = open_export(options, file);
   require_service(node);
   from->adds_authors = options.adds_authors;
-  from->skips_rejected_files = options.skips_rejected_files;
   apply_team_channels(*from, options.team_channels);
   if (std::ranges::count(from->rooms, room_kind::public_channel,
                          &old_room::kind)
       > 0)
     reject_open_registration(node, options);
   progress meter{from->unit};
-  return import_history(*from, existing_users, node,
+  return import_history(*from, rules, node,
                         [&] { meter.show(from->done, from->total); });
 }
 
@@ -175,14 +173,29 @@ void add_account_options(CLI::App& source, import_options& into) {
     ->check(CLI::ExistingFile);
 }
 
+void add_conversation_options(CLI::App& source, import_options& into) {
+  source.add_flag("--skip-rejected-files", into.rules.skips_rejected_files,
+                  "Import a message without a file that the server rejects, "
+                  "instead of stopping its conversation there");
+  source.add_flag("--skip-missing-files", into.rules.skips_missing_files,
+                  "Import a message without a file that the export lacks, "
+                  "instead of stopping its conversation there");
+  source.add_flag("--allow-out-of-order", into.rules.allows_out_of_order,
+                  "Append a message even if its conversation already has newer "
+                  "ones");
+  source
+    .add_option("--restore-conversation", into.restored_conversations,
+                "Import this conversation again if it was deleted, and add its "
+                "members again if they have left")
+    ->type_name("ID")
+    ->allow_extra_args(false);
+}
+
 void add_mapping_options(CLI::App& source, import_options& into) {
   source.add_flag(
     "--authors-as-members", into.adds_authors,
     "Add the authors to each private group without a reliable member list, "
     "even though some may have been removed from it");
-  source.add_flag("--skip-rejected-files", into.skips_rejected_files,
-                  "Import a message without a file that the server rejects, "
-                  "instead of stopping its conversation there");
   source
     .add_option("--rename-user", into.renames,
                 "Import a user under a different id")
@@ -237,6 +250,7 @@ runner add_import(CLI::App& app) {
   for (auto* each : {&slack, &mattermost, &redis, &own}) {
     each->callback([&into, each] { into.source = each->get_name(); });
     add_account_options(*each, into);
+    add_conversation_options(*each, into);
     if (each != &own)
       add_mapping_options(*each, into);
     if (each != &redis)

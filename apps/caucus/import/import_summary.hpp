@@ -16,6 +16,8 @@ struct record_counts {
   reason_counts left_out{};
 
   [[nodiscard]] std::uint64_t count_left_out() const;
+  /// The skipped records that mean data loss.
+  [[nodiscard]] std::uint64_t count_lost() const;
   [[nodiscard]] bool adds_up() const {
     return found == added + known + count_left_out();
   }
@@ -34,12 +36,22 @@ struct import_summary {
   line_list kept{};            // changes in Caucus that were preserved
   line_list conflicts{};       // demotions and bans that were skipped
   line_list redone{};          // resumed steps that may have undone a change
-  line_list recreated{};       // conversations that had been deleted
-  line_list reset_users{};     // accounts that were imported again
+  line_list departed{};        // former members who were not added again
+  line_list deleted_rooms{};   // conversations that stay deleted
+  line_list deleted_users{};   // accounts that stay deleted
+  line_list resumed_users{};   // accounts that an earlier run left unfinished
+  line_list without_files{};   // messages stored earlier without their files
+  line_list unread_files{};    // files of the source that nothing refers to
   line_list unreadable{};      // unreadable files and lines
   line_list rejected{};        // commands that the node rejected
   /// Names from `--existing-user` that no user of the source has matched.
   std::set<std::string> unmatched_users{};
+  /// The same for `--restore-conversation`.
+  std::set<std::string> unmatched_conversations{};
+  std::map<std::string, line_list> skipped_files{}; // by design, by reason
+
+  /// Reports the files that the import has not used.
+  void add_files(const file_inventory& inventory);
 
   /// False if any data was lost. Deliberately skipped records do not count.
   [[nodiscard]] bool is_complete() const;

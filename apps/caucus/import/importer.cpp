@@ -7,6 +7,7 @@
 #include "apps/caucus/import/message_batch.hpp"
 #include "apps/caucus/import/message_bodies.hpp"
 #include "apps/caucus/import/room_plan.hpp"
+#include "apps/caucus/import/stored_history.hpp"
 #include "model/accounts/display_name.hpp"
 #include "model/accounts/email.hpp"
 #include "model/ids.hpp"
@@ -22,7 +23,6 @@
 #include <span>
 #include <stdexcept>
 #include <unordered_map>
-#include <unordered_set>
 #include <utility>
 
 namespace caucus::cli {
@@ -41,8 +41,6 @@ class node_commands {
 public:
   node_commands(const node_api& api, line_list& rejected)
     : api_(api), rejected_(rejected) {}
-
-  [[nodiscard]] const node_api& api() const { return api_; }
 
   /// Returns one response per command.
   std::vector<node_response> ask_all(std::span<const std::string> commands) {
@@ -88,10 +86,9 @@ private:
 /// Creates the accounts, and checks that no ID belongs to a different user.
 class account_import {
 public:
-  account_import(node_commands& node, const std::set<std::string>& existing,
-                 import_summary& summary)
-    : node_(node), existing_(existing), counts_(summary.users),
-      extras_left_out_(summary.extras_left_out) {}
+  account_import(node_commands& node, import_context& context)
+    : node_(node), context_(context), counts_(context.summary.users),
+      extras_left_out_(context.summary.extras_left_out) {}
 
   void run(const std::vector<source_user>& users) {
     std::vector<std::string> commands;
@@ -102,27 +99,28 @@ public:
       }));
     const auto accounts = node_.ask_all(commands);
     std::vector<const source_user*> changed;
-    std::vector<std::string> additions;
     commands.clear();
     for (std::size_t i = 0; i < users.size(); ++i)
       if (needs_put(users[i], accounts[i])) {
         changed.push_back(&users[i]);
-        commands.push_back(write_put(users[i]));
-      } else if (lacks_email(users[i], accounts[i].ok())) {
-        additions.push_back(write_email(users[i]));
+        commands.push_back(accounts[i].ok().is_null()
+                             ? write_put(users[i])
+                             : write_password(users[i]));
       }
     stop_for_foreign_accounts();
-    for (const auto& response : node_.ask_all(additions))
-      node_.is_done(response, "an email address");
+    context_.accept_deleted(deleted_, is_repeated_,
+                            " If not, add --rename-user NAME=OTHER.");
     const auto responses = node_.ask_all(commands);
     for (std::size_t i = 0; i < changed.size(); ++i) {
       const auto& user = changed[i]->user;
       if (responses[i].error("code") == "conflict") // registered just now
         foreign_.push_back(user);
+      else if (require(responses[i], user)["is_new"].is_true())
+        context_.new_users.insert(user);
       else
-        ++(require(responses[i], user)["is_new"].is_true() ? counts_.added
-                                                           : counts_.known);
+        ++counts_.known;
     }
+    counts_.added = context_.new_users.size();
     stop_for_foreign_accounts();
   }
 
@@ -144,7 +142,16 @@ private:
     if (response.error("code") == "user_not_found")
       return true;
     const auto account = require(response, imported.user);
+    if (context_.note_deletion(imported.user, account)) {
+      deleted_.push_back(imported.user);
+      ++counts_.known;
+      return false;
+    }
     const bool is_own = account["origin"].text() == imported.origin;
+    is_repeated_ |= is_own;
+    if (is_own && imported.state != source_user_state::active
+        && !account["disabled"].is_true())
+      context_.summary.kept.add(imported.user + " stays enabled");
     if (!imported.password_hash.empty()) {
       if (is_own && !account["claimed"].is_true()
           && account["role"].text() == "member")
@@ -152,27 +159,19 @@ private:
       ++extras_left_out_
         ["passwords of users who keep their Caucus credentials"];
     }
-    if (is_own || existing_.contains(imported.user))
+    if (is_own || context_.rules.existing_users.contains(imported.user))
       ++counts_.known;
     else
       foreign_.push_back(imported.user);
     return false;
   }
 
-  /// True for an unclaimed account that 1.1 imported without its address.
-  static bool lacks_email(const source_user& imported, json_view account) {
-    return account["origin"].text() == imported.origin
-           && !account["claimed"].is_true() && account["email"].is_null()
-           && imported.state == source_user_state::active
-           && valid_email(imported.email);
-  }
-
-  static std::string write_email(const source_user& imported) {
+  static std::string write_password(const source_user& imported) {
     return json_of([&](json_fields& put) {
       put("op", "user.put");
       put("user", imported.user);
       put("origin", imported.origin);
-      put("email", imported.email);
+      put("password_hash", imported.password_hash);
     });
   }
 
@@ -215,10 +214,12 @@ private:
   }
 
   node_commands& node_;
-  const std::set<std::string>& existing_;
+  import_context& context_;
   record_counts& counts_;
   reason_counts& extras_left_out_;
   std::vector<std::string> foreign_;
+  std::vector<std::string> deleted_;
+  bool is_repeated_ = false; // an earlier import has created an account
 };
 
 // -- messages -----------------------------------------------------------------
@@ -226,59 +227,34 @@ private:
 /// Imports one conversation's messages, and records the outcome of each.
 class message_import {
 public:
-  message_import(node_commands& node, const chat_export& from,
-                 import_summary& summary, std::string conv)
-    : node_(node), users_(from.users), open_file_(from.open_file),
-      skips_rejected_files_(from.skips_rejected_files), summary_(summary),
-      conv_(std::move(conv)), batch_(node.api(), summary, conv_) {}
+  message_import(import_context& context, const chat_export& from,
+                 std::string conv)
+    : context_(context), users_(from.users), open_file_(from.open_file),
+      summary_(context.summary), conv_(std::move(conv)),
+      history_(context, conv_), batch_(context.node, summary_, conv_) {}
 
   /// Skips all further messages with this reason.
   void give_up(std::string reason) { failure_ = std::move(reason); }
 
-  /// Skips the messages that no earlier import has stored, with this reason.
-  void skip_new(std::string reason) { skip_new_reason_ = std::move(reason); }
-
-  /// Reads the messages stored since the last call. The first call finds those
-  /// from earlier imports, which the node itself deduplicates for only a week.
-  /// The paging loop duplicates `read_all_entries`: change both together.
-  void read_history() {
-    for (bool more = true; more;) {
-      const auto response = node_.ask([&](json_fields& put) {
-        put("op", "msg.history");
-        put("conv", conv_);
-        put("limit", limits::history_page_max);
-        put("after", read_through_);
-        put("linearizable", true);
-      });
-      if (!node_.is_done(response, "the history of " + conv_))
-        return give_up(reasons::rejected);
-      const auto page = response.ok();
-      for (const auto entry : page["messages"]) {
-        const auto key = key_of(entry["from"].text(), entry["cid"].text());
-        known_.emplace(key, entry["seq"].number().value_or(0));
-        if (entry["pinned"].is_true())
-          pins_.insert(key);
-      }
-      read_through_ = page["to_seq"].number().value_or(0);
-      more = page["more"].is_true();
-    }
-  }
+  [[nodiscard]] stored_history& history() { return history_; }
 
   void add(old_record record) {
     ++summary_.messages.found;
-    const auto queued
-      = std::visit([this](auto& content) { return queue(content); }, record);
-    if (!queued)
-      ++summary_.messages.left_out[queued.error()];
+    try {
+      const auto queued
+        = std::visit([this](auto& content) { return queue(content); }, record);
+      if (!queued)
+        ++summary_.messages.left_out[queued.error()];
+    } catch (const node_rejection& reason) {
+      summary_.rejected.add("the history of " + conv_ + ": " + reason.what());
+      ++summary_.messages.left_out[reasons::rejected];
+      give_up(reasons::rejected);
+    }
   }
 
   void flush() { batch_.flush(); }
 
 private:
-  static std::uint64_t key_of(const std::string& from, const std::string& cid) {
-    return stable_hash(from + ' ' + cid);
-  }
-
   /// Derives a valid idempotency key from `cid`, different for each `variant`.
   static std::string derive_cid(const std::string& cid, std::uint64_t variant) {
     return "import-"
@@ -313,27 +289,58 @@ private:
       = stable_hash(post.parent_cid.empty() ? post.cid : post.parent_cid);
     if (!make_cid_unique(from, post))
       return unexpected{reasons::copy};
-    std::vector<std::string> uploads;
-    if (!known_.contains(key_of(from, post.cid))) {
-      if (!skip_new_reason_.empty())
-        return unexpected{skip_new_reason_};
-      uploads = upload_files(post);
-      if (!skip_new_reason_.empty())
-        return unexpected{skip_new_reason_};
+    const auto* stored = history_.reach(message_key_of(from, post.cid));
+    if (stored == nullptr && post.is_edited && post.has_cid_from_text) {
+      stored = history_.reach_at(from, post.ts);
+      if (stored != nullptr)
+        bodies.resize(1); // the earlier version stays as it is
     }
+    const auto queued = queue_new_parts(from, post, bodies, stored);
+    if (queued)
+      parents_.emplace(root_cid, stored != nullptr
+                                   ? stored->key
+                                   : message_key_of(from, post.cid));
+    return queued;
+  }
+
+  static std::string cid_of_part(const old_post& post, std::size_t part) {
+    return part == 0 ? post.cid : derive_cid(post.cid, part);
+  }
+
+  /// `stored` is the message's first part, if an earlier import has stored it.
+  expected<void> queue_new_parts(const std::string& from, old_post& post,
+                                 std::vector<std::string>& bodies,
+                                 const stored_message* stored) {
+    std::vector<std::size_t> parts;
+    if (stored == nullptr)
+      parts.push_back(0);
+    else
+      history_.check_files(
+        *stored, std::min(post.files.size(), limits::message_files_max),
+        post.cid);
+    for (std::size_t part = 1; part < bodies.size(); ++part)
+      if (!history_.reach(message_key_of(from, cid_of_part(post, part))))
+        parts.push_back(part);
+    if (parts.empty() || (stored != nullptr && stored->is_deleted)) {
+      ++summary_.messages.known;
+      return {};
+    }
+    if (context_.erased_users.contains(from))
+      return unexpected{reasons::erased};
+    if (auto admitted = history_.admit(post.ts); !admitted)
+      return admitted;
+    std::vector<std::string> uploads;
+    if (stored == nullptr)
+      if (auto uploaded = upload_files(post, uploads); !uploaded)
+        return uploaded;
     // Rebuild the body without the `[name]` placeholders of uploaded files. A
     // long message that is split keeps them, so that every run splits it
     // identically.
     if (!uploads.empty() && bodies.size() == 1)
       bodies = make_bodies(post);
-    bool is_new = false;
-    for (std::size_t part = 0; part < bodies.size(); ++part)
-      is_new |= queue_part(from, post, part, bodies[part], uploads);
-    parents_.emplace(root_cid, key_of(from, post.cid));
-    if (is_new)
-      count_changes(post, bodies.size());
-    else
-      ++summary_.messages.known;
+    for (const auto part : parts)
+      queue_part(from, post, part, bodies[part], uploads);
+    count_changes(post, bodies.size());
     return {};
   }
 
@@ -347,19 +354,26 @@ private:
   }
 
   /// Uploads the attachments, and removes their `[name]` placeholders from the
-  /// text. Returns the message's `files` field.
-  std::vector<std::string> upload_files(old_post& post) {
-    std::vector<std::string> uploads;
+  /// text. Fills `uploads`, the message's `files` field.
+  expected<void> upload_files(old_post& post,
+                              std::vector<std::string>& uploads) {
     for (const auto& file : post.files) {
-      const auto id
-        = uploads.size() < limits::message_files_max ? upload(file) : "";
-      if (!skip_new_reason_.empty())
-        break;
-      if (id.empty()) {
-        ++summary_.extras_left_out[reasons::files];
+      if (uploads.size() == limits::message_files_max) {
+        summary_.rejected.add(file.name + " in " + conv_
+                              + ": its message has too many files");
         continue;
       }
-      auto fields = json_object{}.set("id", id);
+      const auto id = context_.upload(
+        open_file_, file.path,
+        {make_label(file.name, limits::file_name_bytes_max),
+         file.type.empty() ? guess_file_type(file.name) : file.type, conv_});
+      if (!id) {
+        history_.stop(id.error());
+        return unexpected{id.error()};
+      }
+      if (id->empty())
+        continue;
+      auto fields = json_object{}.set("id", *id);
       if (std::min(file.width, file.height) > 0
           && std::max(file.width, file.height) <= limits::picture_side_max)
         fields.set("width", file.width).set("height", file.height);
@@ -368,31 +382,7 @@ private:
       if (const auto start = ('\n' + post.text).rfind(line); start != line.npos)
         post.text.erase(start == 0 ? 0 : start - 1, line.size());
     }
-    return uploads;
-  }
-
-  /// Returns the file ID, or an empty string if the file must be skipped.
-  std::string upload(const old_file& file) {
-    std::unique_ptr<std::istream> content;
-    try {
-      content = open_file_(file.path);
-    } catch (const std::runtime_error& reason) {
-      summary_.unreadable.add(file.name + ": " + reason.what());
-    }
-    if (!content)
-      return {};
-    try {
-      return node_.api().upload(
-        {make_label(file.name, limits::file_name_bytes_max),
-         file.type.empty() ? guess_file_type(file.name) : file.type, conv_},
-        *content);
-    } catch (const node_rejection& reason) {
-      summary_.rejected.add(file.name + " in " + conv_ + ": " + reason.what());
-      // No later import could add the file, or insert its message here.
-      if (!skips_rejected_files_)
-        skip_new(reasons::after_rejected_file);
-      return {};
-    }
+    return {};
   }
 
   /// The node deduplicates by author and idempotency key (`cid`), so a
@@ -405,38 +395,33 @@ private:
       post.cid = derive_cid(post.cid, 0);
     for (;; post.cid = derive_cid(post.cid, content)) {
       const auto [seen, is_new]
-        = seen_.emplace(key_of(from, post.cid), content);
+        = seen_.emplace(message_key_of(from, post.cid), content);
       if (is_new || seen->second == content)
         return is_new;
     }
   }
 
-  /// Queues one part of a message; long messages have several. Returns false if
-  /// that part was already imported.
-  bool queue_part(const std::string& from, const old_post& post,
+  /// Queues one part of a message; long messages have several.
+  void queue_part(const std::string& from, const old_post& post,
                   std::size_t part, const std::string& body,
                   const std::vector<std::string>& uploads) {
-    const auto cid = part == 0 ? post.cid : derive_cid(post.cid, part);
-    if (known_.contains(key_of(from, cid)))
-      return false;
     auto message = json_of([&](json_fields& put) {
       put("from", from);
       put("ts", post.ts);
-      put("cid", cid);
+      put("cid", cid_of_part(post, part));
       put("body", raw_json{body});
       if (const auto parent = find_parent(post)) {
         put("reply_to", *parent);
         put("thread_only", !post.is_in_room);
       }
       if (part == 0)
-        write_extras(put, post, key_of(from, cid));
+        write_extras(put, post);
       if (part == 0 && !uploads.empty())
         put.list("files", uploads, [](json_fields& field, const auto& file) {
           field.inner(file);
         });
     });
     batch_.add(std::move(message), summary_.messages.found);
-    return true;
   }
 
   /// Returns the seq of the thread's root. The node assigns seqs, so this may
@@ -446,17 +431,17 @@ private:
     const auto parent = parents_.find(stable_hash(post.parent_cid));
     if (post.parent_cid.empty() || parent == parents_.end())
       return std::nullopt;
-    if (!known_.contains(parent->second)) {
+    if (history_.find(parent->second) == nullptr) {
       flush();
-      read_history();
+      history_.refresh();
     }
-    const auto known = known_.find(parent->second);
-    return known == known_.end() ? std::nullopt : std::optional{known->second};
+    const auto* root = history_.find(parent->second);
+    return root == nullptr ? std::nullopt : std::optional{root->seq};
   }
 
   /// Writes mentions, reactions and the pin, which go only on the first part of
   /// a split message.
-  void write_extras(json_fields& put, const old_post& post, std::uint64_t key) {
+  void write_extras(json_fields& put, const old_post& post) {
     std::vector<std::string> mentions;
     for (const auto& mention : post.mentions)
       if (const auto* imported = users_.find(mention);
@@ -470,8 +455,9 @@ private:
                  field("reaction", row.first);
                  field("users", row.second);
                });
-    if (post.is_pinned && pins_.size() < limits::pins_max) {
-      pins_.insert(key);
+    if (post.is_pinned
+        && history_.count_pins() + new_pins_ < limits::pins_max) {
+      ++new_pins_;
       put("pinned", true);
     } else if (post.is_pinned) {
       ++summary_.extras_left_out["pins beyond the limit of a conversation"];
@@ -492,6 +478,8 @@ private:
           && (users.size() < limits::reactions_max || users.contains(emoji));
       if (imported == nullptr) {
         ++summary_.extras_left_out["reactions from unknown users"];
+      } else if (context_.erased_users.contains(imported->user)) {
+        ++summary_.extras_left_out["reactions from erased users"];
       } else if (!has_room) {
         ++summary_.extras_left_out["reactions beyond the limits of a message"];
       } else {
@@ -502,24 +490,19 @@ private:
     return users;
   }
 
-  node_commands& node_;
+  import_context& context_;
   const user_mapping& users_;
   const file_opener& open_file_;
-  bool skips_rejected_files_;
   import_summary& summary_;
   std::string conv_;
   std::string failure_;
-  std::string skip_new_reason_;
-  /// The seq of each message on the node up to `read_through_`, by the hash of
-  /// its author and idempotency key (`key_of`).
-  std::unordered_map<std::uint64_t, std::uint64_t> known_;
-  std::uint64_t read_through_ = 0;
-  /// Maps a message's hashed ID in the export to its key in `known_`. Used to
+  stored_history history_;
+  /// Maps a message's hashed ID in the export to its key in `history_`. Used to
   /// find a reply's thread root.
   std::unordered_map<std::uint64_t, std::uint64_t> parents_;
-  std::unordered_set<std::uint64_t> pins_; // pinned messages, by `key_of`
+  std::size_t new_pins_ = 0;
   /// Detects duplicates in the source: the content hash of each message read so
-  /// far, by author and idempotency key (`key_of`).
+  /// far, by author and idempotency key (`message_key_of`).
   std::unordered_map<std::uint64_t, std::uint64_t> seen_;
   message_batch batch_;
 };
@@ -528,19 +511,20 @@ private:
 
 class import_run {
 public:
-  import_run(chat_export& from, const node_api& api,
+  import_run(chat_export& from, const import_rules& rules, const node_api& api,
              const std::function<void()>& show)
-    : from_(from), show_(show), node_(api, summary_.rejected),
+    : from_(from), show_(show), context_(api, rules),
+      summary_(context_.summary), node_(api, summary_.rejected),
       names_teams_(from.has_several_teams()) {}
 
-  import_summary work(const std::set<std::string>& existing_users) {
+  import_summary work() {
     summary_.unreadable = from_.unreadable;
+    summary_.add_files(from_.inventory);
     auto& users = summary_.users;
     users.left_out = from_.users_left_out;
     users.found = from_.users.all().size() + users.count_left_out();
     stop_for_foreign_groups();
-    account_import{node_, existing_users, summary_}.run(from_.users.all());
-    summary_.unmatched_users = existing_users;
+    account_import{node_, context_}.run(from_.users.all());
     for (const auto& imported : from_.users.all())
       summary_.unmatched_users.erase(imported.user);
     summary_.rooms.found = from_.rooms.size();
@@ -568,18 +552,10 @@ private:
       }
     const auto responses = node_.ask_all(commands);
     std::string foreign;
-    for (std::size_t i = 0; i < groups.size(); ++i) {
-      const auto& response = responses[i];
-      if (response.error("code") == "conv_not_found")
-        continue;
-      known_groups_.insert(groups[i]);
-      if (response.ok()["group_dm"].is_true())
-        known_group_dms_.insert(groups[i]);
-      if (response.ok()["open"].is_true())
-        known_open_groups_.insert(groups[i]);
-      if (!response.ok()["data"]["imported"].is_true())
+    for (std::size_t i = 0; i < groups.size(); ++i)
+      if (responses[i].error("code") != "conv_not_found"
+          && !responses[i].ok()["data"]["imported"].is_true())
         foreign += "  " + groups[i] + '\n';
-    }
     if (!foreign.empty())
       throw std::runtime_error{
         "nothing was imported, because these groups already exist and were not "
@@ -594,27 +570,13 @@ private:
   void import_room(std::size_t position) {
     const auto& room = from_.rooms[position];
     auto plan = plan_room(room, from_, names_teams_);
-    if (known_groups_.contains(plan.conv)) {
-      plan.is_group_dm = known_group_dms_.contains(plan.conv);
-      leave_out_banned(plan);
-      leave_out_demoted(plan);
-    }
-    message_import messages{node_, from_, summary_, plan.conv};
-    if (!plan.is_open && known_groups_.contains(plan.conv))
-      check_private_members(plan, messages);
-    if (!plan.is_open && known_open_groups_.contains(plan.conv))
-      ++summary_
-          .changes["public groups that were made private, as in the source"];
-    const bool exists
-      = room.kind != room_kind::unlisted && create_conversation(plan, messages);
-    if (!exists) {
-      const auto* reason = room.kind == room_kind::unlisted
-                             ? "no member list in the source"
-                             : reasons::rejected;
-      ++summary_.rooms.left_out[reason];
-      messages.give_up(reason);
-      if (room.kind == room_kind::unlisted)
-        summary_.unreadable.add("the members of " + room.name);
+    message_import messages{context_, from_, plan.conv};
+    const auto is_new = open_room(room, plan, messages.history());
+    if (is_new) {
+      ++(*is_new ? summary_.rooms.added : summary_.rooms.known);
+    } else {
+      ++summary_.rooms.left_out[is_new.error()];
+      messages.give_up(is_new.error());
     }
     const auto found_before = summary_.messages.found;
     from_.read(position, [&](old_record record) {
@@ -622,77 +584,89 @@ private:
       show_();
     });
     messages.flush();
-    if (exists && !plan.is_direct)
-      finish_group(plan, summary_.messages.found > found_before);
+    if (is_new && *is_new && !plan.is_direct && plan.members.empty()
+        && summary_.messages.found > found_before)
+      summary_.without_members.add(plan.conv + ' ' + plan.title);
+    if (is_new && !plan.is_direct)
+      finish_group(plan);
     show_();
   }
 
-  /// Skips a private group's new messages if it has a member who cannot read
-  /// them in the source, such as one removed there since the last import.
-  /// Adds no members then, because the group may come from another source.
-  void check_private_members(room_plan& plan, message_import& messages) const {
-    std::set absent(plan.members.begin(), plan.members.end());
-    std::string extra;
-    const auto check = [&](json_view member) {
-      if (const auto user = member["user"].text(); absent.erase(user) == 0)
-        extra = user;
-    };
-    read_all_rows(node_.api(), make_op("conv.members").set("conv", plan.conv),
-                  "members", check);
-    if (extra.empty())
-      return;
-    const auto reason = " of the private group " + plan.conv
-                        + " (remove the members that the source lacks, such as "
-                        + extra + ", and import again)";
-    messages.skip_new("new messages" + reason);
-    plan.members_left_out["new members" + reason] = absent.size();
-    for (auto* users : {&plan.members, &plan.owners})
-      std::erase_if(*users, [&](auto& user) { return absent.contains(user); });
-  }
-
-  /// Removes banned users from the planned members, because adding them would
-  /// lift their bans.
-  void leave_out_banned(room_plan& plan) const {
-    const auto leave_out = [&](json_view ban) {
-      const auto user = ban["user"].text();
-      std::erase(plan.owners, user);
-      if (std::erase(plan.members, user) != 0)
-        ++plan.members_left_out["memberships of banned users"];
-    };
-    read_all_rows(node_.api(), make_op("conv.bans").set("conv", plan.conv),
-                  "bans", leave_out);
-  }
-
-  void leave_out_demoted(room_plan& plan) {
-    roles_by_user wanted;
-    for (const auto& user : plan.owners)
-      wanted[user] = "owner";
-    const auto read_changes = [&] {
-      return group_changes{node_.api(), plan.conv};
-    };
-    plan.owners
-      = users_with("owner", find_roles_to_set(node_.api(), plan.conv, wanted,
-                                              read_changes, summary_));
-  }
-
-  /// Returns whether the conversation exists, even if it lacks some members.
-  bool create_conversation(const room_plan& plan, message_import& messages) {
-    const auto response = put_conversation(plan, 0);
-    if (!node_.is_done(response, plan.conv))
+  /// Creates or updates the conversation, and returns whether it is new. The
+  /// error is the reason to skip it.
+  expected<bool> open_room(const old_room& room, room_plan& plan,
+                           stored_history& history) {
+    if (room.kind == room_kind::unlisted) {
+      summary_.unreadable.add("the members of " + room.name);
+      return unexpected{"no member list in the source"};
+    }
+    keep_members(plan, [this](const std::string& user) {
+      return !context_.deleted_users.contains(user);
+    });
+    try {
+      const auto info = history.load();
+      if (info.ok().is_null())
+        return create_conversation(plan);
+      if (history.replaces_deleted()) {
+        summary_.deleted_rooms.add(plan.conv);
+        return unexpected{reasons::deleted_here};
+      }
+      if (!plan.is_direct)
+        update_group(plan, info.ok(), history);
       return false;
-    // A user may already have started this direct conversation in Caucus.
-    const bool is_new = response.ok()["created"].is_true();
-    ++(is_new ? summary_.rooms.added : summary_.rooms.known);
-    if (is_new && is_recreated(node_.api(), plan.conv))
-      summary_.recreated.add(plan.conv);
-    if (!is_new || plan.is_direct)
-      messages.read_history();
-    for (auto first = members_at_once; first < plan.members.size();
-         first += members_at_once)
-      node_.is_done(put_conversation(plan, first), "members of " + plan.conv);
-    if (is_new && plan.is_archived)
+    } catch (const node_rejection& reason) {
+      summary_.rejected.add(plan.conv + ": " + reason.what());
+      return unexpected{reasons::rejected};
+    }
+  }
+
+  static void keep_members(room_plan& plan, auto is_kept) {
+    std::erase_if(plan.members, [&](auto& user) { return !is_kept(user); });
+    const std::set kept(plan.members.begin(), plan.members.end());
+    std::erase_if(plan.owners,
+                  [&](auto& user) { return !kept.contains(user); });
+  }
+
+  // -- a new conversation -----------------------------------------------------
+
+  expected<bool> create_conversation(const room_plan& plan) {
+    const auto first = std::min(plan.members.size(), members_at_once);
+    auto put = make_op("conv.put").set("conv", plan.conv);
+    if (!plan.is_direct)
+      put.set("members", std::span{plan.members}.first(first))
+        .set("open", plan.is_open)
+        // Opens nothing by itself, but lets the group's owners do so later.
+        .set("public", !plan.is_group_dm)
+        .set("data", raw_json{imported_data})
+        .set("group_dm", plan.is_group_dm)
+        .set("team", true);
+    if (plan.is_archived)
+      put.set("read_only", "all");
+    if (!plan.title.empty() && !plan.is_group_dm)
+      put.set("title", plan.title);
+    if (!plan.topic.empty())
+      put.set("topic", plan.topic);
+    if (!context_.create(plan.conv, put))
+      return unexpected{reasons::deleted_here};
+    add_members(plan.conv, std::span{plan.members}.subspan(first));
+    if (plan.is_archived)
       move_to_archive(plan);
     return true;
+  }
+
+  void add_members(const std::string& conv,
+                   std::span<const std::string> users) {
+    while (!users.empty()) {
+      const auto some = users.first(std::min(users.size(), members_at_once));
+      const auto response = node_.ask([&](json_fields& put) {
+        put("op", "conv.put");
+        put("conv", conv);
+        put("members", some);
+        put("unless_deleted", true);
+      });
+      node_.is_done(response, "members of " + conv);
+      users = users.subspan(some.size());
+    }
   }
 
   /// Takes the group out of each member's main list.
@@ -711,42 +685,126 @@ private:
       node_.is_done(response, "the folder of " + plan.conv);
   }
 
-  node_response put_conversation(const room_plan& plan, std::size_t first) {
-    return node_.ask([&](json_fields& put) {
-      put("op", "conv.put");
-      put("conv", plan.conv);
-      if (plan.is_direct)
-        return;
-      const bool is_new = !known_groups_.contains(plan.conv);
-      if (plan.is_group_dm && !is_new) // it cannot gain members
-        return;
-      const auto rest = std::span{plan.members}.subspan(first);
-      put("members", rest.first(std::min(rest.size(), members_at_once)));
-      if (is_new || !plan.is_open) // an admin may have made it private
-        put("open", plan.is_open);
-      if (is_new) {
-        // Opens nothing by itself, but lets the group's owners do so later.
-        put("public", !plan.is_group_dm);
-        put("data", raw_json{imported_data});
-        put("group_dm", plan.is_group_dm);
-        put("team", true);
+  // -- a group from an earlier import -----------------------------------------
+
+  /// Returns the group's changes. Reading them takes a pass over its history.
+  using change_reader = std::function<const group_changes&()>;
+
+  /// Applies what is new in the source, unless that could undo a change on this
+  /// server. Leaves only the owners who are still to be assigned in `plan`.
+  void update_group(room_plan& plan, json_view info, stored_history& history) {
+    std::optional<group_changes> cached;
+    const change_reader changes = [&]() -> const group_changes& {
+      return cached ? *cached : cached.emplace(context_.node, plan.conv);
+    };
+    plan.is_group_dm = info["group_dm"].is_true();
+    const bool is_open = update_settings(plan, info, changes);
+    if (is_open && !plan.is_open)
+      history.stop("new messages of " + plan.conv
+                   + ", which is private in the source but public here (make "
+                     "it private, and import again)");
+    const auto absent = find_members_to_add(plan, is_open, history, changes);
+    add_members(plan.conv, absent);
+    roles_by_user wanted;
+    for (const auto& user : plan.owners)
+      wanted[user] = "owner";
+    plan.owners
+      = users_with("owner", find_roles_to_set(context_.node, plan.conv, wanted,
+                                              changes, summary_));
+  }
+
+  /// Returns whether the group is public afterwards. Never makes it public.
+  bool update_settings(const room_plan& plan, json_view info,
+                       const change_reader& changes) {
+    auto update = make_op("conv.update").set("conv", plan.conv);
+    std::string names;
+    const auto change = [&](const std::string& name, const auto& value) {
+      update.set(name, value);
+      names += " `" + name + '`';
+    };
+    if (!plan.title.empty() && !plan.is_group_dm
+        && plan.title != info["title"].text())
+      change("title", plan.title);
+    if (!plan.topic.empty() && plan.topic != info["topic"].text())
+      change("topic", plan.topic);
+    const bool is_open = info["open"].is_true();
+    if (is_open && !plan.is_open)
+      change("open", false);
+    if (names.empty())
+      return is_open;
+    if (changes().may_include_settings()) {
+      summary_.kept.add(plan.conv + ':' + names);
+      return is_open;
+    }
+    call_node(context_.node, update);
+    if (is_open && !plan.is_open)
+      ++summary_
+          .changes["public groups that were made private, as in the source"];
+    return is_open && plan.is_open;
+  }
+
+  /// Returns the planned members to add, and takes the other absent ones out of
+  /// `plan`. Adding a banned user would lift the ban.
+  std::vector<std::string> find_members_to_add(room_plan& plan, bool is_open,
+                                               stored_history& history,
+                                               const change_reader& changes) {
+    const auto present = read_users("conv.members", plan.conv, "members");
+    const auto banned = read_users("conv.bans", plan.conv, "bans");
+    const auto conflict = is_open || plan.is_open
+                            ? ""
+                            : check_private_members(plan, present, history);
+    std::vector<std::string> absent;
+    keep_members(plan, [&](const std::string& user) {
+      if (present.contains(user))
+        return true;
+      if (banned.contains(user)) {
+        ++plan.members_left_out["memberships of banned users"];
+      } else if (!conflict.empty()) {
+        ++plan.members_left_out["new members" + conflict];
+      } else if (plan.is_group_dm) {
+        summary_.kept.add(plan.conv + " lacks " + user
+                          + ", and a group direct message cannot gain members");
+      } else if (context_.may_add(user, plan.conv, changes())) {
+        absent.push_back(user);
+        return true;
       }
-      if (is_new && plan.is_archived)
-        put("read_only", "all");
-      if (!plan.title.empty() && !plan.is_group_dm)
-        put("title", plan.title);
-      if (!plan.topic.empty())
-        put("topic", plan.topic);
+      return false;
     });
+    return absent;
+  }
+
+  std::set<std::string> read_users(std::string_view op, const std::string& conv,
+                                   std::string_view list) const {
+    std::set<std::string> users;
+    read_all_rows(context_.node, make_op(op).set("conv", conv), list,
+                  [&](json_view row) { users.insert(row["user"].text()); });
+    return users;
+  }
+
+  /// Skips a private group's new messages if it has a member who cannot read
+  /// them in the source, such as one removed there since the last import.
+  /// Returns the reason then. The group must gain no members either, because it
+  /// may come from another source.
+  std::string check_private_members(const room_plan& plan,
+                                    std::set<std::string> present,
+                                    stored_history& history) const {
+    for (const auto& user : plan.members)
+      present.erase(user);
+    for (const auto& user : context_.deleted_users)
+      present.erase(user);
+    if (present.empty())
+      return {};
+    auto reason = " of the private group " + plan.conv
+                  + " (remove the members that the source lacks, such as "
+                  + *present.begin() + ", and import again)";
+    history.stop("new messages" + reason);
+    return reason;
   }
 
   /// Assigns the group's owners. Call this after importing the messages, so
   /// that the resulting system messages do not shift their sequence numbers.
-  void finish_group(const room_plan& plan, bool has_messages) {
+  void finish_group(const room_plan& plan) {
     add_extras(plan.members_left_out);
-    if (plan.members.empty() && has_messages
-        && !known_groups_.contains(plan.conv))
-      summary_.without_members.add(plan.conv + ' ' + plan.title);
     if (plan.has_unlisted_authors && !plan.is_open)
       (from_.adds_authors ? summary_.inferred : summary_.without_authors)
         .add(plan.conv + ' ' + plan.title);
@@ -768,21 +826,18 @@ private:
 
   chat_export& from_;
   const std::function<void()>& show_;
-  import_summary summary_;
+  import_context context_;
+  import_summary& summary_;
   node_commands node_;
   bool names_teams_;
-  std::set<std::string> known_groups_;    // from an earlier run
-  std::set<std::string> known_group_dms_; // a subset of `known_groups_`
-  std::set<std::string> known_open_groups_;
 };
 
 } // namespace
 
-import_summary import_history(chat_export& from,
-                              const std::set<std::string>& existing_users,
+import_summary import_history(chat_export& from, const import_rules& rules,
                               const node_api& api,
                               const std::function<void()>& show) {
-  return import_run{from, api, show}.work(existing_users);
+  return import_run{from, rules, api, show}.work();
 }
 
 } // namespace caucus::cli

@@ -1,9 +1,8 @@
 // Imports an export into Caucus through the backend API.
 #pragma once
 
-#include "apps/caucus/back_end/node_api.hpp"
 #include "apps/caucus/import/chat_export.hpp"
-#include "apps/caucus/import/import_summary.hpp"
+#include "apps/caucus/import/import_context.hpp"
 
 namespace caucus::cli {
 
@@ -12,9 +11,10 @@ namespace caucus::cli {
 ///
 /// Throws std::runtime_error, before writing any conversation, if a user id in
 /// the export is already taken by an unrelated account. Accounts listed in
-/// `existing_users` are accepted anyway, and stay unchanged.
-[[nodiscard]] import_summary
-import_history(chat_export& from, const std::set<std::string>& existing_users,
-               const node_api& node, const std::function<void()>& show);
+/// `rules.existing_users` are accepted anyway, and stay unchanged.
+[[nodiscard]] import_summary import_history(chat_export& from,
+                                            const import_rules& rules,
+                                            const node_api& node,
+                                            const std::function<void()>& show);
 
 } // namespace caucus::cli

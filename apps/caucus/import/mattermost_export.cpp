@@ -42,11 +42,22 @@ old_post read_mattermost_author(json_view post) {
   return {.program = name.empty() ? "webhook" : name};
 }
 
+/// Returns a file's path below `data/`. Some exports include that prefix.
+std::string path_in_data(json_view field) {
+  const auto path = field.text();
+  return path.starts_with("data/") ? path.substr(path.find('/') + 1) : path;
+}
+
+bool is_system_post(json_view post) {
+  return post["type"].text().starts_with("system_");
+}
+
 /// Reads the file twice: first its structure, and then the messages of each
 /// conversation, because the export does not sort them by time.
 class mattermost_export : public chat_export {
 public:
-  mattermost_export(std::istream& file, const id_options& ids)
+  mattermost_export(std::istream& file, const id_options& ids,
+                    const source_directory& data)
     : file_(file), id_source_(ids.source) {
     unit = "threads";
     std::string text;
@@ -55,6 +66,9 @@ public:
     if (json_view::parse(text)["type"].text() != "version")
       throw std::runtime_error{
         "this is not a Mattermost bulk export: its first line has no version"};
+    open_file = data.open;
+    for (const auto& path : data.list())
+      inventory.add("data/" + path);
     for (std::uint64_t number = 2;; ++number) {
       const std::streamoff offset = file_.tellg();
       if (offset < 0)
@@ -123,8 +137,20 @@ private:
     else if (type == "direct_post")
       add_thread(find_direct(entry["channel_members"]), entry, offset);
     else
-      ++extras_left_out[type == "emoji" ? "custom emoji"
-                                        : "other records, such as roles"];
+      return skip_record(type, entry);
+    return {};
+  }
+
+  /// Fails for an unknown type of record, which may hold messages.
+  expected<void> skip_record(const std::string& type, json_view entry) {
+    if (type == "emoji") {
+      ++extras_left_out["custom emoji"];
+      inventory.skip("data/" + path_in_data(entry["image"]), "custom emoji");
+    } else if (type == "role" || type == "scheme") {
+      ++extras_left_out["roles and permission schemes"];
+    } else if (type != "version") {
+      return unexpected{"unknown type of record: " + type};
+    }
     return {};
   }
 
@@ -152,6 +178,8 @@ private:
                .email = email});
     if (!first_text({entry["profile_image"], entry["position"]}).empty())
       ++extras_left_out[reasons::profiles];
+    inventory.skip("data/" + path_in_data(entry["profile_image"]),
+                   "profile pictures");
     for (const auto team : entry["teams"]) {
       const auto team_name = team["name"];
       for (const auto channel : team["channels"]) {
@@ -173,13 +201,19 @@ private:
   }
 
   void add_thread(std::size_t room, json_view thread, std::streamoff offset) {
-    const auto add_author = [&](json_view post) {
+    const auto add_post = [&](json_view post) {
       if (auto name = read_mattermost_author(post).author; !name.empty())
         rooms[room].authors.insert(std::move(name));
+      for (const auto file : post["attachments"])
+        if (const auto path = "data/" + path_in_data(file["path"]);
+            is_system_post(post))
+          inventory.skip(path, reasons::unused_files);
+        else
+          inventory.claim(path);
     };
-    add_author(thread);
+    add_post(thread);
     for (const auto reply : thread["replies"])
-      add_author(reply);
+      add_post(reply);
     threads_[room].push_back(offset);
     ++total;
   }
@@ -241,7 +275,7 @@ private:
   }
 
   old_record read_post(json_view entry) {
-    if (entry["type"].text().starts_with("system_"))
+    if (is_system_post(entry))
       return left_out{reasons::notice};
     const auto message = entry["message"];
     const auto attachments = entry["props"]["attachments"];
@@ -257,18 +291,16 @@ private:
     // timestamp and text.
     post.cid = "mm-" + std::to_string(post.ts) + '-'
                + std::to_string(stable_hash(message.text()));
+    post.has_cid_from_text = true;
     const auto add_line = [&post](const std::string& line) {
       post.text += (post.text.empty() || line.empty() ? "" : "\n") + line;
     };
     add_line(net::read_mattermost_attachments(attachments).text);
     for (const auto file : entry["attachments"]) {
-      const auto path = file["path"].text();
+      const auto path = path_in_data(file["path"]);
       const auto name = path.substr(path.rfind('/') + 1);
       add_line('[' + (name.empty() ? "a file" : name) + ']');
-      post.files.push_back({.path = path.starts_with("data/")
-                                      ? path.substr(path.find('/') + 1)
-                                      : path,
-                            .name = name});
+      post.files.push_back({.path = path, .name = name});
     }
     for (const auto reaction : entry["reactions"])
       post.reactions.push_back(
@@ -300,8 +332,9 @@ private:
 } // namespace
 
 std::unique_ptr<chat_export> open_mattermost(std::istream& file,
-                                             const id_options& ids) {
-  return std::make_unique<mattermost_export>(file, ids);
+                                             const id_options& ids,
+                                             const source_directory& data) {
+  return std::make_unique<mattermost_export>(file, ids, data);
 }
 
 } // namespace caucus::cli

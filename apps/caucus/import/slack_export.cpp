@@ -75,15 +75,61 @@ std::string file_name_of(const std::string& path) {
   return path.substr(path.rfind('/') + 1);
 }
 
+/// Why a file of the archive is not imported. Empty if it should be.
+std::string_view find_reason_to_skip(const std::string& path) {
+  static const std::map<std::string, std::string_view> kinds{
+    {".slack-manifest.json", "Slack's logs and metadata"},
+    {"content_flags.json", "Slack's logs and metadata"},
+    {"integration_logs.json", "Slack's logs and metadata"},
+    {"canvases.json", "canvases, lists and huddle transcripts"},
+    {"canvas_in_the_conversation.json",
+     "canvases, lists and huddle transcripts"},
+    {"huddle_transcripts.json", "canvases, lists and huddle transcripts"},
+    {"lists.json", "canvases, lists and huddle transcripts"},
+    {"file_conversations.json", "comments on canvases and lists"}};
+  if (const auto known = kinds.find(file_name_of(path)); known != kinds.end())
+    return known->second;
+  const auto has_directory = [whole = '/' + directory_of(path)](const char* x) {
+    return whole.find(x) != whole.npos;
+  };
+  // The directory is `FC:ID:TITLE`. Windows has to replace its colons.
+  if (has_directory("/FC:F") || has_directory("/FC_F")
+      || has_directory("/FC\uF03AF"))
+    return kinds.at("file_conversations.json");
+  return has_directory("/__avatars/") ? "profile pictures" : "";
+}
+
+std::vector<json_view> list_attachments(json_view message) {
+  std::vector<json_view> files;
+  for (const auto file : message["files"])
+    files.push_back(file);
+  if (files.empty() && !message["file"].is_null())
+    files.push_back(message["file"]); // the format before 2018
+  return files;
+}
+
+/// False for a link to another service, and for a file that Slack has deleted
+/// or hides. No export can have their content.
+bool is_downloadable(json_view file) {
+  const auto mode = file["mode"].text();
+  return !first_text({file["name"], file["title"]}).empty()
+         && !file["is_external"].is_true() && mode != "external"
+         && mode != "tombstone" && mode != "hidden_by_limit";
+}
+
 class slack_export : public chat_export {
 public:
   slack_export(file_source files, const id_options& ids)
     : files_(std::move(files)), id_source_(ids.source) {
     unit = "daily message files";
     std::vector<std::size_t> others;
-    for (std::size_t file = 0; file < files_.names.size(); ++file)
-      if (!add_upload(file) && !add_list(file))
+    for (std::size_t file = 0; file < files_.names.size(); ++file) {
+      // Some Windows programs write their own separator into zip files.
+      std::ranges::replace(files_.names[file], '\\', '/');
+      if (inventory.add(files_.names[file]) && !add_upload(file)
+          && !add_list(file))
         others.push_back(file);
+    }
     if (!has_users_)
       throw std::runtime_error{
         "this is not a Slack export: it has no users.json"};
@@ -91,11 +137,15 @@ public:
       return file_name_of(files_.names[file]); // file names are dates
     });
     for (const auto file : others)
-      add_day(file);
+      if (!skip_by_design(file))
+        add_day(file);
     add_outsiders();
     assign_ids(ids);
     open_file = [this](const std::string& id) {
-      return std::make_unique<std::istringstream>(files_.read(uploads_.at(id)));
+      const auto upload = uploads_.find(id);
+      return upload == uploads_.end() ? nullptr
+                                      : std::make_unique<std::istringstream>(
+                                        files_.read(upload->second));
     };
   }
 
@@ -125,6 +175,7 @@ private:
   json_view read_list(std::size_t file, std::string& content) const {
     try {
       content = files_.read(file);
+      remove_byte_order_mark(content);
       const auto list = json_view::try_parse(content);
       if (!list)
         throw std::runtime_error{std::string{list.error()}};
@@ -147,26 +198,63 @@ private:
       return false;
     auto rest = std::string_view{path}.substr(start + directory.size());
     const auto id = take_part(rest, '/');
-    if (!rest.empty() && !rest.starts_with("._") && rest != ".DS_Store")
+    if (!rest.empty())
       uploads_.emplace(id, file);
     return true;
   }
 
-  /// Returns the message's attachments that are present in the archive.
+  /// Returns the attachments that the archive has, or should have.
   std::vector<old_file> find_files(json_view message) const {
     std::vector<old_file> found;
-    const auto add = [&](json_view file) {
-      if (uploads_.contains(file["id"].text()))
+    for (const auto file : list_attachments(message))
+      if (uploads_.contains(file["id"].text()) || is_downloadable(file))
         found.push_back(
           {file["id"].text(), first_text({file["name"], file["title"]}),
            file["mimetype"].text(), file["original_w"].number().value_or(0),
            file["original_h"].number().value_or(0)});
-    };
-    for (const auto file : message["files"])
-      add(file);
-    if (message["files"].count() == 0 && !message["file"].is_null())
-      add(message["file"]); // the format before 2018
     return found;
+  }
+
+  /// Accounts for a downloaded file, if the archive has it.
+  void note_upload(json_view file, bool is_imported) {
+    const auto upload = uploads_.find(file["id"].text());
+    if (upload == uploads_.end())
+      return;
+    if (is_imported)
+      inventory.claim(files_.names[upload->second]);
+    else
+      inventory.skip(files_.names[upload->second], reasons::unused_files);
+  }
+
+  /// Also accounts for the files of quoted messages and of earlier versions.
+  void note_uploads(json_view message, bool is_imported) {
+    for (const auto file : list_attachments(message))
+      note_upload(file, is_imported);
+    for (const auto quoted : message["attachments"])
+      note_uploads(quoted, false);
+    for (const auto* field : {"original", "message", "previous_message"})
+      if (const auto version = message[field]; !version.is_null())
+        note_uploads(version, false);
+  }
+
+  /// Returns whether the file is of a kind that Caucus does not import.
+  bool skip_by_design(std::size_t file) {
+    const auto reason = find_reason_to_skip(files_.names[file]);
+    if (reason.empty())
+      return false;
+    inventory.skip(files_.names[file], reason);
+    if (uploads_.empty() || !files_.names[file].ends_with(".json"))
+      return true;
+    try {
+      std::string content;
+      for (const auto row : read_list(file, content)) {
+        note_upload(row, false); // a canvas is itself a file
+        note_uploads(row, false);
+      }
+    } catch (const std::runtime_error&) {
+      // Its downloads, if it has any, are then reported as unread.
+    }
+    return true;
   }
 
   // -- user and conversation lists --------------------------------------------
@@ -184,6 +272,7 @@ private:
     if (!lists_users && kind == kinds.end())
       return false;
     has_users_ |= lists_users;
+    inventory.claim(files_.names[file]);
     std::string content;
     for (const auto entry : read_list(file, content)) {
       if (lists_users)
@@ -275,15 +364,11 @@ private:
   void add_day(std::size_t file) {
     const auto& path = files_.names[file];
     const auto name = file_name_of(path);
-    if (name.empty() || name.starts_with('.')) // directory or macOS metadata
-      return;
     const auto directory = directories_.find(compose_name(directory_of(path)));
     const bool is_listed = directory != directories_.end();
-    if (!name.ends_with(".json") || name.starts_with("canvas_")
-        || (!is_listed && leading_number(name) == 0)) {
-      ++extras_left_out["other files in the archive"];
+    if (!name.ends_with(".json") || (!is_listed && leading_number(name) == 0))
       return;
-    }
+    inventory.claim(path);
     // If two conversations match a directory, neither gets it, so that no
     // messages leak.
     const auto position = is_listed && directory->second.size() == 1
@@ -291,9 +376,12 @@ private:
                             : find_room('/' + directory_of(path));
     try {
       std::string content;
-      for (const auto message : read_list(file, content))
+      for (const auto message : read_list(file, content)) {
         if (rooms[position].kind != room_kind::unlisted)
           add_author(rooms[position], message);
+        if (!uploads_.empty())
+          note_uploads(message, check_importable(message).has_value());
+      }
       days_[position].push_back(file);
       ++total;
     } catch (const std::runtime_error& reason) {
@@ -343,7 +431,8 @@ private:
     post.mentions = std::move(content.mentions);
     post.files = find_files(message);
     post.is_edited = !message["edited"].is_null();
-    extras_left_out[reasons::files] += content.files - post.files.size();
+    extras_left_out[reasons::files]
+      += content.files - std::min(content.files, post.files.size());
     for (const auto reaction : message["reactions"])
       for (const auto user : reaction["users"])
         post.reactions.push_back({reaction["name"].text(), user.text()});

@@ -26,39 +26,60 @@ std::filesystem::path find_any_form(const std::filesystem::path& path) {
   return path;
 }
 
+std::unique_ptr<std::istream> open_below(const std::filesystem::path& root,
+                                         const std::string& path) {
+  std::error_code error;
+  const auto real
+    = std::filesystem::canonical(find_any_form(root / path), error);
+  if (error || path.find('\0') != path.npos
+      || !real.native().starts_with(root.native())
+      || !std::filesystem::is_regular_file(real, error))
+    return nullptr;
+  auto file = std::make_unique<std::ifstream>(real, std::ios::binary);
+  if (!*file)
+    throw std::system_error{errno, std::generic_category(),
+                            "cannot open " + real.string()};
+  return file;
+}
+
+std::vector<std::string> list_below(const std::filesystem::path& root) {
+  std::vector<std::string> paths;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator{root})
+    if (!std::filesystem::is_directory(entry.symlink_status()))
+      paths.push_back(entry.path().lexically_relative(root).string());
+  return paths;
+}
+
 } // namespace
 
 std::string compose_name(std::string_view name) {
   return valid_utf8(name) ? composed_form(name) : std::string{name};
 }
 
-file_opener open_directory(const std::string& directory) {
+source_directory open_directory(const std::string& directory) {
   const auto root
     = std::filesystem::weakly_canonical(std::filesystem::absolute(directory))
       / "";
-  return [root](const std::string& path) -> std::unique_ptr<std::istream> {
-    std::error_code error;
-    const auto real
-      = std::filesystem::canonical(find_any_form(root / path), error);
-    if (error || path.find('\0') != path.npos
-        || !real.native().starts_with(root.native())
-        || !std::filesystem::is_regular_file(real, error))
-      return nullptr;
-    auto file = std::make_unique<std::ifstream>(real, std::ios::binary);
-    return *file ? std::move(file) : nullptr;
-  };
+  return {[root](const std::string& path) { return open_below(root, path); },
+          [root] { return list_below(root); }};
+}
+
+void remove_byte_order_mark(std::string& text) {
+  constexpr std::string_view mark = "\xEF\xBB\xBF";
+  if (text.starts_with(mark))
+    text.erase(0, mark.size());
 }
 
 bool read_bounded_line(std::istream& file, std::string& line) {
+  constexpr auto end = std::istream::traits_type::eof();
   line.clear();
-  for (auto next = file.rdbuf()->sbumpc(); next != '\n';
-       next = file.rdbuf()->sbumpc()) {
-    if (next == std::istream::traits_type::eof())
-      return !line.empty();
+  auto next = file.rdbuf()->sbumpc();
+  for (; next != '\n' && next != end; next = file.rdbuf()->sbumpc())
     if (line.size() <= limits::export_file_bytes_max)
       line += static_cast<char>(next);
-  }
-  return true;
+  if (line.size() <= limits::export_file_bytes_max)
+    remove_byte_order_mark(line);
+  return next != end || !line.empty();
 }
 
 std::string guess_file_type(std::string_view name) {

@@ -276,7 +276,7 @@ test("an import gives no role that the export lacks, or that an admin has taken 
 });
 
 /// Imports a hand-written export with one group into `fresh`.
-function importGroup(group, { texts = [], users = [] } = {}) {
+function importGroup(group, { texts = [], users = [], flags = [] } = {}) {
   const lines = rows => rows.map(row => JSON.stringify(row)).join("\n");
   writeFiles({
     "group/export.json": { format: "caucus", version: 1 },
@@ -286,7 +286,7 @@ function importGroup(group, { texts = [], users = [] } = {}) {
       texts.map((text, i) => ({ number: i + 1, from: "eve", ts: Date.now(), cid: text, body: { text } })),
     ),
   });
-  return fresh.run("caucus", join(dir, "group"));
+  return fresh.run("caucus", join(dir, "group"), ...flags);
 }
 
 test("a repeated import keeps every account's changes, and fails if it skips a demotion", async () => {
@@ -324,7 +324,7 @@ test("a repeated import restores neither a lifted ban nor a member who left", as
   await fresh.service.ask("conv.unban", { conv, user: "troll" });
   await expectRun(importGroup(group), 1, /error: .*troll is not banned/s);
   await fresh.service.ask("conv.leave", { as: "fay", conv });
-  await expectRun(importGroup({ ...group, bans: [] }), 0, /the membership of fay/);
+  await expectRun(importGroup({ ...group, bans: [] }), 0, /have left.*a:lifted: fay/s);
   assert.deepEqual((await fresh.service.ask("conv.bans", { conv })).bans, []);
   assert.deepEqual(await rolesAt(fresh, conv), ["eve member"]);
 });
@@ -333,7 +333,7 @@ test("a repeated import adds no private messages to a public group", async () =>
   const conv = "a:closed";
   const group = { conv, members: [{ user: "eve" }] };
   await expectRun(importGroup({ ...group, open: true }), 0, /1 conversation/);
-  await expectRun(importGroup(group, { texts: ["secret"] }), 1, /a:closed: the group is private in the export/);
+  await expectRun(importGroup(group, { texts: ["secret"] }), 1, /a:closed, which is private in the export/);
   assert.deepEqual(await messagesAt(fresh, conv), []);
   await fresh.service.ask("conv.update", { conv, open: false });
   await expectRun(importGroup(group, { texts: ["secret"] }), 0, /new: 0 users and 1 message/);
@@ -368,12 +368,12 @@ test("an import resumes in the middle of a ban, and of adding late joiners", asy
   assert.equal(await history(), "joined");
 });
 
-test("a repeated import reports the accounts that it resets, and an admin that it cannot demote", async () => {
+test("a repeated import reports the accounts that differ, and an admin that it cannot demote", async () => {
   const run = () => importGroup({ conv: "a:accounts" }, { users: [{ user: "hal", role: "admin" }, { user: "ida" }] });
   await expectRun(run(), 0, /1 conversation/);
   await fresh.service.ask("user.put", { user: "hal", role: "member" });
   await fresh.service.ask("user.put", { user: "ida", role: "admin", disabled: true });
-  await expectRun(run(), 1, /no login method.*  hal\n.*error: .*ida stays a server admin/s);
+  await expectRun(run(), 1, /  hal: `role`\n.*error: .*ida stays a server admin/s);
   assert.equal((await fresh.service.ask("user.info", { user: "hal" })).role, "member");
 });
 
@@ -388,16 +388,20 @@ test("an import gives late joiners neither ownership nor earlier messages", asyn
   await expectRun(importGroup(group, { texts }), 1, /^(?!.*add up).*two in g:\d+: members who joined later/s);
   assert.deepEqual(await seenByFay(), ["three"]);
   await fresh.service.ask("conv.delete", { conv });
-  await expectRun(importGroup(group, { texts }), 0, /new: 0 users and 3 messages.*were created again:\s+g:/s);
+  const flags = ["--restore-conversation", conv];
+  await expectRun(importGroup(group, { texts, flags }), 0, /new: 0 users and 3 messages/);
   assert.deepEqual(await seenByFay(), ["three"]);
 });
 
-test("an import skips members whose account was being deleted, and reports a ban on its own account", async () => {
+test("an import skips members whose account was being deleted, and a ban on its own account", async () => {
   const group = { conv: "a:leaving", members: [{ user: "eve" }, { user: "gus", role: "owner", muted_until: 4e12 }] };
   for (let run = 0; run < 2; ++run)
     await expectRun(importGroup(group, { users: [{ user: "gus", removed: true }] }), 0, /1 conversation/);
   assert.deepEqual(await rolesAt(fresh, group.conv), ["eve member"]);
-  await expectRun(importGroup({ conv: "a:self", bans: [{ user: "importer", removed: true }] }), 1, /cannot ban itself/);
+  const bans = ["importer", "troll"].map(user => ({ user, removed: true }));
+  const banning = importGroup({ conv: "a:self", open: true, bans }, { texts: ["hi"] });
+  await expectRun(banning, 0, /and 1 message.*bans of the importer's service account/s);
+  assert.deepEqual((await fresh.service.ask("conv.bans", { conv: "a:self" })).bans, bans.slice(1));
 });
 
 test("one bad record never stops the others", async t => {
@@ -432,9 +436,9 @@ test("one bad record never stops the others", async t => {
     rows.unshift({ from: "ann", cid: "timeless", body: { text: "x" } });
   });
   await expectRun(
-    target.run("caucus", join(dir, "bad")),
+    target.run("caucus", join(dir, "bad"), "--skip-missing-files"),
     1,
-    /^(?!.*add up).*new: 5 users and 117 messages, in 4 conv.*line 1 of users.*is damaged.*of ann: an avatar.*timeless/s,
+    /^(?!.*add up).*new: 5 users and 117 messages, in 4 conv.*line 1 of users.*is damaged.*of ann \S+ an avatar.*timeless/s,
   );
   const { title, topic, members, read_only } = await target.service.ask("conv.info", { conv: tea });
   assert.deepEqual([title, topic, members, read_only], ["Tea", "Green", 4, "members"]);
@@ -622,7 +626,7 @@ test("Slack's files arrive if the archive has them", async () => {
     ],
   });
   execFileSync("python3", ["-m", "zipfile", "-c", "slack.zip", "slack"], { cwd: dir });
-  await expectRun(fresh.run("slack", join(dir, "slack.zip")), 0, / 1 {2}files/);
+  await expectRun(fresh.run("slack", join(dir, "slack.zip"), "--skip-missing-files"), 0, / 1 {2}files/);
   await expectCat("a:slack-C1", "[dog.png]");
 });
 
@@ -639,7 +643,7 @@ test("Mattermost's files arrive, but none from outside its folder", async () => 
       .join("\n"),
   });
   symlinkSync("../secret", join(dir, "mm/data/link"));
-  await expectRun(fresh.run("mattermost", join(dir, "mm/import.jsonl")), 1, / 3 {2}files/);
+  await expectRun(fresh.run("mattermost", join(dir, "mm/import.jsonl"), "--skip-missing-files"), 0, / 3 {2}files/);
   await expectCat("a:mm-t:pets", "see\n[secret]\n[secret]\n[link]");
 });
 

@@ -247,7 +247,7 @@ test("Mattermost's teams share their channels only on request, and never with gu
   const conv = "a:mm-south:town-square";
   assert.match((await importer.run("mattermost", file)).text, /nothing was imported.*--team-channels/s);
   for (const [choice, readers] of Object.entries({ private: ["ann"], public: ["ann", "bob"] })) {
-    succeeds(await importer.run("mattermost", file, "--team-channels", choice));
+    succeeds(await importer.run("mattermost", file, "--team-channels", choice, "--restore-conversation", conv));
     assert.deepEqual(await readersOf(importer, conv, ["ann", "bob", "guest", "bot"]), readers);
     await importer.service.ask("conv.delete", { conv });
   }
@@ -300,6 +300,21 @@ test("a rejected file holds back the rest of its conversation, so that a second 
 
   assert.match((await skipped.run("slack", zip, "--skip-rejected-files")).text, /big\.txt in a:slack-C1/);
   assert.deepEqual(await texts(skipped.service, general), ["ann: m1", "ann: m2\n[big.txt]", "ann: m3"]);
+});
+
+test("a zip file may have backslashes, and comments on a canvas", async t => {
+  const importer = await emptyNode(t);
+  const json = value => JSON.stringify(JSON.stringify(value));
+  const posts = json([{ user: "U1", ts: "1.0", text: "hi" }]);
+  const zip = zipOf("windows", {
+    "users.json": json([{ id: "U1", name: "ann" }]),
+    "channels.json": json([{ id: "C1", name: "general", members: ["U1"] }]),
+    "general\\\\2023-11-14.json": posts,
+    "file_conversations.json": json([{ id: "C2", name: "FC:F1:Plans" }]),
+    "FC:F1:Plans/2023-11-14.json": posts,
+  });
+  assert.match(succeeds(await importer.run("slack", zip)), /by design \(comments on canvases.*\n {2}FC:F1:Plans\/2023/);
+  assert.deepEqual(await texts(importer.service, general), ["ann: hi"]);
 });
 
 test("a file that cannot be read is named, with exit code 1", async t => {

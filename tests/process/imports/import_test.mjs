@@ -48,6 +48,7 @@ before(async () => {
       "general/",
       "tea-lovers/",
       "D01/",
+      "__uploads/",
     ],
     { cwd: join(exports, "slack") },
   );
@@ -125,8 +126,8 @@ test("a newcomer finds and joins the public channels, until they are made privat
   // The owners of a private channel can make it public, like any other group.
   await service.ask("conv.update", { conv: "a:slack-G01", open: true });
   assert.deepEqual((await listed()).toSorted(), [conv, "a:slack-G01"]);
-  assert.match((await run("slack", zip)).text, /1 +public groups that were made private/);
-  assert.deepEqual(await listed(), [conv]);
+  assert.match((await run("slack", zip)).text, /does not change them:\n {2}a:slack-G01: `open`/);
+  assert.deepEqual((await listed()).toSorted(), [conv, "a:slack-G01"]);
 });
 
 test("a second import changes nothing", async () => {
@@ -152,7 +153,13 @@ test("an online member is notified of the latest seq", async () => {
 });
 
 test("an export of Mattermost arrives", async () => {
-  const { code, text } = await run("mattermost", join(exports, "mattermost.jsonl"), "--users", "email");
+  const { code, text } = await run(
+    "mattermost",
+    join(exports, "mattermost.jsonl"),
+    "--users",
+    "email",
+    "--skip-missing-files",
+  );
   assert.equal(code, 0, text);
   assert.match(text, /new: 2 users and 5 messages, in 3 conversations/);
   const square = await history("a:mm-home:town-square");

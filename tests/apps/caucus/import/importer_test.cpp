@@ -3,6 +3,9 @@
 
 #include <doctest/doctest.h>
 
+#include <bit>
+#include <sstream>
+
 namespace importer_test {
 
 using namespace caucus;
@@ -152,9 +155,13 @@ TEST_CASE_FIXTURE(with_node, "only an unclaimed member gets a password") {
   run(from);
   CHECK(cyd.password_hash.empty());
   cyd.role = "member";
+  cyd.name = "Renamed here";
   run(from);
   CHECK(cyd.password_hash == "$argon2id$new");
-  CHECK(cyd.name == "two lines");
+  CHECK(cyd.name == "Renamed here");
+  users.erase("cyd");
+  run(from);
+  CHECK(users.at("cyd").name == "two lines");
 }
 
 // -- members ------------------------------------------------------------------
@@ -329,6 +336,8 @@ TEST_CASE_FIXTURE(with_node, "a message that appears late is found") {
     posts.emplace_back(post("c" + std::to_string(i)));
   run(from);
   posts.insert(posts.begin(), post("late"));
+  CHECK(run(from).messages.added == 0);
+  rules.allows_out_of_order = true;
   const auto again = run(from);
   CHECK(again.messages.added == 1);
   CHECK(again.messages.known == 300);
@@ -406,6 +415,108 @@ TEST_CASE_FIXTURE(with_node,
   const auto summary = run(from);
   CHECK_FALSE(summary.is_complete());
   CHECK(summary.to_text().find("error: ") != std::string::npos);
+}
+
+// -- a repeated import --------------------------------------------------------
+
+TEST_CASE("no pair of exports puts messages out of order, or hides a gap") {
+  constexpr unsigned count = 5;
+  for (unsigned first = 0; first < 1U << count; ++first)
+    for (unsigned second = 0; second < 1U << count; ++second) {
+      CAPTURE(first);
+      CAPTURE(second);
+      with_node node;
+      const auto import_subset = [&node](unsigned subset) {
+        node.posts.clear();
+        for (unsigned i = 0; i < count; ++i)
+          if ((subset >> i & 1) != 0) {
+            auto message = post(std::to_string(i), std::to_string(i));
+            message.ts += i;
+            node.posts.emplace_back(message);
+          }
+        return node.run(node.from);
+      };
+      REQUIRE(import_subset(first).is_complete());
+      const auto summary = import_subset(second);
+      const auto stored = node.history("a:tea");
+      const auto wanted
+        = static_cast<std::size_t>(std::popcount(first | second));
+      REQUIRE(std::ranges::is_sorted(stored));
+      REQUIRE(summary.messages.adds_up());
+      REQUIRE(summary.is_complete() == (stored.size() == wanted));
+      const auto added = second & ~first;
+      const bool fits = added == 0 || (added & -added) > first;
+      REQUIRE(summary.is_complete() == fits);
+      node.rules.allows_out_of_order = true;
+      REQUIRE(import_subset(second).is_complete());
+      REQUIRE(node.history("a:tea").size() == wanted);
+    }
+}
+
+TEST_CASE_FIXTURE(with_node, "history is not appended to newer messages") {
+  conversations["d:ann:bob"].messages
+    = {{.from = "ann", .text = "new", .ts = 2000, .is_imported = false}};
+  from.records[1] = {post("c1")};
+  CHECK_FALSE(run(from).is_complete());
+  CHECK(history("d:ann:bob") == texts{"ann: new"});
+}
+
+TEST_CASE_FIXTURE(with_node, "messages that retention deleted do not return") {
+  const auto add = [this](std::uint64_t ts) {
+    std::get<old_post>(posts.emplace_back(post(std::to_string(ts)))).ts = ts;
+  };
+  add(1);
+  add(2);
+  run(from);
+  add(3);
+  SUBCASE("some remain") {
+    tea().expired = 1;
+    const auto summary = run(from);
+    CHECK(summary.is_complete());
+    CHECK(summary.messages.left_out == reason_counts{{reasons::expired, 1}});
+    CHECK(tea().messages.size() == 3);
+  }
+  SUBCASE("none remains, so the new one cannot be told from the others") {
+    tea().expired = 2;
+    CHECK_FALSE(run(from).is_complete());
+    CHECK(tea().messages.size() == 2);
+    rules.restored_conversations = {"a:tea"};
+    CHECK(run(from).messages.added == 3);
+  }
+}
+
+TEST_CASE_FIXTURE(with_node, "after retention, only a new account is added") {
+  posts = {post("c1")};
+  run(from);
+  tea().expired = 1;
+  tea().members.clear(); // the record of Ann's departure has expired
+  add_user("cyd");
+  from.rooms[0].members.insert("cyd");
+  CHECK(run(from).departed.lines == texts{"a:tea: ann"});
+  CHECK(tea().members == names{"cyd"});
+}
+
+TEST_CASE_FIXTURE(with_node, "a deleted namesake stops a first import") {
+  users["ann"] = {.removal = "erase"};
+  posts = {post("c1")};
+  CHECK(run_to_error().find("deleted accounts:\n  ann\n") != std::string::npos);
+  CHECK(calls["user.put"] + calls["conv.put"] == 0);
+  CHECK(run(from, {"ann"}).is_complete());
+  CHECK(tea().messages.empty());
+  CHECK(tea().members.empty());
+}
+
+TEST_CASE_FIXTURE(with_node, "a file that was once skipped stays reported") {
+  std::get<old_post>(posts.emplace_back(post("c1"))).files = {{"p", "cat"}};
+  rules.skips_missing_files = true;
+  CHECK(run(from).is_complete());
+  CHECK(run(from).is_complete());
+  rules.skips_missing_files = false;
+  from.open_file
+    = [](const std::string&) { return std::make_unique<std::stringstream>(); };
+  const auto summary = run(from);
+  CHECK_FALSE(summary.is_complete());
+  CHECK(summary.without_files.lines == texts{"the message c1 in a:tea"});
 }
 
 } // namespace importer_test

@@ -87,4 +87,40 @@ TEST_CASE("a file that is not a Mattermost export is rejected") {
   }
 }
 
+TEST_CASE("every file below data/ is imported, or named") {
+  std::istringstream file{
+    std::string{user_lines}
+    + R"({"type":"user","user":{"username":"eve","profile_image":"users/1/profile.png"}}
+{"type":"emoji","emoji":{"name":"tea","image":"data/emoji/1/image"}}
+{"type":"post","post":{"team":"home","channel":"tea","user":"ann","create_at":1,"replies":[{"user":"ann","create_at":2,"message":"x","attachments":[{"path":"./1/cat.png"}]}]}})"};
+  const source_directory data{
+    [](const std::string&) { return std::make_unique<std::stringstream>(); },
+    [] {
+      return texts{"users/1/profile.png", "emoji/1/image", "1/cat.png",
+                   "1/dog.png"};
+    }};
+  const auto summary
+    = test::fake_import_node{}.run(*open_mattermost(file, {}, data));
+  CHECK(summary.skipped_files.size() == 2);
+  CHECK(summary.unread_files.lines == texts{"data/1/dog.png"});
+  CHECK_FALSE(summary.is_complete());
+}
+
+TEST_CASE("a record of an unknown type fails the import") {
+  CHECK(imported{R"({"type":"role","role":{}})"}.summary.is_complete());
+  CHECK_FALSE(imported{R"({"type":"note","note":{}})"}.summary.is_complete());
+}
+
+TEST_CASE("a post that was edited since the last import is not added again") {
+  const std::string start
+    = R"({"type":"post","post":{"team":"home","channel":"tea","user":"ann","create_at":1000,)";
+  imported node{start + R"("message":"one"}})"};
+  std::istringstream file{
+    user_lines + start
+    + R"("message":"two","edit_at":5000,"replies":[{"user":"ann","message":"re","create_at":6000}]}})"};
+  CHECK(node.run(*open_mattermost(file, {})).is_complete());
+  CHECK(node.history("a:mm-home:tea") == texts{"ann: one", "ann: re"});
+  CHECK(node.conversations.at("a:mm-home:tea").messages.at(1).reply_to == 1);
+}
+
 } // namespace mattermost_export_test

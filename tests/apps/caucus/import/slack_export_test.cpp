@@ -141,4 +141,85 @@ TEST_CASE_FIXTURE(with_export, "a folder's name may be in decomposed Unicode") {
   CHECK(history("a:slack-G2") == texts{"ann: hello"});
 }
 
+TEST_CASE_FIXTURE(with_export, "paths may have backslashes") {
+  day = R"([{"user":"U1","ts":"1.0","files":[{"id":"F1","name":"cat"}]}])";
+  files["__uploads/F1/cat"] = "meow";
+  for (auto [name, content] : std::exchange(files, {})) {
+    auto path = "export/" + name;
+    std::ranges::replace(path, '/', '\\');
+    files[path] = "\xEF\xBB\xBF" + content;
+  }
+  files["export\\tea\\"] = "";
+  CHECK(import_files().unread_files.count == 0);
+  CHECK(conversations.at("a:slack-C1").messages.at(0).files == 1);
+}
+
+TEST_CASE("every file of an archive is imported, or named") {
+  enum outcome { imported, skipped, failed };
+  const std::map<std::string, outcome> cases{
+    {"tea/2017-12-02.json", imported},
+    {"tea/all.json", imported},
+    {"FC:F01:Plans/2017-12-02.json", skipped},
+    {"FC:F01:Plans 1/2/2017-12-02.json", skipped},
+    {"FC_F01_Plans/2017-12-02.json", skipped},
+    {"file_conversations.json", skipped},
+    {"canvases.json", skipped},
+    {"integration_logs.json", skipped},
+    {"tea/canvas_in_the_conversation.json", skipped},
+    {"__MACOSX/tea/._2017-12-02.json", skipped},
+    {"__uploads/F1/.DS_Store", skipped},
+    {"tea/2017-12-02.JSON", failed},
+    {"tea/2017-12-02.json.gz", failed},
+    {"tea/2017-12-02.txt", failed},
+    {"coffee/all.json", failed},
+    {"Groups.json", failed},
+    {"threads.json", failed},
+    {".hidden", failed},
+    {"part2.zip", failed},
+    {"__uploads/F1/cat.png", failed},
+    {"__uploads/cat.png", failed}};
+  for (const auto& one : cases) {
+    CAPTURE(one.first);
+    with_export node;
+    node.files["users.json"] = R"([{"id":"U1"},{"id":"U2"}])";
+    node.files[one.first] = hello;
+    const auto summary = node.import_files();
+    const auto text = summary.to_text();
+    CHECK(summary.messages.added == (one.second == imported ? 1 : 0));
+    CHECK(summary.is_complete() == (one.second != failed));
+    CHECK((text.find("  " + one.first + '\n') == text.npos)
+          == (one.second == imported));
+  }
+}
+
+TEST_CASE_FIXTURE(with_export, "downloads for skipped records are named") {
+  files["FC:F9:Plans/2017-12-01.json"] = R"([{"files":[{"id":"F1"}]}])";
+  day = R"([{"subtype":"message_changed","original":{"files":[{"id":"F2"}]}}])";
+  files["__uploads/F1/file"] = files["__uploads/F2/file"] = "x";
+  auto summary = import_files();
+  CHECK(summary.unread_files.count == 0);
+  CHECK(summary.skipped_files[reasons::unused_files].count == 2);
+}
+
+TEST_CASE_FIXTURE(with_export, "a missing download stops its conversation") {
+  day = R"([
+    {"user":"U1","ts":"1.0","files":[{"id":"F1","name":"doc","is_external":true},
+                                     {"id":"F2","mode":"tombstone"}]},
+    {"user":"U1","ts":"2.0","files":[{"id":"F3","name":"cat"}]},
+    {"user":"U1","ts":"3.0","text":"later"}])";
+  CHECK(import_files().messages.left_out
+        == reason_counts{{reasons::after_missing_file, 2}});
+  SUBCASE("until the archive has the file") {
+    files["__uploads/F3/file"] = "meow";
+  }
+  SUBCASE("unless a flag accepts that") {
+    rules.skips_missing_files = true;
+  }
+  const auto summary = import_files();
+  CHECK(summary.unreadable.count == 0);
+  CHECK(summary.messages.added == 2);
+  CHECK(conversations.at("a:slack-C1").messages.at(1).files
+        == files.count("__uploads/F3/file"));
+}
+
 } // namespace slack_export_test
