@@ -36,7 +36,8 @@ void conversation_creation::on(const conv_call& call,
     .topic = request.topic,
     .is_group_dm = request.is_group_dm,
     .by_backend
-    = call.privileged && !direct && !request.is_team && !request.is_group_dm};
+    = call.privileged && !direct && !request.is_team && !request.is_group_dm,
+    .unless_deleted = request.unless_deleted};
   if (direct && members != participants_of(context_.conv))
     return context_.reject(promise, errc::bad_request);
   if (members.size() > (request.is_group_dm ? limits::group_dm_members_max

@@ -23,11 +23,13 @@ struct conv_create {
   std::optional<policy_patch> policy{}; // INTERNAL: set by `conv.put`
   std::string topic{};
   bool is_group_dm = false;
-  bool is_team = false; // INTERNAL: set by `conv.put`
+  bool is_team = false;        // INTERNAL: set by `conv.put`
+  bool unless_deleted = false; // INTERNAL: set by `conv.put`
 
   static constexpr std::tuple added_fields{
     added_field{&conv_create::is_group_dm, 5},
-    added_field{&conv_create::is_team, 5}};
+    added_field{&conv_create::is_team, 5},
+    added_field{&conv_create::unless_deleted, 6}};
 
   static constexpr declaration declared{.name = "conv.create",
                                         .where = runs_at::conversation,

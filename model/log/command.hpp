@@ -165,11 +165,14 @@ struct create_conversation {
   std::string topic{};
   bool is_group_dm = false; // see `conversation_row`
   bool by_backend = false;
+  /// Fails with `conflict` if a deleted conversation had this id.
+  bool unless_deleted = false;
 
   static constexpr std::tuple added_fields{
     added_field{&create_conversation::topic, 3},
     added_field{&create_conversation::is_group_dm, 5},
-    added_field{&create_conversation::by_backend, 5}};
+    added_field{&create_conversation::by_backend, 5},
+    added_field{&create_conversation::unless_deleted, 6}};
 };
 
 /// Identifies a message by its sender and idempotency key, before it has a
