@@ -1,5 +1,5 @@
 # Finds the libraries and tools, and reports all missing ones in a single error. Then builds CAF and
-# C-Raft, unless they are installed.
+# C-Raft, unless they are installed, and the fix for Debian 12's RocksDB.
 include(pinned)
 set(missing "")
 
@@ -81,6 +81,20 @@ if(rocksdb_LIBRARY MATCHES "\\.a$")
 endif()
 add_library(RocksDB::rocksdb ALIAS rocksdb)
 
+# Some releases can lose data (docs/internals/rocksdb.md).
+if(rocksdb_INCLUDE_DIR)
+  set(header "${rocksdb_INCLUDE_DIR}/rocksdb/version.h")
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${header}")
+  file(STRINGS "${header}" found_rocksdb REGEX "^#define ROCKSDB_(MAJOR|MINOR|PATCH) ")
+  list(TRANSFORM found_rocksdb REPLACE "[^0-9]" "")
+  list(JOIN found_rocksdb . found_rocksdb)
+  if((found_rocksdb VERSION_LESS 8.7 AND NOT found_rocksdb VERSION_EQUAL rocksdb_version)
+     OR found_rocksdb MATCHES "^11\\.[1-5]\\.")
+    list(APPEND missing
+         "RocksDB ${rocksdb_version}, 8.7 to 11.0, or 11.6 or newer (found ${found_rocksdb})")
+  endif()
+endif()
+
 execute_process(COMMAND node --version OUTPUT_VARIABLE node_version ERROR_QUIET)
 string(REGEX MATCH "[0-9.]+" node_version "${node_version}")
 if(NOT node_version VERSION_GREATER_EQUAL 18.19)
@@ -134,6 +148,13 @@ endif()
 if(NOT CRaft_FOUND)
   caucus_provide_craft(CRAFT_ROOT)
   find_package(CRaft ${craft_version} EXACT QUIET REQUIRED)
+endif()
+if(found_rocksdb VERSION_EQUAL rocksdb_version)
+  caucus_provide_rocksdb_fix(object "${rocksdb_LIBRARY}")
+  # CMake links such an object file once, and before all libraries.
+  add_library(rocksdb_fix OBJECT IMPORTED)
+  set_target_properties(rocksdb_fix PROPERTIES IMPORTED_OBJECTS "${object}")
+  target_link_libraries(rocksdb INTERFACE $<TARGET_OBJECTS:rocksdb_fix>)
 endif()
 message(STATUS "Using CAF: ${CAF_DIR}")
 message(STATUS "Using C-Raft: ${CRaft_LIBRARY}")

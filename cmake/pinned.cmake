@@ -1,5 +1,5 @@
-# Downloads CAF and C-Raft, and builds them once into a cache that all build directories share
-# (docs/internals/decisions/0048).
+# Downloads CAF, C-Raft and the source for a fix to RocksDB, and builds them once into a cache that
+# all build directories share (docs/internals/decisions/0048).
 #
 # `cmake -P cmake/pinned.cmake` builds only CAF. That needs just a compiler, so ./dev runs it while
 # installing the other libraries.
@@ -17,6 +17,12 @@ set(craft_version 0.22.1)
 set(craft_files_sha256 2063078943579b8c758f311e5db723806624f69cc9ac39681bfc77892c575d2b)
 set(craft_in_debian r/raft/raft_${craft_version}.orig.tar.gz)
 set(craft_upstream https://github.com/cowsql/raft/archive/refs/tags/v${craft_version}.tar.gz)
+
+# Debian 12's RocksDB, which needs cmake/rocksdb_fix.
+set(rocksdb_version 7.8.3)
+set(rocksdb_files_sha256 1c50082cdda84c947e9a1bb18551e64a42b2db40ef8e6a56aa1ec986aaf06ffa)
+set(rocksdb_in_debian r/rocksdb/rocksdb_${rocksdb_version}.orig.tar.gz)
+set(rocksdb_upstream https://github.com/facebook/rocksdb/archive/refs/tags/v${rocksdb_version}.tar.gz)
 
 if(NOT "$ENV{XDG_CACHE_HOME}" STREQUAL "")
   set(caucus_cache "$ENV{XDG_CACHE_HOME}/caucus")
@@ -76,8 +82,8 @@ function(caucus_unpack out library archive directory)
   endif()
 endfunction()
 
-# Unpacks the source of LIBRARY (caf or craft) into DIRECTORY. Tries the cache, Debian and upstream in
-# turn, and caches the first archive that matches the pinned hash.
+# Unpacks the source of LIBRARY (caf, craft or rocksdb) into DIRECTORY. Tries the cache, Debian and
+# upstream in turn, and caches the first archive that matches the pinned hash.
 function(caucus_fetch_source library directory)
   set(name "${library}-${${library}_version}")
   set(archive "${caucus_cache}/archives/${name}.tar.gz")
@@ -98,9 +104,12 @@ function(caucus_fetch_source library directory)
     endif()
   endforeach()
   string(TOUPPER "${library}_ROOT" variable)
+  set(alternative "set ${variable} to the prefix of an existing installation")
+  if(library STREQUAL rocksdb)
+    set(alternative "install RocksDB 8.7 or newer")
+  endif()
   message(FATAL_ERROR "Cannot get the source of ${name}. Check the network and run this "
-    "again. Or save any archive of that release as ${archive}, or set ${variable} to "
-    "the prefix of an existing installation.")
+    "again. Or save any archive of that release as ${archive}, or ${alternative}.")
 endfunction()
 
 # Runs one step of a library's build, and shows its output only if it fails.
@@ -202,6 +211,30 @@ function(caucus_provide_craft out)
                     -S "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/craft"
                     "-DSOURCE=${caucus_cache}/tmp/${name}/source")
   set(${out} "${caucus_cache}/${name}/usr" PARENT_SCOPE)
+endfunction()
+
+# Builds the fix for the installed RocksDB file LIBRARY if needed, and sets OUT to its object file.
+function(caucus_provide_rocksdb_fix out library)
+  set(name rocksdb-fix-${rocksdb_version}${caucus_target_suffix})
+  set(project "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/rocksdb_fix")
+  set(options "")
+  set(flags "")
+  # Only a build with assertions, such as Debian's, has the class SyncPoint.
+  execute_process(COMMAND grep -qF _ZN7rocksdb9SyncPoint "${library}" RESULT_VARIABLE status)
+  if(NOT status EQUAL 0)
+    string(APPEND name -ndebug)
+    list(APPEND options -DASSERTIONS=OFF)
+  endif()
+  if(CAUCUS_HARDEN)
+    string(APPEND name -hardened)
+    list(JOIN caucus_hardening_flags " " flags)
+    list(APPEND options "-DCMAKE_CXX_FLAGS=${flags}")
+  endif()
+  file(SHA256 "${project}/CMakeLists.txt" checksum)
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${project}/CMakeLists.txt")
+  caucus_build_once(rocksdb ${name} "${flags} ${checksum}" ${options} -S "${project}"
+                    "-DSOURCE=${caucus_cache}/tmp/${name}/source")
+  set(${out} "${caucus_cache}/${name}/lib/merging_iterator.o" PARENT_SCOPE)
 endfunction()
 
 if(CMAKE_SCRIPT_MODE_FILE STREQUAL CMAKE_CURRENT_LIST_FILE)
