@@ -7,9 +7,11 @@
 #include "storage/format/records.hpp"
 #include "storage/rocks/bulk_load.hpp"
 #include "storage/rocks/directory_lock.hpp"
+#include "storage/rocks/file_guard.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "storage/rocks/manifest_file.hpp"
 #include "storage/rocks/manifest_mark.hpp"
+#include "storage/rocks/open_files.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/stale_list.hpp"
@@ -229,7 +231,10 @@ void open_stores(const database_options& options, rocksdb::Env* env,
   const auto families
     = rocks_family_options(cache, filter, options.cache_percent);
   auto how = rocks_db_options(env, options.open_files_max);
-  how.max_background_jobs = static_cast<int>(options.background_jobs);
+  // Before RocksDB 8.7, a failed flush deletes the output of a concurrent one.
+  how.max_background_flushes = 1;
+  how.max_background_compactions
+    = static_cast<int>(options.background_jobs) - 1;
   how.max_manifest_file_size = manifest_bytes_max(*env, rocks_dir);
   if (options.read_only) // in read-only mode, RocksDB aborts on background work
     how.avoid_unnecessary_blocking_io = false;
@@ -386,7 +391,9 @@ struct database::parts {
   directory_lock lock;
   sync_mark mark;
   std::unique_ptr<rocksdb::Env> memory;
+  std::optional<open_files> files;
   std::unique_ptr<rocksdb::Env> ordered;
+  std::unique_ptr<rocksdb::Env> protecting;
   shard_table table;
   const std::unique_ptr<rocksdb::CompactionFilter> filter
     = std::make_unique<dedupe_filter>(table);
@@ -399,6 +406,7 @@ struct database::parts {
   purge_store purges{handles, table, state, snapshots};
   const std::unique_ptr<node_store> node
     = std::make_unique<fact_store>(handles);
+  std::optional<file_guard> guard;
 };
 
 expected<std::unique_ptr<database>>
@@ -430,7 +438,7 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
   const auto& dir = options.dir;
   const bool on_disk = env == nullptr && !options.in_memory;
   if (on_disk) {
-    env = rocksdb::Env::Default();
+    env = files.emplace(rocksdb::Env::Default()).env();
     // Check the version first, because even locking writes a file.
     if (const auto compatible = check_data_version(dir); !compatible)
       throw rejection{compatible.error()};
@@ -443,10 +451,12 @@ void database::parts::open(const database_options& options, rocksdb::Env* env) {
     handles.in_memory = true;
   }
   ordered = with_wal_order(env);
-  open_stores(options, ordered.get(), on_disk, filter.get(), handles);
+  protecting = with_manifest_protection(ordered.get());
+  open_stores(options, protecting.get(), on_disk, filter.get(), handles);
   if (on_disk && !options.read_only) {
     mark.open(dir / "db");
     lift_write_stalls(handles);
+    handles.guard = &guard.emplace(handles, *files);
   }
   check_schema(handles);
   auto status = table.load(handles);
@@ -492,7 +502,10 @@ const rocks_handles& database::handles() const noexcept {
 }
 
 io_status database::verify_tables() {
-  return status_of(handles().db->VerifyChecksum());
+  for (const auto& file : list_table_files(handles(), 0))
+    if (auto status = verify_table_file(handles(), file); !status)
+      return status;
+  return verify_manifest(handles());
 }
 
 // -- metrics ------------------------------------------------------------------

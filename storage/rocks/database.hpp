@@ -39,8 +39,7 @@ struct database_options {
   std::size_t cache_percent = 100;
   /// The limit for open SST files. RocksDB opens a few dozen other files too.
   std::size_t open_files_max = 512;
-  /// Concurrent flushes and compactions. RocksDB uses a quarter, but at least
-  /// one, for flushes.
+  /// Concurrent flushes and compactions. One of them is for flushes.
   std::size_t background_jobs = 2;
   /// For tests: keeps everything in memory (RocksDB's MemEnv).
   bool in_memory = false;
@@ -107,7 +106,7 @@ public:
   std::string sizes();
   /// Row and snapshot counters as Prometheus text lines. Never blocks.
   std::string counters();
-  /// Verifies the block checksums of all SST files.
+  /// Verifies all SST files and the MANIFEST, as a scrub does.
   io_status verify_tables();
   /// For the scrub, the repair tool and tests.
   [[nodiscard]] const rocks_handles& handles() const noexcept;

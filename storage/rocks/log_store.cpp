@@ -3,6 +3,7 @@
 
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/rocks/file_guard.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/shard_table.hpp"
 #include "storage/rocks/stale_list.hpp"
@@ -241,6 +242,8 @@ io_status log_store::sync() {
     return {};
   const auto written = last_sequence();
   auto status = status_of(handles_.db->SyncWAL());
+  if (status && handles_.guard != nullptr)
+    status = handles_.guard->check_synced_writes();
   if (status)
     mark_.write(written);
   return status;

@@ -6,6 +6,13 @@
 
 namespace caucus::storage {
 
+/// If RocksDB fails to start a new MANIFEST, for example on a full disk, it can
+/// delete the old one, without which the database does not open. Returns a
+/// wrapper around `below` that never deletes the MANIFEST that CURRENT names.
+/// `below` must outlive the wrapper, and the wrapper must outlive the database.
+[[nodiscard]] std::unique_ptr<rocksdb::Env>
+with_manifest_protection(rocksdb::Env* below);
+
 /// The value of `max_manifest_file_size` for the database in `dir`.
 [[nodiscard]] std::uint64_t manifest_bytes_max(rocksdb::Env& env,
                                                const std::string& dir);

@@ -34,6 +34,8 @@ struct DBOptions;
 
 namespace caucus::storage {
 
+class file_guard;
+
 /// Table reads and writes since startup, for /metrics.
 struct row_counts {
   std::atomic<std::uint64_t> rows_read{0}; // includes lookup misses
@@ -72,6 +74,8 @@ struct rocks_handles {
   /// The result of every read passes through `corruption.check`.
   mutable corruption_record corruption;
   mutable shard_hashes hashes;
+  /// Null unless the database is writable and on a real disk.
+  file_guard* guard = nullptr;
 };
 
 /// Options of the column families `raft`, `data` and `node`.

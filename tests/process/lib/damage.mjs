@@ -16,6 +16,7 @@ import {
 import { join } from "node:path";
 import { adminAt } from "./caucus.mjs";
 import { moveMs } from "./cluster.mjs";
+import { preload } from "./faults/preload.mjs";
 import { shardOf } from "./shards.mjs";
 import { until } from "./wait.mjs";
 
@@ -64,6 +65,34 @@ export function flipStoredText(node, text) {
   const flip = () => places.forEach(([file, offset]) => existsSync(file) && flipBit(file, offset));
   flip();
   return flip;
+}
+
+/// Fails single reads of a node with EIO. `knob` is a path for a temporary file.
+export class FailingRead {
+  constructor(knob) {
+    this.knob = knob;
+    /// The command prefix for the node.
+    this.wrap = [
+      "env",
+      `FAILING_READ=${knob}`,
+      "sh",
+      "-c",
+      'LD_PRELOAD="$LD_PRELOAD $0" exec "$@"',
+      preload("failing_read"),
+    ];
+  }
+
+  /// The next read of this byte fails.
+  arm(file, offset) {
+    writeFileSync(this.knob, `${statSync(file).ino} ${offset}`);
+  }
+
+  /// Returns whether the read has failed since `arm`.
+  disarm() {
+    const hasFailed = !existsSync(this.knob);
+    rmSync(this.knob, { force: true });
+    return hasFailed;
+  }
 }
 
 function bigEndian(number, size) {

@@ -175,6 +175,7 @@ TEST_CASE_FIXTURE(replica, "any flipped bit before an SST's footer is found") {
     CAPTURE(at);
     flip_bit(file.path, at);
     CHECK(verify_table_file(handles(), file).error_or({}).damaged);
+    CHECK_FALSE(db->verify_tables()); // or a repair would end a true alarm
     flip_bit(file.path, at);
   }
   CHECK(verify_table_file(handles(), file));
