@@ -109,8 +109,8 @@ void announce_port(const node& self, const config& settings) {
   notify_service_ready();
 }
 
-/// Serves clients until a signal stops the node.
-void serve(node& self, const config& settings, bool has_waited) {
+/// Serves clients until a signal stops the node. Returns the exit code.
+int serve(node& self, const config& settings, bool has_waited) {
   spdlog::info("msg=listening url={}{}/ data={} node={} pid={}", self.scheme(),
                join_address({settings.host, self.port()}),
                settings.data.string(), self.number(), ::getpid());
@@ -131,8 +131,12 @@ void serve(node& self, const config& settings, bool has_waited) {
   // count as the second.
   if (!self.removed())
     pthread_sigmask(SIG_UNBLOCK, &stop_signals, nullptr);
-  self.stop();
+  if (const auto stopped = self.stop(); !stopped) {
+    spdlog::critical("msg=data_lost reason=\"{}\"", stopped.error());
+    return 1;
+  }
   spdlog::info("msg=stopped");
+  return 0;
 }
 
 void log_limits(const config& settings) {
@@ -168,8 +172,7 @@ int run_node(node& self, const config& settings) {
     return 0;
   }
   log_limits(settings);
-  serve(self, settings, has_waited);
-  return 0;
+  return serve(self, settings, has_waited);
 }
 
 } // namespace

@@ -14,8 +14,11 @@
 #include "apps/caucusd/data_directory/disk_space.hpp"
 #include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/log.hpp"
+#include "cluster/health/checks.hpp"
 #include "model/limits.hpp"
 #include "model/limits/memory.hpp"
+#include "storage/rocks/file_guard.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 #include "support/encoding/json_escape.hpp"
 #include "web/web_assets.hpp"
 
@@ -122,6 +125,25 @@ start_filtered_sender(outbound::sender_options sender,
   return outbound::start_sender(std::move(sender));
 }
 
+/// Logs directly, because the last check follows the end of all actors.
+void report_deleted_files(const std::weak_ptr<node_services>& weak,
+                          const std::filesystem::path& key_file,
+                          const std::string& files) {
+  const auto problem
+    = make_problem("database_files_deleted", {{"files", files}});
+  const auto services = weak.lock();
+  if (!services)
+    return;
+  // If the whole data directory was deleted, the signing keys are gone too.
+  if (std::error_code ignored; !std::filesystem::exists(key_file, ignored))
+    if (const auto stored
+        = auth::store_secret(key_file, services->token_keys->encode());
+        !stored)
+      spdlog::error("msg=signing_key_lost reason=\"{}\"", stored.error());
+  if (services->status.problems.set(problem.check + files, problem))
+    spdlog::error("msg={} reason=\"{}\"", problem.check, problem.text);
+}
+
 } // namespace
 
 remoting_options remoting_of(const cluster_config& cluster) {
@@ -194,6 +216,9 @@ expected<void> node::start(const wait_hooks& hooks) {
     close_cluster_port();
     return unexpected{why.what()};
   }
+  db_->handles().guard->watch(std::bind_front(report_deleted_files,
+                                              std::weak_ptr{services_},
+                                              token_key_file(options_.data)));
   core_->start();
   open_cluster();
   server_->start(core_->acceptors());
@@ -265,7 +290,7 @@ void node::open_cluster() {
 
 // -- stopping -----------------------------------------------------------------
 
-void node::stop() {
+expected<void> node::stop() {
   services_->status.stopping = true;
   for (const auto& replica : services_->actors.replicas)
     caf::anon_send(replica, caf::tick_atom_v); // submits deferred commands
@@ -277,6 +302,7 @@ void node::stop() {
   drain_clients();
   end_actors();
   server_->stop(0ms);
+  return drop_damage_flag(db_->handles().guard->check());
 }
 
 /// Transfers leadership of this node's Raft groups. Clients stay connected, and

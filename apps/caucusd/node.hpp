@@ -61,8 +61,9 @@ public:
   expected<void> start(const wait_hooks& hooks);
 
   /// Transfers shard leadership, disconnects clients and stops the actors.
-  /// Takes a few seconds at most. The destructor closes the database.
-  void stop();
+  /// Takes a few seconds at most. The destructor closes the database. Fails if
+  /// database files were deleted, and their data could not be saved.
+  expected<void> stop();
 
   /// The client port, after `start`.
   [[nodiscard]] std::uint16_t port() const noexcept { return port_; }

@@ -125,6 +125,8 @@ inline constexpr health_check rows[]{
   {"database_corrupt", warning, "the database is corrupt: {cause}",
    "replace the damaged node: stop it, move its data directory aside, and start it again. Stop or remove no other node until it has caught up",
    0s, stop_effect::discounts_replicas},
+  {"database_files_deleted", warning, "another program has deleted or truncated {files} of the running database; the node has saved the data again",
+   "keep log rotation, cleaners and scripts out of the data directory, where `*.log` files hold messages; then restart the node, which clears this warning"},
   {"replica_differs", warning, "the replica differs from the other replicas in these shards: {shards}",
    "replace the damaged node: stop it, move its data directory aside, and start it again. Stop or remove no other node until it has caught up",
    0s, stop_effect::discounts_replicas},

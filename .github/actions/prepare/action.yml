@@ -25,5 +25,6 @@ runs:
           ~/.cache/ccache
           ~/.cache/caucus/caf-*
           ~/.cache/caucus/craft-*
+          ~/.cache/caucus/rocksdb-fix-*
         key: ${{ inputs.cache }}-${{ hashFiles('cmake/**') }}-${{ github.sha }}
         restore-keys: ${{ inputs.cache }}-${{ hashFiles('cmake/**') }}-
