@@ -73,6 +73,15 @@ async function statusOf(node) {
   return { code, text, names: checks.map(({ name }) => name) };
 }
 
+function becomesOk(node) {
+  let status;
+  return until(
+    () => `OK: ${status?.text}`,
+    async () => (status = await statusOf(node)).code === 0,
+    { pause: pauseMs },
+  );
+}
+
 /// Starts a node with a group, and passes { node, peers, disks, account, client, shop, key } to `use`. With
 /// `options.isCluster`, the node has two peers, which share the disk "peers".
 async function withNode({ isCluster, ...options } = {}, use) {
@@ -284,7 +293,7 @@ describe("the status of a node", { concurrency: true }, () => {
           await repair?.();
           await oracle.end();
         }
-        if (heals) await until("OK", async () => (await statusOf(node)).code === 0, { pause: pauseMs });
+        if (heals) await becomesOk(node);
       }));
 
   it("is not OK while every upload fails, one each 30 s", () =>
@@ -298,7 +307,7 @@ describe("the status of a node", { concurrency: true }, () => {
       await until("the warning", async () => /these requests: upload/.test((await statusOf(node)).text));
       repair();
       await send();
-      await until("OK", async () => (await statusOf(node)).code === 0, { pause: pauseMs });
+      await becomesOk(node);
     }));
 
   it("stays OK while a client makes mistakes", () =>
