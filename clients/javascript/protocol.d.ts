@@ -3015,6 +3015,8 @@ export interface ConvPutFields {
   /** If true, a new group belongs to a team, like an imported channel, and is not marked as
    * `by_backend`. */
   team?: boolean;
+  /** If true, a deleted conversation is not created again. */
+  unless_deleted?: boolean;
   /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
    * be set per conversation. */
   rights?: RightsPatch;
@@ -3753,6 +3755,9 @@ export interface Purge {
   nodes: NodePurge[];
   /** Shards whose purge could not be started. */
   missing: number[];
+  /** The most days for which scheduled backups keep the deleted text, while they succeed.
+   * Absent if this node makes none. */
+  backup_days?: number;
 }
 
 /** Lists deleted accounts. */
@@ -5477,6 +5482,7 @@ export interface Methods<B = Body> {
    *
    * Fails with `user_not_found`: A user in `members` does not exist.
    * Fails with `too_many_members`: The group would exceed the member limit.
+   * Fails with `conflict`: The conversation was deleted, and `unless_deleted` is true.
    * @param conv The conversation id. The id of a new group starts with `a:`, such as
    * `a:order-1234`. A service can also create a direct conversation, such as `d:ann:bob`, by
    * sending no other fields. */
@@ -5502,6 +5508,8 @@ export interface Methods<B = Body> {
     /** If true, a new group belongs to a team, like an imported channel, and is not marked as
      * `by_backend`. */
     team?: boolean;
+    /** If true, a deleted conversation is not created again. */
+    unless_deleted?: boolean;
     /** Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot
      * be set per conversation. */
     rights?: RightsPatch;

@@ -2067,9 +2067,11 @@ operations:
 
       - `user_not_found`: A user in `members` does not exist.
       - `too_many_members`: The group would exceed the member limit.
+      - `conflict`: The conversation was deleted, and `unless_deleted` is true.
     x-errors:
       - user_not_found
       - too_many_members
+      - conflict
     messages:
       - $ref: "#/channels/client/messages/command.conv.put"
     reply:
@@ -4636,6 +4638,10 @@ components:
           type: boolean
           default: false
           description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
+        unless_deleted:
+          type: boolean
+          default: false
+          description: If true, a deleted conversation is not created again.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.

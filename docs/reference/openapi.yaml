@@ -837,6 +837,7 @@ paths:
 
         - `user_not_found`: A user in `members` does not exist.
         - `too_many_members`: The group would exceed the member limit.
+        - `conflict`: The conversation was deleted, and `unless_deleted` is true.
       security:
         - session: []
       parameters:
@@ -6155,6 +6156,10 @@ components:
           type: boolean
           default: false
           description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
+        unless_deleted:
+          type: boolean
+          default: false
+          description: If true, a deleted conversation is not created again.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.
@@ -9977,6 +9982,11 @@ components:
             minimum: 0
             format: int64
           description: Shards whose purge could not be started.
+        backup_days:
+          type: integer
+          minimum: 0
+          description: The most days for which scheduled backups keep the deleted text, while they succeed. Absent if this node makes none.
+          format: int64
     PushKey:
       type: object
       description: The Web Push `applicationServerKey` (VAPID public key). It is the same on all nodes.
@@ -10132,6 +10142,10 @@ components:
           type: boolean
           default: false
           description: If true, a new group belongs to a team, like an imported channel, and is not marked as `by_backend`.
+        unless_deleted:
+          type: boolean
+          default: false
+          description: If true, a deleted conversation is not created again.
         rights:
           $ref: "#/components/schemas/RightsPatch"
           description: Permission overrides for the conversation. `start`, `find`, `profile` and `account` cannot be set per conversation.

@@ -388,7 +388,7 @@ export class Commands {
 
   async putConversation(conv, options = {}) {
     return this._write("conv.put", { conv },
-      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "group_dm", "team", "rights", "check", "read_only", "history"));
+      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "group_dm", "team", "unless_deleted", "rights", "check", "read_only", "history"));
   }
 
   async deleteConversation(conv) {

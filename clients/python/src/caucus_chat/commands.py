@@ -1689,6 +1689,7 @@ class Commands(Sender):
         open: bool | None = None,
         group_dm: bool | None = None,
         team: bool | None = None,
+        unless_deleted: bool | None = None,
         rights: types.RightsPatch | None = None,
         check: str | None = None,
         read_only: types.ReadOnly | None = None,
@@ -1702,6 +1703,7 @@ class Commands(Sender):
 
         Fails with `user_not_found`: A user in `members` does not exist.
         Fails with `too_many_members`: The group would exceed the member limit.
+        Fails with `conflict`: The conversation was deleted, and `unless_deleted` is true.
 
         `conv`: The conversation id. The id of a new group starts with `a:`, such as
         `a:order-1234`. A service can also create a direct conversation, such as
@@ -1720,6 +1722,7 @@ class Commands(Sender):
         members, notifies like a direct conversation, and cannot gain members.
         `team`: If true, a new group belongs to a team, like an imported channel, and is not
         marked as `by_backend`.
+        `unless_deleted`: If true, a deleted conversation is not created again.
         `rights`: Permission overrides for the conversation. `start`, `find`, `profile` and
         `account` cannot be set per conversation.
         `check`: The name of the conversation's moderation webhook. An empty string removes
@@ -1738,6 +1741,7 @@ class Commands(Sender):
             **given(open=open),
             **given(group_dm=group_dm),
             **given(team=team),
+            **given(unless_deleted=unless_deleted),
             **given(rights=rights),
             **given(check=check),
             **given(read_only=read_only),

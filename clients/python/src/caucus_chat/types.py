@@ -2825,10 +2825,13 @@ NodePurge = TypedDict("NodePurge", {
 Purge = TypedDict("Purge", {
     "nodes": list[NodePurge],
     "missing": list[int],
+    "backup_days": NotRequired[int],
 })
 """The progress of a purge of deleted data on each node.
 
-`missing`: Shards whose purge could not be started."""
+`missing`: Shards whose purge could not be started.
+`backup_days`: The most days for which scheduled backups keep the deleted text,
+while they succeed. Absent if this node makes none."""
 
 Erasure = TypedDict("Erasure", {
     "user": str,
