@@ -30,6 +30,14 @@ bool may_forget(node_id node, const cluster_map& map, const plan_facts& facts) {
          && std::ranges::none_of(map.files, has_files_of);
 }
 
+/// New replicas are copied from the leader. A copy of wrong rows would outvote,
+/// or replace, the last intact replica.
+bool is_led_by_outvoted_node(const control_facts& facts) {
+  return std::ranges::any_of(facts.plan.led, [&](const auto& group) {
+    return facts.outvoted.contains(group.second.leader);
+  });
+}
+
 } // namespace
 
 std::optional<set_node_address> find_address_change(const cluster_map& map,
@@ -65,10 +73,11 @@ std::optional<command> next_control_command(const cluster_map& map,
   for (const auto& [node, where] : facts.said)
     if (auto change = find_address_change(map, node, where))
       return *change;
-  if (auto rows = plan_placement(map, facts.plan); !rows.empty())
+  if (auto rows = plan_placement(map, facts.plan);
+      !rows.empty() && !is_led_by_outvoted_node(facts))
     return place_shards{std::move(rows)};
   for (const auto& row : map.nodes)
-    if (may_forget(row.node, map, facts.plan))
+    if (!facts.has_diverged && may_forget(row.node, map, facts.plan))
       return forget_node{row.node, map.version};
   return next_key_use(map, facts.used_keys, facts.now);
 }

@@ -8,6 +8,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace caucus::cluster {
@@ -39,6 +40,10 @@ struct control_facts {
   std::vector<service_key> used_keys{}; // API key use reported by nodes
   program_format program = this_program();
   std::string settings{}; // new value of `setting_server`, if any
+  /// The nodes with a replica that differs from the other replicas.
+  std::set<node_id> outvoted{};
+  /// A node that is down may hold commits that all other nodes have lost.
+  bool has_diverged = false;
 };
 
 /// Returns the next command for the control group, or nullopt if the cluster
@@ -47,7 +52,8 @@ struct control_facts {
 /// 1. Set a new cluster's version to the highest that its first node supports.
 /// 2. Store the settings, so that every joining node finds them.
 /// 3. Add this node to the map.
-/// 4. Update changed node addresses, then the replica placement.
+/// 4. Update changed node addresses, then the replica placement. Replicas do
+///    not move while a node whose data differs leads a Raft group.
 /// 5. Drop nodes that have been down too long and no longer hold data.
 /// 6. Record when API keys were last used.
 [[nodiscard]] std::optional<command>

@@ -48,11 +48,13 @@ struct node_notices {
   std::vector<node_problem> problems{};
   std::int64_t round_trip_us = 0; // see `node_status`
   std::int64_t sync_us = 0;
+  backup_place backups = backup_place::none;
 
   static constexpr std::tuple added_fields{
     added_field{&node_notices::problems, 4},
     added_field{&node_notices::round_trip_us, 5},
-    added_field{&node_notices::sync_us, 5}};
+    added_field{&node_notices::sync_us, 5},
+    added_field{&node_notices::backups, 6}};
 };
 
 /// Unused: release 1.1 sent these two messages only below cluster version 4.

@@ -40,7 +40,9 @@ struct health_check {
   health_level severity;
   /// `cause` and `advice` may contain placeholders such as `{file}`.
   std::string_view cause;
-  std::string_view advice; // one step per line
+  /// One step per line. For faults of nodes and their data, `status` shows the
+  /// steps of repair_plan.hpp instead.
+  std::string_view advice;
   /// How long the condition must last. Applied by `node_checker`.
   std::chrono::seconds delay{};
   stop_effect on_stop = stop_effect::none;
@@ -69,7 +71,7 @@ inline constexpr health_check rows[]{
   {"duplicate_cluster", critical, "{node} has found another cluster with the same name at {address}",
    "stop the nodes of the unwanted cluster and restart them with empty data directories, or give them a different --cluster-name",
    0s, stop_effect::none, "{node} have found another cluster with the same name at {address}"},
-  {"node_down", warning, "{node} is down", "start {node}, or {alternative}",
+  {"node_down", warning, "{node} is down", "start {node}, or let a new node replace it",
    0s, stop_effect::none, "{node} are down"},
   {"node_replacement", warning, "{node} is being replaced",
    "do not stop any node until the shards of {node} have been re-replicated",
@@ -121,14 +123,16 @@ inline constexpr health_check rows[]{
   {"syncs_slow", warning, "the disk of {directory} is slow: most syncs take over 250 ms",
    "check that disk's health, its IOPS limit and its other workloads (docs/guides/slow_chat.md)"},
   {"no_intact_replica", critical, "no intact replica is left of {groups}",
-   "keep the data directory: stop the node, and run `caucusd --repair --data DIR`, which lists what is lost, or restore a backup (docs/guides/operate.md#repair-a-damaged-store)"},
+   "keep all data directories, and follow the steps of `caucus admin status`: start the nodes that are down, or else run `caucus admin recover`, or on a single node `caucusd --repair` (docs/guides/operate.md#repair-a-damaged-store)"},
   {"database_corrupt", warning, "the database is corrupt: {cause}",
-   "replace the damaged node: stop it, move its data directory aside, and start it again. Stop or remove no other node until it has caught up",
+   "keep the data directory, and follow the steps of `caucus admin status`, which says when the node can be replaced (docs/guides/operate.md#repair-a-damaged-store)",
    0s, stop_effect::discounts_replicas},
   {"database_files_deleted", warning, "another program has deleted or truncated {files} of the running database; the node has saved the data again",
    "keep log rotation, cleaners and scripts out of the data directory, where `*.log` files hold messages; then restart the node, which clears this warning"},
+  {"node_corrupt", warning, "{node} cannot run, because its database is corrupt: {cause}",
+   "keep the data directory, and follow the steps of `caucus admin status`, which says when the node can be replaced (docs/guides/operate.md#repair-a-damaged-store)"},
   {"replica_differs", warning, "the replica differs from the other replicas in these shards: {shards}",
-   "replace the damaged node: stop it, move its data directory aside, and start it again. Stop or remove no other node until it has caught up",
+   "keep the data directory, and follow the steps of `caucus admin status`, which says when the node can be replaced (docs/guides/operate.md#repair-a-damaged-store)",
    0s, stop_effect::discounts_replicas},
   {"replicas_disagree", warning, "no majority of replicas is equal in these shards: {shards}",
    "keep all data directories and backups, replace no node, and report a bug (docs/guides/operate.md#verify-stored-data)"},
@@ -136,7 +140,7 @@ inline constexpr health_check rows[]{
    "copy them from a backup into `files` in the data directory, or delete their messages; then run `caucus admin scrub` (docs/guides/operate.md#verify-stored-data)"},
   {"node_rolled_back", warning,
    "{node} was rolled back to an older copy of its disk, so it is quarantined and does not vote",
-   "if the other nodes have a quorum, stop {node}, move its data directory aside, and start it again: it rejoins as a new node. If they cannot reach a quorum, keep all data directories, and run `caucus admin recover` (docs/guides/recover.md)"},
+   "keep the data directory of {node}, and follow the steps of `caucus admin status` on a node that is not quarantined. If there is none, run `caucus admin recover` with all data directories (docs/guides/recover.md)"},
   {"commits_lost", warning,
    "{node} has committed data that the other nodes have lost, so it is quarantined to keep that data",
    "keep all data directories, stop all nodes, and run `caucus admin recover` with the directory whose messages you want to keep (docs/guides/recover.md)"},

@@ -1,6 +1,8 @@
 // Evaluates cluster health for monitoring and for `caucus admin status`.
 #include "cluster/health/health.hpp"
 
+#include "cluster/health/data_faults.hpp"
+#include "cluster/health/repair_plan.hpp"
 #include "cluster/node_label.hpp"
 #include "model/limits.hpp"
 #include "support/counted_noun.hpp"
@@ -54,13 +56,13 @@ public:
       if (!node.other_cluster.empty())
         add_node(node, "duplicate_cluster", {{"address", node.other_cluster}});
     const bool is_critical = !findings_.empty();
-    const bool has_lost_data = check_intact_replicas();
+    check_intact_replicas();
     for (const auto& node : facts_.nodes)
       check_node(node, is_critical);
     if (!is_critical && facts_.nodes.size() > 1)
       check_placement();
     for (const auto& node : facts_.nodes)
-      check_reports(node, has_lost_data);
+      check_reports(node);
     for (const auto& problem : facts_.settings_problems)
       add(problem);
     check_storage();
@@ -72,12 +74,11 @@ private:
   // -- fault tolerance --------------------------------------------------------
 
   [[nodiscard]] std::string find_zone(node_id node) const {
-    const auto found
-      = std::ranges::find(facts_.nodes, node, &node_condition::node);
+    const auto* found = facts_.find_node(node);
     // A node without a zone counts as its own zone. Its label cannot collide
     // with a real zone, because zone names contain no spaces.
-    return found == facts_.nodes.end() || found->zone.empty() ? node_label(node)
-                                                              : found->zone;
+    return found == nullptr || found->zone.empty() ? node_label(node)
+                                                   : found->zone;
   }
 
   /// Counts the zone failures that the Raft group survives in the worst case,
@@ -143,23 +144,17 @@ private:
     });
   }
 
-  /// Returns whether all running replicas of some Raft group are in corrupt
+  /// Reports the Raft groups whose running replicas are all in corrupt
   /// databases. A node that is down may be corrupt too. A replica that differs
   /// does not count, because the majority is intact.
-  bool check_intact_replicas() {
-    std::set<node_id> corrupt;
-    for (const auto& node : facts_.nodes)
-      if (std::ranges::count(
-            node.problems, check_ref { "database_corrupt" } -> name,
-            &node_problem::check)
-          > 0)
-        corrupt.insert(node.node);
-    return add_groups("no_intact_replica", [&corrupt](const auto& group) {
-      const auto damaged
-        = std::ranges::count_if(group.voters, [&](const auto& voter) {
-            return voter.state != voter_state::down
-                   && corrupt.contains(voter.node);
-          });
+  void check_intact_replicas() {
+    const auto is_corrupt = [this](const voter_condition& voter) {
+      const auto* node = facts_.find_node(voter.node);
+      return voter.state != voter_state::down && node != nullptr
+             && has_failed(node->problems, "database_corrupt");
+    };
+    add_groups("no_intact_replica", [&](const auto& group) {
+      const auto damaged = std::ranges::count_if(group.voters, is_corrupt);
       return damaged > 0
              && damaged + group.count(voter_state::down)
                   == std::ssize(group.voters);
@@ -182,53 +177,22 @@ private:
     });
   }
 
-  /// Counts the nodes that can accept new replicas.
-  [[nodiscard]] std::size_t count_usable_nodes() const {
-    return static_cast<std::size_t>(
-      std::ranges::count_if(facts_.nodes, [](auto& node) {
-        return node.is_up && !node.is_draining && !node.has_low_disk;
-      }));
-  }
-
-  /// Whether the node was barred from the cluster after a disk rollback or a
-  /// Raft log conflict. Such a node is disconnected, so this is known only from
-  /// the problems that its peers report.
-  [[nodiscard]] bool is_quarantined(node_id node) const {
-    for (const auto& peer : facts_.nodes)
-      for (const auto& problem : peer.problems)
-        if (problem.quarantined == node)
-          return true;
-    return false;
-  }
-
-  /// What the operator can do instead of starting a node that is down.
-  [[nodiscard]] std::string describe_healing(node_id node) const {
-    if (!has_voter(node, voter_state::down))
-      return "if it is permanently lost, run `caucus admin remove "
-             + std::to_string(node.value()) + '`';
-    const auto seconds
-      = static_cast<std::uint64_t>(facts_.replace_after.count());
-    if (seconds == 0)
-      return "resume self-healing: its shards are not re-replicated while "
-             "self-healing is paused";
-    if (count_usable_nodes() < limits::replicas_wanted)
-      return "add a new node to replace it";
-    return "wait: its shards are re-replicated after it has been down for "
-           + (seconds % 60 == 0 ? counted_noun(seconds / 60, "minute")
-                                : counted_noun(seconds, "second"));
-  }
-
-  /// Reports a node's problems. If the cluster's state is critical, the advice
-  /// does not promise self-healing.
-  void check_node(const node_condition& node, bool is_critical) {
-    if (!node.is_up && node.is_superseded && !is_critical
-        && facts_.replace_after.count() > 0
+  void check_stopped_node(const node_condition& node, bool is_critical) {
+    if (node.is_superseded && !is_critical && facts_.replace_after.count() > 0
         && has_voter(node.node, voter_state::down))
       return add_node(node, "node_replacement");
-    if (!node.is_up) // a quarantine has its own advice
-      return add_node(node, "node_down",
-                      {{"alternative", describe_healing(node.node)}},
-                      !is_critical && !is_quarantined(node.node));
+    add_node(node, "node_down");
+    const auto* notice = find_report_about(facts_, node.node, "node_corrupt");
+    if (notice == nullptr || node.is_superseded)
+      return;
+    auto problem = *notice;
+    problem.text.erase(0, node_label(node.node).size()); // `describe` adds it
+    add(problem, problem.text, &node);
+  }
+
+  void check_node(const node_condition& node, bool is_critical) {
+    if (!node.is_up)
+      return check_stopped_node(node, is_critical);
     if (waits_for_disk(node.node))
       add_node(node, "disk_slow");
     else if (has_voter(node.node, voter_state::down))
@@ -239,20 +203,26 @@ private:
       add_node(node, "disk_full");
   }
 
-  /// If `has_lost_data`, replacing a damaged node would discard the last copy,
-  /// so that advice is omitted.
-  void check_reports(const node_condition& node, bool has_lost_data) {
+  void check_reports(const node_condition& node) {
     if (!node.files_problem.empty())
       add_reported(node, make_problem("file_store_failing",
                                       {{"cause", node.files_problem}}));
     if (!node.backup_problem.empty())
       add_reported(
         node, make_problem("backup_failed", {{"cause", node.backup_problem}}));
-    for (auto problem : node.problems) {
-      if (has_lost_data && discounts_replicas(problem))
-        problem.advice.clear();
-      add_reported(node, std::move(problem));
-    }
+    for (const auto& problem : node.problems)
+      if (!is_about_other_node(problem))
+        add_reported(node, problem);
+  }
+
+  /// Whether `check_stopped_node` reports the problem, or it is out of date.
+  [[nodiscard]] bool is_about_other_node(const node_problem& problem) const {
+    if (!problem.quarantined)
+      return false;
+    const auto* subject = facts_.find_node(*problem.quarantined);
+    if (problem.check == "node_rolled_back")
+      return subject == nullptr || (subject->is_superseded && !subject->is_up);
+    return problem.check == "node_corrupt";
   }
 
   void check_placement() {
@@ -342,13 +312,11 @@ private:
 
   /// Adds a check whose cause starts with `{node}`.
   void add_node(const node_condition& node, check_ref check,
-                check_values values = {}, bool has_advice = true) {
+                check_values values = {}) {
     values["node"] = node_label(node.node);
     auto problem = make_problem(check, values);
     values["node"].clear();
     problem.text = fill_in(check->cause, values);
-    if (!has_advice)
-      problem.advice.clear();
     add(problem, fill_in(check->plural, values), &node);
   }
 
@@ -376,16 +344,25 @@ private:
                            node ? std::optional{node->node} : std::nullopt});
   }
 
+  /// The repair plan takes the place of the first advice that it replaces.
   void write_report() {
+    auto plan = plan_repair(facts_);
     std::ranges::stable_sort(findings_, std::greater{}, &finding::severity);
     for (const auto& found : findings_) {
       report_.level = std::max(report_.level, found.severity());
       if (found.severity() != health_level::ok)
         report_.problems.push_back(found.describe());
-      for (const auto& step : found.advice)
-        if (std::ranges::count(report_.advice, step) == 0)
-          report_.advice.push_back(step);
+      add_advice(plan.replaced_checks.contains(found.problem.check)
+                   ? std::exchange(plan.steps, {})
+                   : found.advice);
     }
+    add_advice(plan.steps);
+  }
+
+  void add_advice(const std::vector<std::string>& steps) {
+    for (const auto& step : steps)
+      if (std::ranges::count(report_.advice, step) == 0)
+        report_.advice.push_back(step);
   }
 
   const health_facts& facts_;
@@ -395,6 +372,11 @@ private:
 };
 
 } // namespace
+
+const node_condition* health_facts::find_node(node_id node) const {
+  const auto found = std::ranges::find(nodes, node, &node_condition::node);
+  return found == nodes.end() ? nullptr : &*found;
+}
 
 group_conditions health_facts::discount_voters() const {
   std::set<node_id> discounted;

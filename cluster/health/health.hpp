@@ -26,6 +26,13 @@ struct node_condition {
   std::string other_cluster{};
   std::string backup_problem{};
   std::vector<node_problem> problems{};
+  bool has_reported = true; // otherwise its `problems` are unknown
+  /// Known from the node's link, so also without a controller.
+  bool has_damaged_data = false;
+  bool holds_uploads = false; // its data directory has a file store
+  /// The other nodes cannot find a file store that should be shared.
+  bool sees_store_alone = false;
+  backup_place backups = backup_place::none;
 };
 
 struct health_facts {
@@ -40,6 +47,9 @@ struct health_facts {
   bool has_local_file_store = false;
   bool lacks_backups = false; // this node has no --backup-to on another disk
   std::vector<node_problem> settings_problems{};
+
+  /// Returns null if the node is removed or unknown.
+  [[nodiscard]] const node_condition* find_node(node_id node) const;
 
   /// Returns `groups`, with `is_discounted` set from the nodes' problems.
   [[nodiscard]] group_conditions discount_voters() const;
@@ -67,7 +77,7 @@ struct health_report {
   // The remaining fields are human-readable text.
   std::string summary{};               // `survives` in words
   std::vector<std::string> problems{}; // most severe first
-  std::vector<std::string> advice{};   // remedies, in the order of `problems`
+  std::vector<std::string> advice{};   // steps, in the order to take them
 };
 
 [[nodiscard]] health_report evaluate_health(const health_facts& facts);

@@ -4,10 +4,19 @@
 #include "model/ids.hpp"
 #include "support/version_marks.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 
 namespace caucus {
+
+/// Where a node's `--backup-to` is. The values are sent between nodes.
+enum class backup_place : std::uint8_t {
+  none,
+  own_disk, // the disk of its data directory
+  elsewhere,
+  last = elsewhere,
+};
 
 /// Create one with `make_problem` (checks.hpp). `caucus admin status` merges
 /// problems with the same `text` into one warning, prefixed with the reporting
@@ -18,8 +27,9 @@ struct node_problem {
   /// What does not work, and why. If empty, the status only shows `advice`, and
   /// stays OK.
   std::string text{};
-  std::string advice{};                 // what the operator should do
-  std::optional<node_id> quarantined{}; // set if the problem is a quarantine
+  std::string advice{}; // what the operator should do
+  /// The node that a quarantine or corruption keeps out of the cluster.
+  std::optional<node_id> quarantined{};
   bool is_critical = false;
   std::string check{}; // the name of the failing check
 

@@ -39,6 +39,32 @@ cluster_map placed_on_both() {
 
 } // namespace
 
+TEST_CASE("no replica is copied from a leader whose data differs") {
+  auto map = placed_on_both();
+  map.nodes.push_back({node_id{2}, node_state::active, "c:1", "http://c", 1});
+  auto known = facts_of(node_id{0});
+  known.plan.reachable.insert(node_id{2});
+  known.plan.led[shard_id{0}] = {node_id{1}, {node_id{0}, node_id{1}}};
+  known.outvoted = {node_id{0}};
+  CHECK(
+    holds_alternative<place_shards>(next_control_command(map, known).value()));
+  known.outvoted = {node_id{1}};
+  CHECK_FALSE(next_control_command(map, known));
+}
+
+TEST_CASE("a node that may hold lost commits stays in the map") {
+  auto map = placed_on_both();
+  map.nodes.push_back({node_id{2}, node_state::draining, "c:1", "http://c", 1});
+  auto known = facts_of(node_id{0});
+  known.plan.overdue = {node_id{2}};
+  for (const auto& row : map.placement)
+    known.plan.led[row.shard] = {row.nodes.front(), row.nodes};
+  CHECK(
+    holds_alternative<forget_node>(next_control_command(map, known).value()));
+  known.has_diverged = true;
+  CHECK_FALSE(next_control_command(map, known));
+}
+
 TEST_CASE("a new cluster first gets the highest version of its first node") {
   auto known = facts_of(node_id{4});
   known.program = {3, 5, 32};

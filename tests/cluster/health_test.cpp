@@ -89,7 +89,10 @@ TEST_CASE_FIXTURE(trio,
   set_state(0, voter_state::down);
   const auto problem = describe_quarantine(one, quarantine_cause::rolled_back);
   nodes[1].problems.push_back(problem);
-  CHECK(evaluate().advice == phrases{keep_running, problem.advice});
+  CHECK(evaluate().advice
+        == phrases{
+          "replace node 1: stop it, move its data directory aside, and start "
+          "it again. Stop or remove no other node until it has caught up"});
 }
 
 TEST_CASE_FIXTURE(
@@ -105,13 +108,14 @@ TEST_CASE_FIXTURE(
   nodes[0].is_superseded = true;
   CHECK(evaluate().problems.at(0) == "node 1 is being replaced");
   replace_after = {};
-  CHECK(evaluate().advice.at(0).ends_with("healing is paused"));
+  CHECK(evaluate().advice.at(0).starts_with("resume self-healing"));
 }
 
 TEST_CASE_FIXTURE(trio, "only a lost quorum points to `admin recover`") {
   const auto advises_recovery = [this] {
     CHECK(evaluate().level == health_level::critical);
-    return evaluate().advice.back().ends_with("`caucus admin recover`");
+    return evaluate().advice.back().find("`caucus admin recover`")
+           != std::string::npos;
   };
   groups.back().has_leader = false;
   CHECK(evaluate().problems == phrases{"no leader for the control group"});
@@ -186,7 +190,7 @@ TEST_CASE_FIXTURE(trio,
   nodes[0].problems = {make_problem("database_corrupt", {{"cause", "7.sst"}})};
   CHECK(evaluate().level == health_level::warning);
   CHECK(evaluate().survives.nodes == 0);
-  CHECK(evaluate().advice.at(0).starts_with("replace the damaged node"));
+  CHECK(evaluate().advice.at(0).starts_with("replace node 1"));
   CHECK(find_stop_obstacles(*this, one).empty());
   CHECK(find_stop_obstacles(*this, three)
         == phrases{"node 1: the database is corrupt: 7.sst"});
@@ -198,8 +202,8 @@ TEST_CASE_FIXTURE(trio, "the advice never discards the last copy of a shard") {
   groups.assign(1, {{{one}}});
   nodes[0].problems = {make_problem("database_corrupt", {{"cause", "7.sst"}})};
   CHECK(evaluate().level == health_level::critical);
-  CHECK(evaluate().advice
-        == phrases{std::string{find_check("no_intact_replica").advice}});
+  REQUIRE(evaluate().advice.size() == 1);
+  CHECK(evaluate().advice[0].starts_with("keep the data directory"));
 }
 
 TEST_CASE_FIXTURE(trio,

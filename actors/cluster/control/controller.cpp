@@ -11,6 +11,7 @@
 #include "cluster/activity/activity_meter.hpp"
 #include "cluster/client_drain.hpp"
 #include "cluster/healing/absence_tracker.hpp"
+#include "cluster/health/data_faults.hpp"
 #include "cluster/map_rules.hpp"
 #include "cluster/migration.hpp"
 
@@ -174,6 +175,7 @@ private:
       return start_quick_reports();
     }
     token_keys_.on_link_up(change.peer);
+    deps_.services->status.problems.clear(damage_subject(change.peer));
     // Send a status report on the next tick.
     report_at_ = std::min(report_at_, mono_now(self_));
     if (const auto link = deps_.services->actors.links.find(change.peer);
@@ -218,6 +220,7 @@ private:
   void forget(node_id node) {
     admission_.forget(node);
     absences_.forget(node);
+    deps_.services->status.problems.clear(damage_subject(node));
     deps_.services->events.add(
       log_level::info, "node_forgotten", {"node", node.value()},
       "the node was dropped from the cluster map after its shards were "
@@ -251,7 +254,7 @@ private:
           mine.zone = deps_.address().zone;
           mine.overdue.assign(absences_.overdue().begin(),
                               absences_.overdue().end());
-          mine.notices = deps_.services->status.notices();
+          mine.notices = make_notices();
           on_report(mine);
           if (deps_.on_report)
             deps_.on_report(mine, map_);
@@ -262,6 +265,15 @@ private:
           // The error can be ignored: a request to the rebalancer fails only
           // when the node is shutting down.
         });
+  }
+
+  [[nodiscard]] node_notices make_notices() const {
+    auto notices = deps_.services->status.notices();
+    if (const auto backups = deps_.services->status.backups.get();
+        backups.is_on && map_.format.version >= version_1_3)
+      notices.backups = backups.is_on_other_disk ? backup_place::elsewhere
+                                                 : backup_place::own_disk;
+    return notices;
   }
 
   void on_report(const node_report& report) {
@@ -473,6 +485,11 @@ private:
         = {report.cluster_address, report.client_url, report.zone};
       if (report.options)
         options[node] = *report.options;
+      if (const auto& notices = report.notices) {
+        known.has_diverged |= cluster::has_diverged(notices->problems);
+        if (cluster::has_failed(notices->problems, "replica_differs"))
+          known.outvoted.insert(node);
+      }
       if (report.clients_gone)
         known.plan.emptied.insert(node);
       known.used_keys.insert(known.used_keys.end(), report.used_keys.begin(),

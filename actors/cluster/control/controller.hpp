@@ -81,4 +81,10 @@ struct controller_deps {
 controller_actor spawn_controller(caf::actor_system& system,
                                   controller_deps deps);
 
+/// The key in `node_status::problems` for a peer that corruption has
+/// terminated. The controller clears it when that peer returns.
+[[nodiscard]] inline std::string damage_subject(node_id peer) {
+  return "damaged " + std::to_string(peer.value());
+}
+
 } // namespace caucus

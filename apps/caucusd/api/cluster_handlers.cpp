@@ -3,6 +3,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/health/health_check.hpp"
+#include "cluster/health/loss_rules.hpp"
 #include "cluster/health/stop_rules.hpp"
 #include "cluster/map_rules.hpp"
 
@@ -31,6 +32,28 @@ task<cluster_state> show_cluster(api_context at, admin_call call) {
   co_return state;
 }
 
+/// Drains or removes a node, unless that could discard the last good copy of
+/// anything. Only the health check knows enough to decide that.
+task<cluster_state> retire_node(api_context at, admin_op op,
+                                guarded_node_change change) {
+  const admin_call call{op, change.node};
+  if (change.is_forced)
+    co_return AWAIT(show_cluster(at, call));
+  const admin_call list;
+  const auto checked = AWAIT(
+    node::check_health(at.self, at.parts->services, at.parts->settings, list));
+  if (!checked.facts.has_controller)
+    co_return error_with(errc::unavailable,
+                         "the control group has no leader; try again");
+  std::string losses;
+  for (const auto& loss : cluster::find_losses(checked.facts, op, change.node))
+    losses += loss + "; ";
+  if (!losses.empty())
+    co_return error_with(errc::conflict,
+                         losses + "or pass --force to accept the loss");
+  co_return AWAIT(show_cluster(at, call));
+}
+
 push_state find_push_state(const receipt_page& page,
                            const member_delivery& row) {
   if (row.facts.devices == 0)
@@ -56,7 +79,7 @@ task<cluster_state> serve(const api_context& at, const cluster_status&) {
 }
 
 task<cluster_state> serve(const api_context& at, const node_drain& op) {
-  return show_cluster(at, {admin_op::drain, op.node});
+  return retire_node(at, admin_op::drain, op);
 }
 
 task<cluster_state> serve(const api_context& at, const node_undrain& op) {
@@ -64,7 +87,7 @@ task<cluster_state> serve(const api_context& at, const node_undrain& op) {
 }
 
 task<cluster_state> serve(const api_context& at, const node_remove& op) {
-  return show_cluster(at, {admin_op::remove, op.node});
+  return retire_node(at, admin_op::remove, op);
 }
 
 task<cluster_state> serve(const api_context& at, const upgrade_finish&) {

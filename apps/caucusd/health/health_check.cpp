@@ -49,29 +49,70 @@ bool has_slow_disks(const node_services& services) {
     [](const auto& one) { return one.second == lead_obstacle::slow_disk; });
 }
 
+/// Whether the other nodes have looked for a directory with uploads, and only
+/// `node` has found it.
+bool sees_store_alone(const admin_response& response, const admin_node& node) {
+  const auto sees = [](const admin_node& one, const store_row& store) {
+    return one.files && std::ranges::count(one.files->seen, store.id) > 0;
+  };
+  return std::ranges::any_of(response.files, [&](const store_row& store) {
+    bool is_missed = false;
+    for (const auto& other : response.nodes) {
+      if (&other == &node || !other.files
+          || other.files->store != response.files.back().id)
+        continue;
+      if (sees(other, store))
+        return false;
+      is_missed = true;
+    }
+    return is_missed && store.access.url.starts_with('/') && sees(node, store);
+  });
+}
+
+cluster::node_condition describe_condition(const node_services& services,
+                                           const admin_response& response,
+                                           const admin_node& seen) {
+  const auto node = seen.row.node;
+  const auto notices = seen.notices.value_or(node_notices{});
+  const auto obstacles = services.status.obstacles.get();
+  const auto is_own_store = [node](const store_row& store) {
+    return store.is_local() && store.node == node;
+  };
+  return {.node = node,
+          .zone = seen.row.zone,
+          .is_up = seen.up,
+          .is_draining = seen.row.state == node_state::draining,
+          .is_superseded = seen.row.is_superseded,
+          .has_low_disk = services.status.low_disks.get().contains(node),
+          .host = host_of_node(seen.row),
+          .files_problem = seen.files ? seen.files->problem : "",
+          .other_cluster = notices.other_cluster,
+          .backup_problem = notices.backup_problem,
+          .problems = notices.problems,
+          .has_reported = seen.notices.has_value(),
+          .has_damaged_data
+          = obstacles.contains(node)
+            && obstacles.at(node) == lead_obstacle::damaged_data,
+          .holds_uploads = std::ranges::any_of(response.files, is_own_store),
+          .sees_store_alone = sees_store_alone(response, seen),
+          .backups = notices.backups};
+}
+
+/// Replaces this node's last report, which is seconds old.
+void use_fresh_notices(const node_services& services, admin_node& self) {
+  const auto backups = self.notices.value_or(node_notices{}).backups;
+  self.notices = services.status.notices();
+  self.notices->backups = backups; // other nodes may be unable to report theirs
+}
+
 cluster::health_facts gather_health_facts(const node_services& services,
                                           const admin_response& response,
                                           const replica_survey& survey) {
-  const auto low_disks = services.status.low_disks.get();
   const auto settings = services.settings.get();
   cluster::health_facts facts;
-  for (const auto& seen : response.nodes) {
-    if (seen.row.state == node_state::removed)
-      continue;
-    const auto notices = seen.notices.value_or(node_notices{});
-    facts.nodes.push_back(
-      {.node = seen.row.node,
-       .zone = seen.row.zone,
-       .is_up = seen.up,
-       .is_draining = seen.row.state == node_state::draining,
-       .is_superseded = seen.row.is_superseded,
-       .has_low_disk = low_disks.contains(seen.row.node),
-       .host = host_of_node(seen.row),
-       .files_problem = seen.files ? seen.files->problem : "",
-       .other_cluster = notices.other_cluster,
-       .backup_problem = notices.backup_problem,
-       .problems = notices.problems});
-  }
+  for (const auto& seen : response.nodes)
+    if (seen.row.state != node_state::removed)
+      facts.nodes.push_back(describe_condition(services, response, seen));
   facts.groups = survey.find_groups(services.status.obstacles.get());
   facts.unsettled = response.unsettled;
   facts.replace_after = settings.replace_after;
@@ -155,8 +196,8 @@ check_health(caf::scheduled_actor* self, services_ptr services,
                        ? *response
                        : respond_without_controller(*services, *map, survey);
   for (auto& seen : checked.response.nodes)
-    if (seen.row.node == services->actors.node) // use fresh local data
-      seen.notices = services->status.notices();
+    if (seen.row.node == services->actors.node)
+      use_fresh_notices(*services, seen);
   checked.facts = gather_health_facts(*services, checked.response, survey);
   checked.facts.has_controller = static_cast<bool>(response);
   checked.facts.settings_problems

@@ -37,7 +37,25 @@ struct node_change {
   }
 };
 
-struct node_drain : node_change {
+/// A change that is rejected if it could lose data.
+struct guarded_node_change : node_change {
+  bool is_forced = false;
+
+  void describe(auto& d) {
+    node_change::describe(d);
+    d.optional("force", is_forced,
+               "Set to true to proceed although the node may hold the last "
+               "good copy of uploads, shards or backups.");
+  }
+
+  void audit(audit_line& line) const {
+    node_change::audit(line);
+    if (is_forced)
+      line.add("force", "true");
+  }
+};
+
+struct node_drain : guarded_node_change {
   static constexpr declaration declared{"node.drain", access::admin_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
@@ -47,8 +65,9 @@ struct node_drain : node_change {
     d.about("Drains a node: moves its shard leadership, then its clients, then "
             "its replicas to other nodes.");
     d.route("POST", "/api/v1/admin/nodes/{node}/drain", "drain");
-    node_change::describe(d);
-    d.error(errc::conflict, "The node is the last active node.");
+    guarded_node_change::describe(d);
+    d.error(errc::conflict, "The node is the last active node, or may hold the "
+                            "last good copy of some data.");
   }
 };
 
@@ -65,7 +84,7 @@ struct node_undrain : node_change {
   }
 };
 
-struct node_remove : node_change {
+struct node_remove : guarded_node_change {
   static constexpr declaration declared{"node.remove", access::admin_keys,
                                         effect::signals, rate_class::request,
                                         logged::yes};
@@ -75,9 +94,10 @@ struct node_remove : node_change {
     d.about("Permanently removes a node that is drained or down. The node "
             "cannot rejoin.");
     d.route("POST", "/api/v1/admin/nodes/{node}/remove", "remove");
-    node_change::describe(d);
+    guarded_node_change::describe(d);
     d.error(errc::conflict,
-            "The node is up and not drained, or a shard may need its data.");
+            "The node is up and not drained, a shard needs it for a quorum, or "
+            "it may hold the last good copy of some data.");
   }
 };
 
