@@ -6,6 +6,7 @@
 #include "apps/caucusd/config/dry_run.hpp"
 #include "apps/caucusd/data_directory/address_file.hpp"
 #include "apps/caucusd/data_directory/unused_directory.hpp"
+#include "apps/caucusd/health/damage_notice.hpp"
 #include "apps/caucusd/log.hpp"
 #include "apps/caucusd/node.hpp"
 #include "apps/caucusd/restore/repair.hpp"
@@ -175,6 +176,16 @@ int run_node(node& self, const config& settings) {
   return serve(self, settings, has_waited);
 }
 
+int open_and_run(const storage::database_options& options,
+                 const config& settings, damage_notice& notice) {
+  auto opened = open_data_directory(options, settings.cluster);
+  if (!opened)
+    return fail_startup(opened.error());
+  node self{settings, std::move(*opened)};
+  notice.use_map_of(self.services());
+  return run_node(self, settings);
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
@@ -205,12 +216,11 @@ int run(int argc, const char* const* argv) {
   options.open_files_max = settings->sizes.files.store;
   options.background_jobs = settings->sizes.background_jobs;
   options.appliers = settings->sizes.applier_threads;
-  auto opened = open_data_directory(options, settings->cluster);
-  if (!opened)
-    return fail_startup(opened.error());
-
-  node self{*settings, std::move(*opened)};
-  return run_node(self, *settings);
+  damage_notice notice{*settings};
+  const int code = open_and_run(options, *settings, notice);
+  if (code == cannot_start)
+    notice.send();
+  return code;
 }
 
 } // namespace caucus::node

@@ -4,6 +4,7 @@
 #include "apps/caucusd/log_output.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "support/invariant.hpp"
+#include "support/last_words.hpp"
 
 #include <spdlog/sinks/base_sink.h>
 #include <spdlog/spdlog.h>
@@ -102,7 +103,7 @@ void die(std::string_view line, bool damaged) {
   if (damaged)
     spdlog::critical("msg=damaged_store reason=\"{}\"", storage::damage_advice);
   flush_log();
-  std::abort();
+  abort_after_last_words();
 }
 
 } // namespace caucus::node

@@ -92,6 +92,8 @@ public:
     return services_->actors.node.value();
   }
 
+  [[nodiscard]] const services_ptr& services() const { return services_; }
+
   /// Whether this node is shutting down because it had to leave the cluster.
   /// Thread safe.
   [[nodiscard]] bool removed() const noexcept { return removed_; }

@@ -122,19 +122,11 @@ expected<void> node::check_directory() {
 }
 
 void node::start_discovery() {
-  const auto& given = options_.cluster;
-  net::discovery_options options;
-  options.cluster_name = given.name;
-  options.own_address = given.advertise;
-  options.listen = *given.listen;
+  auto options = discovery_of(options_.cluster);
   if (identity_.node && knows_others(identity_.map, *identity_.node))
     if (const auto* row = cluster::find_node(identity_.map, *identity_.node))
       options.kept_host
         = split_address(row->cluster_address).value_or(host_port{}).host;
-  options.seeds = given.seeds;
-  options.dns = given.dns;
-  options.multicast = given.multicast;
-  options.interface = given.interface;
   discovery_ = std::make_unique<net::discovery>(std::move(options));
   stop_on_error(discovery_->start());
 }

@@ -64,8 +64,11 @@ struct greeting {
   /// The nodes that the sender has reached. Sharing them lets all nodes
   /// discover each other through one common seed.
   std::vector<std::string> addresses{};
+  /// The corruption that ends the sender's process. Empty in other greetings.
+  std::string damage{};
 
   static constexpr version_number added_in = 3;
+  static constexpr std::tuple added_fields{added_field{&greeting::damage, 6}};
 };
 
 } // namespace caucus::cluster

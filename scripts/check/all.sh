@@ -27,6 +27,7 @@ step check keycloak
 step check openapi
 step check monitoring
 step check helm
+step check advice
 step check sim
 step check coverage
 step check fuzz

@@ -86,9 +86,10 @@ store_layout store_manager::step(const cluster_facts& facts) {
   view_.is_confirmed
     = !view_.report.probe.empty() && (facts.others.empty() || !probes_.empty());
   auto wanted = layout_;
-  if (!is_shared)
+  const bool inherits = inherit_local_store(facts, wanted);
+  if (!inherits && !is_shared)
     choose_store(facts, wanted);
-  else if (layout_.size() > 1 && all_agree)
+  else if (!inherits && layout_.size() > 1 && all_agree)
     advance_move(facts, wanted);
   is_settled_ = facts.reports && all_agree && layout_.size() <= 1
                 && wanted == layout_ && view_.report.problem.empty();
@@ -271,6 +272,24 @@ void store_manager::note(const result& step) {
 }
 
 // -- selecting which file stores the cluster uses -----------------------------
+
+/// Takes over the local file store of a node that is down, if the operator has
+/// moved it into this data directory. Looks only at startup, because a later
+/// look could find a copy that is still in progress.
+bool store_manager::inherit_local_store(const cluster_facts& facts,
+                                        store_layout& layout) {
+  if (!local_id_) {
+    marker found;
+    const auto read = read_marker(*open_directory(options_.local_path), found);
+    local_id_ = read.ok() ? found.id : "";
+  }
+  const auto row = std::ranges::find(layout, *local_id_, &store_row::id);
+  if (row == layout.end() || !row->is_local() || row->node == options_.self
+      || !facts.reports || facts.reports->contains(row->node))
+    return false;
+  row->node = options_.self;
+  return true;
+}
 
 /// `--files` selects the file store only until the cluster has a shared store,
 /// so restarting with an outdated option cannot undo a migration.

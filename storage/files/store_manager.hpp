@@ -71,6 +71,8 @@ private:
   /// If `step` failed, records its error in this node's status report.
   void note(const result& step);
 
+  [[nodiscard]] bool inherit_local_store(const cluster_facts& facts,
+                                         store_layout& layout);
   void choose_store(const cluster_facts& facts, store_layout& layout);
   [[nodiscard]] bool is_mover(const cluster_facts& facts) const;
   void advance_move(const cluster_facts& facts, store_layout& layout);
@@ -84,6 +86,8 @@ private:
   /// The random values that other nodes wrote to the current file store and
   /// this node has read back, which proves that the store is shared.
   std::map<node_id, std::string> probes_;
+  /// The id of the file store that was in `local_path` at startup, or empty.
+  std::optional<std::string> local_id_;
   bool is_settled_ = false;
 };
 

@@ -37,10 +37,10 @@ inline expected<void> drop_damage_flag(const io_status& status) {
 
 /// Advice for the operator of a node whose data is damaged.
 inline constexpr std::string_view damage_advice
-  = "In a cluster, move the data directory aside and start the node again: it "
-    "joins as a new node and replicates all data from the others. On a single "
-    "node, restore a backup, or run 'caucusd --repair' with the same --data to "
-    "keep the intact data and list what is lost";
+  = "Keep this data directory. In a cluster, follow the steps of 'caucus admin "
+    "status' on another node; if no node can run, pass all data directories to "
+    "'caucus admin recover'. On a single node, run 'caucusd --repair' with the "
+    "same --data, which loses nothing without asking";
 
 /// The Raft logs of all shards on this node, in one column family. Tests
 /// override the virtual functions.

@@ -6,6 +6,7 @@
 #include "storage/rocks/file_partitioner.hpp"
 #include "storage/rocks/file_rewrite.hpp"
 #include "support/abort_soon.hpp"
+#include "support/last_words.hpp"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
@@ -245,7 +246,7 @@ void fatal(std::string_view problem) noexcept {
   std::fprintf(stderr, "caucus: storage: %.*s. %.*s\n",
                static_cast<int>(problem.size()), problem.data(),
                static_cast<int>(damage_advice.size()), damage_advice.data());
-  std::abort();
+  abort_after_last_words();
 }
 
 io_status read_value(const rocks_handles& handles,

@@ -62,6 +62,7 @@ public:
         != table_.replacements())
       view_.forget();
     std::map<shard_id, shard_state> states;
+    const auto errors_before = handles_.corruption.errors();
     io_status status;
     for (std::size_t i = 0; i < requests.size() && status; ++i)
       status = apply_shard(requests[i], states, out[i]);
@@ -71,6 +72,9 @@ public:
       // The caches may contain rows that were never written to disk.
       view_.forget();
       out.clear();
+      // The state machine learns only that a read has failed, not why.
+      if (handles_.corruption.errors() != errors_before)
+        return unexpected{io_error{status.error().message, true}};
     }
     return handles_.corruption.check(std::move(status));
   }

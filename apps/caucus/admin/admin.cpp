@@ -198,8 +198,8 @@ int check_health(const admin_options& options) {
 /// `verb`: drain, undrain or remove.
 std::string change_node(const admin_options& options, const std::string& verb) {
   return ask(options, "POST",
-             "/api/v1/admin/nodes/" + std::to_string(options.node) + '/'
-               + verb);
+             "/api/v1/admin/nodes/" + std::to_string(options.node) + '/' + verb,
+             options.is_forced ? json{{"force", true}} : json{});
 }
 
 /// Blocks until the node is drained, and prints the progress.
@@ -768,17 +768,24 @@ void add_node_verbs(CLI::App& admin, admin_options& into) {
       ->check(CLI::Range(0, limits::node_count_max - 1));
     return &command;
   };
-  add("drain", drain,
-      "Move a node's shard leaders, clients and replicas to other nodes")
+  const auto add_force = [&](CLI::App* command) {
+    command->add_flag("--force", into.is_forced,
+                      "Proceed even if the node may hold the last good copy of "
+                      "uploads, shards or backups");
+    return command;
+  };
+  add_force(
+    add("drain", drain,
+        "Move a node's shard leaders, clients and replicas to other nodes"))
     ->add_flag("!--no-wait", into.wait,
                "Do not wait until the node is drained");
   add(
     "undrain",
     [](const auto& o) { return change(o, "undrain", "is active again"); },
     "Return a draining or drained node to service");
-  add(
+  add_force(add(
     "remove", [](const auto& o) { return change(o, "remove", "is removed"); },
-    "Permanently remove a node that is drained or down");
+    "Permanently remove a node that is drained or down"));
 }
 
 void add_upgrade(CLI::App& admin, admin_options& into) {

@@ -23,6 +23,7 @@ struct admin_options {
   // -- options of `drain`, `undrain` and `remove`
   std::uint16_t node = 0;
   bool wait = true;
+  bool is_forced = false;
   // -- options of `upgrade check`
   int node_to_stop = -1; // negative: any node
   unsigned wait_s = 0;

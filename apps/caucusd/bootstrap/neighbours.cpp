@@ -4,6 +4,7 @@
 
 #include "actors/cluster/link/remoting.hpp"
 #include "apps/caucusd/clock.hpp"
+#include "apps/caucusd/health/damage_notice.hpp"
 #include "model/limits.hpp"
 #include "support/thread_name.hpp"
 
@@ -31,6 +32,16 @@ auto start_order(const node_row& row) {
 }
 
 } // namespace
+
+net::discovery_options discovery_of(const cluster_config& given) {
+  return {.cluster_name = given.name,
+          .own_address = given.advertise,
+          .listen = given.listen.value(),
+          .seeds = given.seeds,
+          .dns = given.dns,
+          .multicast = given.multicast,
+          .interface = given.interface};
+}
 
 std::string describe_duplicate(const node_row& duplicate) {
   return "the node at " + duplicate.cluster_address
@@ -66,6 +77,7 @@ neighbours::respond(const cluster::greeting& visitor) {
   if (visitor.cluster_name != own.cluster_name)
     return std::nullopt;
   take_greeting(visitor);
+  take_damage_notice(*services_, visitor);
   if (visitor.cluster != cluster_id{})
     // The proposal for a new cluster contains the signing key, which only
     // joining nodes may receive.

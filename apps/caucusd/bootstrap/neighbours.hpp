@@ -4,6 +4,7 @@
 #pragma once
 
 #include "actors/services/services.hpp"
+#include "apps/caucusd/config/config.hpp"
 #include "cluster/bootstrap/greeting.hpp"
 #include "net/discovery/address_book.hpp"
 #include "net/discovery/discovery.hpp"
@@ -30,6 +31,9 @@ struct greeting_round {
   /// Another process that runs with a copy of this node's data directory.
   std::optional<node_row> duplicate{};
 };
+
+/// The discovery options of a node that has a cluster port.
+[[nodiscard]] net::discovery_options discovery_of(const cluster_config& given);
 
 /// The error message for a node that must exit because its data directory is
 /// also in use elsewhere.

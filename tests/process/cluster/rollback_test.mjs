@@ -60,9 +60,10 @@ test("a rolled-back node stays quarantined, and rejoins with an empty data direc
   await c.stop();
   rollBack();
   c.launch();
-  const advice = /node 2 was rolled back[^]*move its data directory aside/;
+  const advice = /node 2 was rolled back[^]*keep the data directory of node 2, and follow the steps/;
   await logShows(c, advice);
-  for (const node of [a, c]) await statusShows(node, advice);
+  await statusShows(c, advice);
+  await statusShows(a, /node 2 was rolled back[^]*replace node 2: stop it, move its data directory aside/);
   assert.equal((await adminAt(a, "upgrade", "check")).code, 1);
   const last = await album.send(a);
 

@@ -14,7 +14,7 @@ import { Random } from "../lib/traffic/random.mjs";
 import { until } from "../lib/wait.mjs";
 
 const rounds = Number(process.env.CAUCUS_TEST_DAMAGE_ROUNDS ?? 2);
-const advice = /move (the|its) data directory aside/i;
+const advice = /move its data directory aside/;
 
 test("damage to a database file is harmless or reported", async t => {
   const random = new Random();
@@ -66,7 +66,7 @@ test("damage to a database file is harmless or reported", async t => {
     const [other] = cluster.others(victim);
     for (const deadline = Date.now() + moveMs; ; ) {
       await until("the node to be ready or to exit", async () => !victim.alive || (await victim.isReady()));
-      if (!victim.alive) return (await victim.prints(advice)) && "the node has exited";
+      if (!victim.alive) return (await victim.prints(/follow the steps of 'caucus admin status'/)) && "the node has exited";
       await readsAll(victim);
       const { code, text } = await adminAt(other, "scrub");
       if (code === 0) return undefined;
