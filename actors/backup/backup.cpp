@@ -329,11 +329,8 @@ private:
       backups::repository target{deps_.target, deps_.cluster, deps_.key};
       const auto newest = target.load_newest(target.list_manifests());
       if (newest && newest->is_complete()
-          && (newest->writer != node() || failures_in_a_row_ > 0)) {
-        note_complete(newest->began_ms());
-        if (services_.now() - newest->began_ms() < in_ms(deps_.rules.interval))
-          note_problem({});
-      }
+          && (newest->writer != node() || failures_in_a_row_ > 0))
+        note_found_backup(*newest);
       const auto claimed = read_claim(target);
       const auto now = services_.now();
       const bool is_early
@@ -346,10 +343,8 @@ private:
         report_other_backups(deps_);
         return due - now;
       }
-      const std::chrono::milliseconds interval = deps_.rules.interval;
       has_wasted_writes_ = false;
-      const auto report
-        = run(deps_.target, interval / limits::backup_full_share_divisor);
+      const auto report = run(deps_.target, scheduled_budget());
       is_written = !report.name.empty();
       if (report.is_complete) {
         failures_in_a_row_ = 0;
@@ -365,6 +360,21 @@ private:
     // An incomplete backup still saves the other shards' logs from truncation.
     retry_at_ = is_written ? 0 : mono_now(self_) + backoff;
     return backoff;
+  }
+
+  /// The time that a scheduled backup may spend on work that can wait.
+  [[nodiscard]] std::chrono::milliseconds scheduled_budget() const {
+    return std::chrono::milliseconds{deps_.rules.interval}
+           / limits::backup_full_share_divisor;
+  }
+
+  /// Takes note of a complete backup that the schedule has not just written.
+  void note_found_backup(const backups::manifest& newest) {
+    note_complete(newest.began_ms());
+    if (services_.now() - newest.began_ms() < in_ms(deps_.rules.interval))
+      note_problem(newest.missing_files == 0
+                     ? expire_others(false, scheduled_budget())
+                     : "");
   }
 
   static backups::claim read_claim(backups::repository& target) {
@@ -406,7 +416,7 @@ private:
       backups::prune(target, backup.written, deps_.rules,
                      [this] { throw_if_stopping(); });
       if (background && report.problem.empty())
-        report.problem = expire_others(time_budget);
+        report.problem = expire_others(true, time_budget);
     } catch (const std::exception& why) {
       is_closing_gaps_ = is_closing_gaps_ && !report.name.empty();
       report.problem = note_failure(report.name.empty()
@@ -443,16 +453,16 @@ private:
   }
 
   /// Returns a message for the operator if that fails.
-  std::string expire_others(std::chrono::milliseconds time_budget) {
+  std::string expire_others(bool is_writer,
+                            std::chrono::milliseconds time_budget) {
     const auto deadline = mono_now(self_) + time_budget.count();
     try {
-      expire_other_backups(deps_, [&] {
+      expire_other_backups(deps_, is_writer, [&] {
         return !services_.status.stopping && mono_now(self_) < deadline;
       });
       return {};
     } catch (const std::exception& why) {
-      return note_failure("deleting the expired backups of a former cluster",
-                          why.what());
+      return note_failure("deleting expired backups", why.what());
     }
   }
 

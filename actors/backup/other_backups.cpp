@@ -81,13 +81,14 @@ void report_stale_directories(const backup_deps& deps,
 
 } // namespace
 
-void expire_other_backups(const backup_deps& deps,
+void expire_other_backups(const backup_deps& deps, bool is_writer,
                           const std::function<bool()>& may_continue) {
   std::vector<repository> others;
-  const auto origin = backups::load_lineage({deps.target, deps.cluster, {}})
-                        .value_or(backups::lineage{});
-  for (const auto& former : origin.formers)
-    others.emplace_back(deps.target, former.cluster, backups::cipher{});
+  if (const auto origin
+      = is_writer ? backups::load_lineage({deps.target, deps.cluster, {}})
+                  : std::nullopt)
+    for (const auto& former : origin->formers)
+      others.emplace_back(deps.target, former.cluster, backups::cipher{});
   if (const auto left = open_left_directory(deps))
     others.emplace_back(left, deps.cluster, backups::cipher{});
   for (auto& other : others) {

@@ -10,9 +10,10 @@
 namespace caucus {
 
 /// Deletes those that have expired, while `may_continue` returns true. Call it
-/// only after a backup to `deps.target` that lacks nothing. Blocks, and throws
-/// on failure.
-void expire_other_backups(const backup_deps& deps,
+/// only if the newest backup in `deps.target` lacks nothing. Only its writer
+/// deletes in that destination, but every node has its own default directory.
+/// Blocks, and throws on failure.
+void expire_other_backups(const backup_deps& deps, bool is_writer,
                           const std::function<bool()>& may_continue);
 
 /// Names in the node's status those that are older than the retention period,

@@ -9,6 +9,7 @@ import { codeOf, enroll } from "../lib/authenticator.mjs";
 import { call } from "../lib/back_end.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
 import { Node, password, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
@@ -106,4 +107,43 @@ test("a node that grows into a cluster goes on backing up, and warns until there
   second.args.push("--backup-to", shared);
   await second.up();
   await until("the warning to end", async () => !(await warns()), { pause: 100 });
+});
+
+const dayS = 86400;
+/// Makes a complete backup on a node whose clock may be ahead.
+const backUpLater = node =>
+  until(
+    "a complete backup",
+    async () => (await call(node, adminToken(node, 30 * dayS), "POST", "admin/backup", {})).body.complete,
+    { pause: 200 },
+  );
+
+test("default backups expire after a change of destination, also on a node that does not write to it", async t => {
+  const [cluster, clocks, shared] = [new Cluster(), new WrongClocks(), tempDir()];
+  t.after(async () => {
+    await cluster.remove();
+    clocks.remove();
+    rmSync(shared, { recursive: true });
+  });
+  const first = await cluster.launch({ begins: true, defaultBackups: true, wrap: clocks.wrap("all") });
+  await first.ready();
+  await backUpLater(first);
+  const second = await cluster.launch({ args: ["--backup-to", shared], wrap: clocks.wrap("all") });
+  await cluster.ready();
+  await cluster.settled();
+  await Promise.all([first.stop(), second.stop()]);
+
+  clocks.set("all", 9 * dayS * 1000);
+  first.args.push("--backup-to", "none");
+  await Promise.all([first.up(), second.up()]);
+  await backUpLater(second);
+  await first.prints(/msg=backup_abandoned .*-backups: cluster-/);
+  assert.equal(readdirSync(`${first.data}-backups`).length, 1);
+
+  await first.stop();
+  first.args.splice(-1, 1, shared);
+  await first.up();
+  await first.prints(/msg=backup_expired/);
+  assert.deepEqual(readdirSync(`${first.data}-backups`), []);
+  assert.deepEqual(await first.counters("backup_sent_bytes"), [0]);
 });
