@@ -53,6 +53,7 @@ SUBDIRECTORIES = {
         "rocks": {"apply", "format"},
         "repair": {"rocks", "format"},
         "restore": {"rocks", "format"},
+        "convert": {"restore", "rocks", "format"},
     },
     "actors": {
         "messages": {"runtime"},

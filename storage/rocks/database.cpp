@@ -152,10 +152,13 @@ bool check_versions(const rocks_handles& handles) {
                         + ", this binary supports "
                         + std::string{schema_version} + ")"};
   if (*schema != schema_version)
-    throw wrong_version{"was written by an older Caucus (schema " + *schema
-                        + ", this binary requires "
-                        + std::string{schema_version}
-                        + "): start with an empty data directory"};
+    throw wrong_version{
+      "was written by an older Caucus (schema " + *schema + "): "
+      + (*schema == "4" || *schema == "6"
+           ? "stop all nodes, and run `caucus admin convert --from "
+             "THIS_DIRECTORY --data NEW_DIRECTORY`"
+           : "only the development build that wrote it can read it. Keep the "
+             "directory, and give this binary another one")};
   const auto number = [&handles](std::string_view name) {
     return leading_number(
       read_fact(handles, fact_key(name), std::string{name}).value_or(""));

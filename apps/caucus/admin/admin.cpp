@@ -2,6 +2,7 @@
 #include "apps/caucus/admin/admin.hpp"
 
 #include "apps/caucus/admin/backups.hpp"
+#include "apps/caucus/admin/convert.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
 #include "apps/caucus/admin/dialogue.hpp"
 #include "apps/caucus/admin/email.hpp"
@@ -1000,6 +1001,7 @@ runner add_admin(CLI::App& app) {
   add_backup_verbs(admin, into);
   add_file_verbs(admin, into);
   add_recover(admin, into);
+  add_convert(admin, into);
   add_query(admin, into, "purge", purge,
             "Purge deleted text from the disks of all nodes now");
   add_query(admin, into, "scrub", run_scrub,

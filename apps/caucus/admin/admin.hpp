@@ -46,6 +46,9 @@ struct admin_options {
   std::string links_file{};
   bool replaces_link = false;
   bool removes_password = false;
+  // -- options of `convert`, which also uses `from`
+  bool allows_missing_nodes = false;
+  bool keeps_groups_open = false;
   // -- options of `token-key`
   bool ends_older_keys = false;
   // -- options of `key` and `webhook`

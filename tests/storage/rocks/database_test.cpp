@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(directory_fixture, "a folder of an older schema is refused") {
     REQUIRE(
       handles.db->Put({}, handles.node, schema_key(), encode_fact("5")).ok());
   }
-  rejects("written by an older Caucus");
+  rejects("written by an older Caucus (schema 5): only the development build");
 }
 
 TEST_CASE_FIXTURE(directory_fixture, "a folder of a newer schema is refused") {
