@@ -85,7 +85,7 @@ async function tellBackend(stage) {
 /// Returns the group that `tellEnding` changes.
 export async function tellBeginning(stage) {
   const { clients, schema } = stage;
-  const { ann, bob, eve } = clients;
+  const { ann, eve } = clients;
   const team = await tellHistory(clients, schema);
   await tellSmallConversations(clients);
   for (const user of ["bob", "cyd"]) await ann.ask("contact.add", { user });
