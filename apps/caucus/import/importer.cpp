@@ -476,7 +476,9 @@ private:
       const bool has_room
         = count < limits::reaction_users_max
           && (users.size() < limits::reactions_max || users.contains(emoji));
-      if (imported == nullptr) {
+      if (code.empty()) {
+        ++summary_.extras_left_out["reactions without an emoji"];
+      } else if (imported == nullptr) {
         ++summary_.extras_left_out["reactions from unknown users"];
       } else if (context_.erased_users.contains(imported->user)) {
         ++summary_.extras_left_out["reactions from erased users"];
@@ -698,6 +700,8 @@ private:
       return cached ? *cached : cached.emplace(context_.node, plan.conv);
     };
     plan.is_group_dm = info["group_dm"].is_true();
+    if (plan.is_archived && info["read_only"].text() != "all")
+      summary_.kept.add(plan.conv + " is not archived");
     const bool is_open = update_settings(plan, info, changes);
     if (is_open && !plan.is_open)
       history.stop("new messages of " + plan.conv

@@ -77,7 +77,7 @@ for (const format in formats) {
     const rooms = [
       room("board", "private"),
       room("closed", "public"),
-      room("opened", "private"),
+      { ...room("opened", "private"), isArchived: true },
       room("gone", "private"),
       direct("D1", [ann, bob]),
       direct("D2", [ann, cyd]),
@@ -99,7 +99,8 @@ for (const format in formats) {
       ["conv.update", { conv, title: "New", topic: "New" }],
       ["conv.update", { conv: closed, members: [ann], role: "member" }],
       ["conv.update", { conv: closed, open: false, read_only: "all" }],
-      ["conv.update", { conv: opened, open: true }],
+      ["conv.update", { conv: opened, open: true, read_only: "off" }],
+      ["conv.move", { conv: opened, as: ann, folder: "main" }],
       ["conv.move", { conv, as: bob, folder: "archive" }],
       ["msg.edit", { conv, as: ann, seq: first.seq, body: { text: "edited" } }],
       ["msg.react", { conv, as: bob, seq: first.seq, reaction: "👍", on: false }],
@@ -162,6 +163,21 @@ for (const format in formats) {
     await run(0, "--allow-out-of-order", "--restore-conversation", redone);
     assert.deepEqual(await textsOf(appended), ["m1", "m3", "m2", "m4"]);
     assert.deepEqual(await textsOf(redone), ["m1", "m2", "m3", "m4"]);
+  });
+
+  test(`${format}: messages that retention has deleted do not return`, async () => {
+    const users = named("expiry", ["ann", "bob"]);
+    const recent = number => post(users[0], number, { ts: 1000 * (Math.floor(Date.now() / 1000) - 100 + number) });
+    const room = { name: `${format}-expiry`, kind: "private", members: users, posts: [post(users[0], 1), recent(2)] };
+    const conv = convOf(format, room);
+    const run = importerOf(format, users, [room]);
+    await run(0);
+    await ask("conv.update", { conv, keep_messages_s: 86400 });
+    await until("the old message to expire", async () => (await textsOf(conv)).length === 1);
+    await ask("conv.update", { conv, keep_messages_s: 0 });
+    room.posts.push(recent(3));
+    assert.match(await run(0), /1 {2}messages older than those that retention has kept/);
+    assert.deepEqual(await textsOf(conv), ["m2", "m3"]);
   });
 
   test(`${format}: a missing or rejected file stops its conversation until the cause is fixed`, async t => {

@@ -14,7 +14,14 @@ function slackFiles(users, rooms) {
   const list = kind =>
     rooms
       .filter(room => room.kind === kind)
-      .map(({ name, members }) => ({ id: name, name, members, creator: members[0], topic: { value: "Old" } }));
+      .map(({ name, members, isArchived }) => ({
+        id: name,
+        name,
+        members,
+        is_archived: isArchived,
+        creator: members[0],
+        topic: { value: "Old" },
+      }));
   const message = ({ from, ts, text, file, likedBy }) => ({
     user: from,
     ts: `${ts / 1000}.000000`,
@@ -58,8 +65,14 @@ function mattermostFiles(users, rooms) {
   return {
     "import.jsonl": lines([
       { type: "version" },
-      ...channels.map(({ name, kind }) =>
-        record("channel", { team: "t", name, header: "Old", type: kind === "public" ? "O" : "P" }),
+      ...channels.map(({ name, kind, isArchived }) =>
+        record("channel", {
+          team: "t",
+          name,
+          header: "Old",
+          deleted_at: isArchived ? 1 : 0,
+          type: kind === "public" ? "O" : "P",
+        }),
       ),
       ...users.map(username =>
         record("user", {
@@ -85,11 +98,12 @@ function caucusFiles(users, rooms) {
     files: file && [{ path: `files/${hashOf(file.content)}`, name: file.name, type: "text/plain" }],
     reactions: likedBy && { "👍": likedBy },
   });
-  const group = ({ name, kind, members }) => ({
+  const group = ({ name, kind, members, isArchived }) => ({
     conv: `a:${name}`,
     title: name,
     topic: "Old",
     public: true,
+    read_only: isArchived && "all",
     open: kind === "public",
     members: members.map((user, i) => ({ user, role: i === 0 ? "owner" : "member" })),
   });
@@ -125,8 +139,8 @@ export const formats = {
 export const convOf = (format, room) => (isDirect(room) ? directId(room) : formats[format].prefix + room.name);
 
 /// Writes an export into `directory`, and returns the path to import. `users` are names; one that ends
-/// with `off` is deactivated. A room is { name, kind, members, posts }, and its first member owns it. A
-/// post is { from, ts, text, likedBy?, file?: { name, content, isMissing? } }.
+/// with `off` is deactivated. A room is { name, kind, members, posts, isArchived? }, and its first member owns
+/// it. A post is { from, ts, text, likedBy?, file?: { name, content, isMissing? } }.
 export function writeSource(format, directory, users, rooms, extraFiles = {}) {
   rmSync(directory, { recursive: true, force: true });
   for (const [path, content] of Object.entries({ ...formats[format].filesOf(users, rooms), ...extraFiles })) {
