@@ -10,7 +10,7 @@ foreach(name storage net)
 endforeach()
 
 # The parsers in apps/. Their own libraries would need all the actors.
-file(GLOB parsers CONFIGURE_DEPENDS apps/caucus/import/*.cpp apps/caucus/export/caucus_import.cpp
+file(GLOB parsers CONFIGURE_DEPENDS apps/caucus/import/*.cpp apps/caucus/export/caucus_import*.cpp
      apps/caucus/back_end/node_calls.cpp apps/caucus/load/progress.cpp
      apps/caucusd/settings/setting_*.cpp)
 list(FILTER parsers EXCLUDE REGEX "/(import|redis_connection)\\.cpp$")
