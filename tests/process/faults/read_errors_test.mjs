@@ -3,7 +3,7 @@
 // CAUCUS_TEST_DAMAGE_ROUNDS sets the number of generated cases; 30 covers them all.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { cpSync, readFileSync, readdirSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { adminAt, caucus } from "../lib/caucus.mjs";
@@ -21,7 +21,8 @@ const perStart = 500;
 const place = tempDir();
 const original = join(place, "original");
 const reads = new FailingRead(join(place, "knob"));
-const args = ["--search", "off"]; // indexing would take longer than all the rest
+const keyArgs = ["--backup-key-file", join(place, "backup.key")]; // so that backups have the signing key
+const args = ["--search", "off", ...keyArgs]; // indexing would take longer than all the rest
 const sent = []; // the texts, by seq
 let token, files;
 
@@ -41,6 +42,7 @@ function listMessageFiles() {
 
 /// Each start turns the write-ahead log into a file, and RocksDB compacts four such files into one level.
 before(async () => {
+  writeFileSync(keyArgs[1], (await caucus("admin", "secret")).text, { mode: 0o600 });
   const node = await Node.start({ data: original, args });
   try {
     await node.accounts("ann");
@@ -101,7 +103,7 @@ const readers = {
   async backup(node) {
     const [directory, data] = [clearedPath("backup"), clearedPath("restored")];
     if ((await adminAt(node, "backup", "--dir", directory)).code !== 0) return false;
-    const restored = await caucus("admin", "restore", "--from", directory, "--data", data);
+    const restored = await caucus("admin", "restore", "--from", directory, "--data", data, ...keyArgs);
     assert.equal(restored.code, 0, restored.text);
     const copy = await Node.start({ data, args });
     assert(await readHistory(copy).finally(() => copy.remove()));
