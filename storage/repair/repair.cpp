@@ -2,6 +2,7 @@
 #include "storage/repair/repair.hpp"
 
 #include "model/limits.hpp"
+#include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
 #include "storage/repair/repair_steps.hpp"
@@ -23,6 +24,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <system_error>
 #include <utility>
 
@@ -142,23 +144,36 @@ std::uint16_t shard_in(const std::string& key) {
   return last_small_of(key.substr(0, 2));
 }
 
-/// Describes a database key for the repair report: its shard and, for a `data`
-/// key, its table.
-std::string location_of(const std::string& key, bool of_data) {
-  const auto shard = "shard " + std::to_string(shard_in(key));
-  const auto table = of_data ? table_of(key) : std::nullopt;
-  return table
-           ? shard + " table " + std::to_string(static_cast<unsigned>(*table))
-           : shard;
-}
+/// Unreadable keys [begin, end) of a column family. An empty `end` stands for
+/// the end of the column family.
+struct lost_range {
+  std::string begin;
+  std::string end;
 
-std::string lost_rows(const std::string& after, const std::string& before,
-                      bool of_data) {
-  return std::string{of_data ? "rows of a damaged table" : "Raft log rows"}
-         + ", between "
-         + (after.empty() ? "the beginning" : location_of(after, of_data))
-         + " and "
-         + (before.empty() ? "the end" : location_of(before, of_data));
+  [[nodiscard]] std::uint16_t first_shard() const { return shard_in(begin); }
+  [[nodiscard]] std::uint16_t last_shard() const {
+    constexpr std::uint16_t last = limits::raft_group_count - 1;
+    return end.empty() ? last : std::min(last, shard_in(end));
+  }
+
+  /// The part of the range that lies in the tables `keys`.
+  [[nodiscard]] std::optional<row_gap> clip(const data_keys& keys) const {
+    const auto prefix = keys.begin();
+    if (begin >= keys.end() || (!end.empty() && end <= prefix))
+      return std::nullopt;
+    row_gap gap;
+    if (begin.starts_with(prefix))
+      gap.begin = rest_of(begin, prefix);
+    if (end.starts_with(prefix))
+      gap.end = rest_of(end, prefix);
+    return gap;
+  }
+
+  bool operator==(const lost_range&) const = default;
+};
+
+lost_range range_between(const std::string& after, const std::string& before) {
+  return {after.empty() ? after : after + '\0', before};
 }
 
 /// Copies the readable rows to a new database, and repairs them there. The
@@ -168,7 +183,7 @@ public:
   repairer(const fs::path& from, const fs::path& to)
     : from_(from / "db"), to_(to), copy_(to / "damaged") {}
 
-  void run(repair_report& report) {
+  void run(gap_handling gaps, repair_report& report) {
     copy_files(from_, copy_);
     // Read the WAL first, because opening the database deletes it.
     const auto logged = read_rocks_logs(copy_);
@@ -185,7 +200,10 @@ public:
     repair_schema(fresh);
     rebuild(fresh, report);
     repair_logs(fresh, report);
-    repair_tables(fresh, report);
+    locate_gaps(fresh, report);
+    repair_tables(fresh, report, gaps);
+    if (gaps == gap_handling::close)
+      trace_lost_rows(fresh, report);
     rocksdb::WriteBatch batch;
     for (std::uint16_t i = 0; i < limits::shard_count; ++i)
       stale_list{fresh, shard_id{i}}.mark_incomplete(batch);
@@ -230,8 +248,7 @@ private:
         return status;
       }
     }
-    losses_.push_back({"a database file: " + first_try.ToString(), 0,
-                       limits::raft_group_count - 1});
+    lost_file_ = "a database file: " + first_try.ToString();
     const auto status = list_tables(options, family);
     options.wal_filter = nullptr; // its WAL numbers are invalid after RepairDB
     return status.ok() ? open() : status;
@@ -255,15 +272,29 @@ private:
   void find_lost_end(std::uint64_t end, repair_report& report) const {
     const auto synced = sync_mark{}.open(from_);
     if (synced >= end)
-      report.gone.push_back("the last " + std::to_string(synced + 1 - end)
-                            + " changes in the write-ahead log, which may "
-                              "include the newest messages");
+      report.lose_writes("the last " + std::to_string(synced + 1 - end)
+                         + " changes in the write-ahead log, which may "
+                           "include the newest messages");
+  }
+
+  /// `repair_logs` finds the gaps within a log, but cannot see a lost end.
+  static void note_lost_entries(const lost_range& range,
+                                repair_report& report) {
+    add_once(report.recovered, "parts of the Raft logs");
+    for (auto i = range.first_shard(); i <= range.last_shard(); ++i) {
+      const shard_id shard{i};
+      const auto end = raft_keys{shard}.entries_end();
+      if (range.begin < end && (range.end.empty() || range.end >= end)
+          && !std::exchange(report.shards[shard].may_lack_entries, true))
+        report.gone.push_back("shard " + std::to_string(i)
+                              + ": possibly the newest changes");
+    }
   }
 
   void copy_rows(const rocks_handles& fresh, repair_report& report) {
     copy_family(old_.raft, fresh, fresh.raft,
                 [&](const std::string& after, const std::string& before) {
-                  add_once(report.gone, lost_rows(after, before, false));
+                  note_lost_entries(range_between(after, before), report);
                 });
     copy_family(old_.node, fresh, fresh.node,
                 [&](const std::string&, const std::string&) {
@@ -271,13 +302,9 @@ private:
                 });
     copy_family(old_.data, fresh, fresh.data,
                 [&](const std::string& after, const std::string& before) {
-                  auto line = lost_rows(after, before, true);
-                  if (losses_.empty() || losses_.back().line != line)
-                    losses_.push_back(
-                      {std::move(line), shard_in(after),
-                       before.empty()
-                         ? std::uint16_t{limits::raft_group_count - 1}
-                         : shard_in(before)});
+                  if (auto range = range_between(after, before);
+                      losses_.empty() || losses_.back() != range)
+                    losses_.push_back(std::move(range));
                 });
   }
 
@@ -288,7 +315,10 @@ private:
     unlogged.disableWAL = true; // `run` flushes everything at the end
     const auto take
       = [&](const rocksdb::Slice& key, const rocksdb::Slice& value) {
-          stop_on_error(status_of(fresh.db->Put(unlogged, to, key, value)));
+          if (to == fresh.data && !unseal(value.ToStringView()))
+            losses_.push_back({key.ToString(), key.ToString() + '\0'});
+          else
+            stop_on_error(status_of(fresh.db->Put(unlogged, to, key, value)));
         };
     salvage{*old_.db, from, take, std::move(lose)}.read(
       "", std::string(8, '\xff'), halvings_max);
@@ -296,17 +326,35 @@ private:
 
   /// Rebuilds corrupt shards from their Raft logs, where those are complete.
   void rebuild(const rocks_handles& fresh, repair_report& report) {
-    std::map<std::uint16_t, bool> built;
-    for (auto& [line, first, last] : losses_) {
-      bool whole = true;
-      for (auto i = first; i <= last; ++i) {
-        const auto [shard, is_new] = built.try_emplace(i);
-        if (is_new)
-          shard->second = build_tables(fresh, shard_id{i});
-        whole = whole && shard->second;
-      }
-      (whole ? report.recovered : report.gone).push_back(std::move(line));
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+      const auto is_affected = [i](const lost_range& range) {
+        return range.first_shard() <= i && i <= range.last_shard();
+      };
+      if (lost_file_.empty() && std::ranges::none_of(losses_, is_affected))
+        continue;
+      if (build_tables(fresh, shard_id{i}))
+        rebuilt_.insert(i);
+      else if (!lost_file_.empty())
+        report.shards[shard_id{i}].is_unreliable = true;
     }
+    if (!rebuilt_.empty())
+      report.recovered.push_back("the tables of "
+                                 + std::to_string(rebuilt_.size())
+                                 + " shards, from their Raft logs");
+    if (!lost_file_.empty() && rebuilt_.size() < limits::raft_group_count)
+      report.lose_writes(lost_file_);
+    report.may_lack_writes |= !lost_file_.empty();
+  }
+
+  void locate_gaps(const rocks_handles& fresh, repair_report& report) const {
+    for (const auto& range : losses_)
+      for (auto i = range.first_shard(); i <= range.last_shard(); ++i) {
+        const shard_id shard{i};
+        const auto state = read_shard_state(fresh, shard, nullptr);
+        if (const auto gap = range.clip(data_keys{shard, state.generation});
+            gap && !rebuilt_.contains(i) && state.applied != log_index{})
+          report.shards[shard].gaps.push_back(*gap);
+      }
   }
 
   /// Writes the schema version again if it was damaged.
@@ -324,27 +372,23 @@ private:
                 + std::string{schema_version} + ")");
   }
 
-  /// An unreadable range of rows, which affects the shards `first` to `last`.
-  struct loss {
-    std::string line; // for the report
-    std::uint16_t first = 0;
-    std::uint16_t last = 0;
-  };
-
   fs::path from_;
   fs::path to_;
   fs::path copy_;
   log_ignorer filter_;
   rocks_handles old_;
-  std::vector<loss> losses_;
+  std::vector<lost_range> losses_;  // in the column family `data`
+  std::string lost_file_;           // for the report; empty if none is lost
+  std::set<std::uint16_t> rebuilt_; // shards
 };
 
 } // namespace
 
-expected<repair_report> repair(const fs::path& from, const fs::path& to) {
+expected<repair_report> repair(const fs::path& from, const fs::path& to,
+                               gap_handling gaps) {
   repair_report report;
   try {
-    repairer{from, to}.run(report);
+    repairer{from, to}.run(gaps, report);
   } catch (const std::exception& e) { // from std::filesystem, or out of memory
     return unexpected{e.what()};
   }

@@ -255,6 +255,7 @@ void replay_rocks_logs(const rocks_handles& handles,
       }
     stop_on_error(status_of(handles.db->Write({}, &due.changes)));
   }
+  report.may_lack_writes |= missing > 0;
   if (missing > 0)
     report.recovered.push_back(
       "the write-ahead log is damaged in the middle: " + std::to_string(missing)

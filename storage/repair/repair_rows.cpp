@@ -84,10 +84,11 @@ void restore_state(const rocks_handles& handles, shard_id shard,
             });
   if (now.applied == log_index{})
     return;
+  report.shards[shard].is_unreliable = true;
   if (generation)
     report.recovered.push_back(in_shard(shard, "the applied index"));
   else
-    report.gone.push_back(in_shard(shard, "all table rows, if there were any"));
+    report.lose(shard, "all its data, if it had any");
   stop_on_error(status_of(
     handles.db->Put({}, handles.data, shard_state_key(shard), encode(now))));
 }
@@ -105,6 +106,24 @@ std::string first_entry_of(const shard_state& state) {
     log_entry{state.applied, state.term, entry_kind::change,
               std::make_shared<const std::string>(state.configuration)});
   return frame.head + state.configuration + frame.tail;
+}
+
+/// Returns the first index from which the log is intact up to `applied`.
+log_index find_intact_start(const rocks_handles& handles, shard_id shard,
+                            log_index applied) {
+  const raft_keys keys{shard};
+  std::uint64_t start = 0;
+  std::uint64_t next = 0;
+  visit_all(handles, handles.raft, keys.entry(log_index{0}),
+            keys.entry(log_index{applied.value() + 1}),
+            [&](std::string_view key, std::string_view value) {
+              if (entry_view entry; !decode(value, entry))
+                return;
+              if (const auto index = last_number_of(key);
+                  std::exchange(next, index + 1) != index)
+                start = index;
+            });
+  return log_index{next == applied.value() + 1 ? start : applied.value() + 1};
 }
 
 void repair_log(const rocks_handles& handles, shard_id shard,
@@ -134,11 +153,12 @@ void repair_log(const rocks_handles& handles, shard_id shard,
     // index 1 to a new replica.
     changes.Put(handles.raft, keys.entry(now.applied), first_entry_of(now));
   } else if (state) {
-    // Compact the applied Raft log entries away, so that gaps among them do not
-    // matter.
+    // Keep the intact end of the log, with which a recovery can bring an older
+    // copy of the shard up to date.
     changes.Put(handles.raft, keys.snapshot(), encode(now.as_snapshot()));
-    changes.DeleteRange(handles.raft, keys.entry(log_index{0}),
-                        keys.entry(log_index{now.applied.value() + 1}));
+    changes.DeleteRange(
+      handles.raft, keys.entry(log_index{0}),
+      keys.entry(find_intact_start(handles, shard, now.applied)));
   }
   const auto hard = find<hard_state>(handles, handles.raft, keys.hard_state());
   if (term > hard.value_or(hard_state{}).term)
@@ -172,8 +192,10 @@ public:
                 else
                   convs.pop_back();
               });
-    for (const auto& conv : convs)
+    for (auto& conv : convs) {
+      catch_up(conv);
       fill(conv);
+    }
     for (const auto& conv : lost_)
       rebuild(conv);
     write();
@@ -207,14 +229,8 @@ private:
         check_leftovers(conv);
       conv_ = conv;
     } else if (is_damaged) {
-      auto name
-        = std::string{rest_of(key, keys_.begin_of(data_table::conversation))};
-      std::replace_if(
-        name.begin(), name.end(), [](char c) { return c < ' '; }, ' ');
-      report_.gone.push_back(in_shard(
-        shard_, "row \"" + name + "\" of table "
-                  + std::to_string(static_cast<unsigned>(table))
-                  + " (storage_format.md) was damaged and has been removed"));
+      const std::string tail{rest_of(key, keys_.begin())};
+      report_.shards[shard_].gaps.push_back({tail, tail + '\0'});
     }
   }
 
@@ -238,16 +254,33 @@ private:
               });
   }
 
+  /// Updates a conversation row that is older than the conversation's entries.
+  /// Otherwise new messages would overwrite those entries.
+  void catch_up(conversation_row& conv) {
+    conversation_row later{.conv = conv.conv, .first_seq = next_seq(conv.head)};
+    later.head = message_seq{UINT64_MAX - 1};
+    visit_entries(later, [&conv](const conv_entry& entry) {
+      replay_entry(conv, entry);
+      conv.head = entry.seq;
+    });
+    if (conv.head >= later.first_seq)
+      changes_.Put(handles_.data, keys_.conversation(conv.conv), encode(conv));
+  }
+
   /// Rebuilds a lost conversation row from the conversation's other rows. If no
   /// entry has survived, `reconcile_shards` deletes those rows instead.
   void rebuild(const conv_id& id) {
     auto conv = find_bounds(id);
     const bool has_entries = conv.first_seq <= conv.head;
-    report_.gone.push_back(
-      in_shard(shard_, "conversation " + id.value()
-                         + (has_entries ? " (settings)" : " (all data)")));
+    report_.lose(shard_, "conversation " + id.value()
+                           + (has_entries ? " (settings)" : " (all data)"));
     if (!has_entries)
       return;
+    if (const auto first = next_seq(conv.start); first < conv.first_seq)
+      report_.lose(shard_,
+                   "conversation " + id.value() + ", messages "
+                     + span_text(first.value(), conv.first_seq.value() - 1)
+                     + ", unless they had expired");
     count_members(conv);
     if (is_direct(id))
       rebuild_direct(conv);
@@ -427,9 +460,8 @@ private:
     message_seq target; // the newest message so far
     const auto fill_up_to = [&](std::uint64_t end, std::uint64_t messages) {
       if (before.seq.value() + 1 < end)
-        report_.gone.push_back(
-          in_shard(shard_, "conversation " + conv.conv.value() + ", messages "
-                             + span_text(before.seq.value() + 1, end - 1)));
+        report_.lose(shard_, "conversation " + conv.conv.value() + ", messages "
+                               + span_text(before.seq.value() + 1, end - 1));
       while (before.seq.value() + 1 < end) {
         before = filler(conv, before, messages, target);
         changes_.Put(handles_.data,
@@ -493,6 +525,7 @@ std::optional<data_generation> newest_generation(const rocks_handles& handles,
   std::unique_ptr<rocksdb::Iterator> row{
     handles.db->NewIterator(options, handles.data)};
   row->SeekToLast();
+  stop_on_error(status_of(row->status()));
   const auto position
     = row->Valid() ? generation_of(row->key().ToStringView()) : std::nullopt;
   if (!position || position->first != shard
@@ -503,8 +536,21 @@ std::optional<data_generation> newest_generation(const rocks_handles& handles,
 
 void report_entries(repair_report& report, shard_id shard, std::uint64_t first,
                     std::uint64_t last, const std::string& problem) {
-  report.gone.push_back(in_shard(shard, "entries " + span_text(first, last)
-                                          + " of the Raft log " + problem));
+  report.lose(shard, "entries " + span_text(first, last) + " of the Raft log "
+                       + problem);
+  auto& lost = report.shards[shard].last_lost_entry;
+  lost = std::max(lost, log_index{last});
+}
+
+void repair_report::lose(shard_id shard, const std::string& what) {
+  gone.push_back(in_shard(shard, what));
+  shards[shard].losses.push_back(gone.back());
+}
+
+void repair_report::lose_writes(const std::string& line) {
+  may_lack_writes = true;
+  gone.push_back(line);
+  lost_writes.push_back(line);
 }
 
 std::optional<snapshot_meta> find_snapshot(const rocks_handles& handles,
@@ -522,12 +568,19 @@ void repair_logs(const rocks_handles& handles, repair_report& report) {
   }
 }
 
-void repair_tables(const rocks_handles& handles, repair_report& report) {
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
-    const shard_id shard{i};
-    const auto state = find_state(handles, shard).value_or(shard_state{});
-    table_repairer{handles, shard, state.generation, report}.run();
-  }
+void repair_shard_tables(const rocks_handles& handles, shard_id shard,
+                         repair_report& report) {
+  const auto state = find_state(handles, shard).value_or(shard_state{});
+  table_repairer{handles, shard, state.generation, report}.run();
+}
+
+void repair_tables(const rocks_handles& handles, repair_report& report,
+                   gap_handling gaps) {
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    if (const auto damage = report.shards.find(shard_id{i});
+        gaps == gap_handling::close || damage == report.shards.end()
+        || damage->second.gaps.empty())
+      repair_shard_tables(handles, shard_id{i}, report);
 }
 
 } // namespace caucus::storage

@@ -40,13 +40,13 @@ void replay_rocks_logs(const rocks_handles& handles,
 /// and returns false if the log is not complete.
 bool build_tables(const rocks_handles& handles, shard_id shard);
 
-/// Compacts each Raft log up to its applied index, and fills gaps after that
-/// index with no-op entries.
+/// Deletes each Raft log's entries before its last gap among the applied ones,
+/// and fills later gaps with no-op entries.
 void repair_logs(const rocks_handles& handles, repair_report& report);
 
-/// Deletes damaged rows, and fills gaps in conversations with placeholders that
-/// appear as deleted messages. Rebuilds lost conversation and file rows.
-void repair_tables(const rocks_handles& handles, repair_report& report);
+/// Calls `repair_shard_tables` for each shard.
+void repair_tables(const rocks_handles& handles, repair_report& report,
+                   gap_handling gaps = gap_handling::close);
 
 /// The newest copy (generation) of a shard's tables that has rows.
 std::optional<data_generation> newest_generation(const rocks_handles& handles,

@@ -57,19 +57,30 @@ void offline_store::scan_table(data_table table,
 }
 
 void offline_store::copy_shard(database& from, shard_id shard) {
-  if (from.state().applied(shard) != log_index{})
-    copy_tables(from, shard);
-  for (apply_request request{shard};; apply(request)) {
+  copy_tables(from, shard);
+  copy_log(from, shard);
+}
+
+void offline_store::copy_log(
+  database& from, shard_id shard,
+  const std::function<void(const std::vector<log_entry>&)>& take) {
+  for (apply_request request{shard};;) {
     const log_index next{state().applied(shard).value() + 1};
     stop_on_error(from.log().read(shard, next, log_index{~0ULL},
                                   limits::snapshot_chunk_bytes,
                                   request.entries));
     if (request.entries.empty())
       return;
+    if (take)
+      take(request.entries);
+    else
+      apply(request);
   }
 }
 
 void offline_store::copy_tables(database& from, shard_id shard) {
+  if (from.state().applied(shard) == log_index{})
+    return;
   const auto meta = from.snapshots().offer(shard, {}, 0);
   db_.snapshots().begin(shard, meta);
   for (chunk_rows chunk; !chunk.complete;) {

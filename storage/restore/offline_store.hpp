@@ -54,6 +54,12 @@ public:
 
   /// Copies a shard's tables, and applies the rest of its Raft log to the copy.
   void copy_shard(database& from, shard_id shard);
+  /// The two steps of `copy_shard`, for tables and a log from different nodes.
+  /// `copy_log` passes the entries after the applied index to `take`, if set.
+  void copy_tables(database& from, shard_id shard);
+  void copy_log(database& from, shard_id shard,
+                const std::function<void(const std::vector<log_entry>&)>& take
+                = {});
 
   apply_result commit(shard_id shard, const command& change);
 
@@ -74,7 +80,6 @@ private:
 
   void scan_table(data_table table, const value_visitor& visit) const;
   void put_bytes(const std::string& key, const std::string& value);
-  void copy_tables(database& from, shard_id shard);
   std::vector<applied_entry> apply(const apply_request& request);
   applied_entry apply_next(shard_id shard, entry_kind kind,
                            std::string payload);
