@@ -1,0 +1,261 @@
+// Tests that damage to a backup loses only what no intact object has.
+#include "model/snowflake.hpp"
+#include "storage/backup/unpack.hpp"
+#include "storage/backup/writer.hpp"
+#include "storage/files/directory_store.hpp"
+#include "tests/fixtures/temp_dir.hpp"
+#include "tests/storage/store_fixture.hpp"
+
+#include <doctest/doctest.h>
+
+namespace caucus::backups::unpack_test {
+
+const user_id ann{"ann"};
+const shard_id home = shard_of(conv_id{"g:1"});
+
+struct no_uploads final : files::file_store {
+  files::result put(const std::string&, const files::local_file&) override {
+    return files::failure("there are no uploads");
+  }
+  files::result read(const std::string&, std::uint64_t, std::size_t) override {
+    return {files::outcome::missing};
+  }
+  files::result remove(const std::string&) override { return {}; }
+  [[nodiscard]] expected<void> check_uploads_enabled() const override {
+    return {};
+  }
+};
+
+/// One shard with four groups, whose full backup has several chunks.
+struct chat {
+  chat() {
+    commit(shard_of(ann), create_user{ann});
+    for (int i = 1; groups.size() < 4; ++i)
+      if (const conv_id conv{"g:" + std::to_string(i)};
+          shard_of(conv) == home) {
+        groups.push_back(conv);
+        commit(home,
+               create_conversation{conv, conv_kind::group, ann, "", {ann}, 1});
+        commit(shard_of(ann), put_membership{ann, {.conv = conv}});
+      }
+    for (std::size_t i = 0; i < 400; ++i)
+      say(groups[i % 10 < 7 ? 1 : i % groups.size()]);
+  }
+
+  void commit(shard_id shard, const command& change) {
+    const auto entry
+      = test::entry_of(db->state().applied(shard).value() + 1, 1, {change});
+    const log_write job{.shard = shard, .entries = {entry}};
+    const storage::apply_request request{shard, {entry}};
+    std::vector<std::vector<storage::applied_entry>> applied;
+    REQUIRE(db->log().write({&job, 1}));
+    REQUIRE(db->writer().apply({&request, 1}, applied));
+    REQUIRE(applied.at(0).at(0).results.at(0).error == errc::none);
+  }
+
+  message_id next_id() { return snowflake::make(++now, node_id{0}, 0); }
+
+  message_seq say(const conv_id& conv) {
+    const auto body = "text " + std::to_string(now) + std::string(5000, '.');
+    commit(home,
+           append_message{conv, ann, std::to_string(now), body, {}, next_id()});
+    return db->state().conversation(conv)->head;
+  }
+
+  void cut_log() {
+    const log_write job{.shard = home, .compact_to = db->state().applied(home)};
+    REQUIRE(db->log().write({&job, 1}));
+  }
+
+  source make_source() {
+    const auto read = [this](const storage::frozen_query& query) {
+      storage::frozen_page page;
+      REQUIRE(frozen->read(query, page));
+      return page;
+    };
+    const auto freeze = [this](manifest&) {
+      frozen.emplace(*db);
+      return std::set<shard_id>{};
+    };
+    return {read, file_store, [this] { return now; }, [] {}, freeze};
+  }
+
+  shard_index back_up(std::size_t place = 0) {
+    now += 1000;
+    const auto backup
+      = write_backup(places[place], make_source(),
+                     {.format = {newest_version, limits::shard_count}}, rules,
+                     background)
+          .written;
+    if (place == 0)
+      newest = backup;
+    return places[place].load<shard_index>(home, backup.shards[home.value()]);
+  }
+
+  /// The texts of a group's messages that are not deleted.
+  static std::set<std::string> read_texts(storage::database& from,
+                                          const conv_id& conv) {
+    std::set<std::string> texts;
+    for (message_seq after;;) {
+      const auto page
+        = from.state().messages(conv, after, message_seq{~0ULL}, 50, false);
+      if (page.empty())
+        return texts;
+      for (const auto& entry : page)
+        if (const auto* message = entry.as<message_entry>())
+          texts.insert(message->body.substr(0, message->body.find('.') + 1));
+      after = page.back().seq;
+    }
+  }
+
+  struct restored {
+    std::unique_ptr<storage::database> db = test::open_in_memory();
+    std::string losses{};
+    std::string damaged{}; // the content of the damaged object
+  };
+
+  /// Restores the newest backup while `object` is damaged.
+  restored restore_without(const object_ref& object, std::size_t others = 0) {
+    const auto path = path_of(home, object);
+    restored result{.damaged = places[0].read(path)};
+    places[0].remove(path);
+    const test::temp_dir uploads;
+    unpack(places[0], newest, *result.db, uploads.path(),
+           {[](const damage&) {},
+            [&](const std::string& line) { result.losses += line + '\n'; }},
+           std::span{places}.subspan(1, others));
+    places[0].write(path, result.damaged);
+    return result;
+  }
+
+  void check_whole(const restored& result) {
+    CHECK(result.losses == "");
+    for (const auto& conv : groups)
+      CHECK(bool{read_texts(*result.db, conv) == read_texts(*db, conv)});
+  }
+
+  /// Checks that only messages in the damaged object are lost, and that the
+  /// report names their groups. Returns the number of lost messages.
+  std::size_t check_partial(const restored& result) {
+    CAPTURE(result.losses);
+    std::size_t lost = 0;
+    for (const auto& conv : groups) {
+      const auto found = read_texts(*result.db, conv);
+      for (const auto& text : read_texts(*db, conv))
+        if (!found.contains(text)) {
+          ++lost;
+          CHECK(bool{result.damaged.find(text) != std::string::npos});
+          CHECK(result.losses.find("conversation " + conv.value())
+                != std::string::npos);
+        }
+      CHECK(result.db->state().member(conv, ann));
+    }
+    return lost;
+  }
+
+  object_list chunks_of(const shard_index& index) {
+    auto chunks = places[0].load<object_list>(home, index.rows);
+    REQUIRE(chunks.size() > 3);
+    return chunks;
+  }
+
+  static repository open_place(const test::temp_dir& dir) {
+    return {files::open_directory(dir.path()), cluster_id{1}, {}};
+  }
+
+  std::unique_ptr<storage::database> db = test::open_in_memory();
+  std::optional<storage::frozen_store> frozen;
+  no_uploads file_store;
+  test::temp_dir main_dir;
+  test::temp_dir other_dir;
+  std::vector<repository> places{open_place(main_dir), open_place(other_dir)};
+  std::vector<conv_id> groups;
+  policy rules{.keep = 100};
+  std::optional<background_fulls> background;
+  manifest newest;
+  unix_ms now = snowflake::epoch_ms;
+};
+
+TEST_CASE_FIXTURE(chat, "a damaged chunk loses only the messages in it") {
+  back_up();
+  // An edit of a lost message fails, so later messages get lower seqs. The
+  // deletion must not hit the message that has moved to its target's seq.
+  for (const auto& conv : groups) {
+    commit(home, edit_message{conv, ann, message_seq{1}, "edited.", next_id()});
+    commit(home, edit_message{conv, ann, message_seq{1}, "again.", next_id()});
+    const auto target = say(conv);
+    for (int i = 0; i < 3; ++i)
+      say(conv);
+    commit(home,
+           delete_message{
+             .conv = conv, .from = ann, .target = target, .id = next_id()});
+    commit(home, delete_message{.conv = conv,
+                                .from = ann,
+                                .target = message_seq{1},
+                                .id = next_id()});
+  }
+  std::size_t lost = 0;
+  for (const auto& chunk : chunks_of(back_up()))
+    lost += check_partial(restore_without(chunk));
+  CHECK(lost >= 390);
+}
+
+TEST_CASE_FIXTURE(chat, "an earlier backup fills a damaged chunk") {
+  const auto first = chunks_of(back_up());
+  for (const auto& conv : groups)
+    say(conv);
+  for (int i = 0; i < 200; ++i)
+    say(groups[2]);
+  back_up();
+  say(groups[1]); // only the next full backup has this message
+  cut_log();
+  back_up();
+  say(groups[1]);
+  std::size_t lost = 0;
+  std::size_t whole = 0;
+  for (const auto& chunk : chunks_of(back_up()))
+    if (std::ranges::count(first, chunk) == 0) {
+      const auto result = restore_without(chunk);
+      lost += check_partial(result);
+      whole += result.losses.empty() ? 1 : 0;
+    }
+  CHECK(lost == 1);
+  CHECK(whole > 0); // a chunk that the last message has not changed
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "a full backup from the background covers log segments, "
+                  "and the other way round") {
+  const auto first = chunks_of(back_up());
+  background.emplace();
+  now += rules.full_interval_ms();
+  REQUIRE(back_up().pending);
+  say(groups[0]);
+  const auto segment = back_up().log.back();
+  background->finished[home] = std::make_shared<full_backup>(
+    write_full(places[0], make_source(), home, newest.shards[home.value()]));
+  say(groups[0]);
+  const auto index = back_up();
+  REQUIRE(index.log.front() == segment);
+  check_whole(restore_without(segment));
+  check_whole(restore_without(index.rows));
+  for (const auto& chunk : chunks_of(index))
+    if (std::ranges::count(first, chunk) == 0)
+      check_whole(restore_without(chunk));
+}
+
+TEST_CASE_FIXTURE(chat, "another location replaces a chunk and a log segment") {
+  const auto chunk = chunks_of(back_up()).at(1);
+  say(groups[0]);
+  const auto segment = back_up().log.back();
+  say(groups[3]);
+  back_up(1);
+  say(groups[0]);
+  back_up();
+  for (const auto& object : {chunk, segment}) {
+    CHECK(restore_without(object).losses != "");
+    check_whole(restore_without(object, 1));
+  }
+}
+
+} // namespace caucus::backups::unpack_test
