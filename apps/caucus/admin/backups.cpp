@@ -6,8 +6,10 @@
 #include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/clock.hpp"
+#include "apps/caucusd/restore/signing_key.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
 #include "auth/key_ring.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/memory_guard.hpp"
@@ -66,26 +68,32 @@ backup_listing describe_backups(const files::object_store_ptr& store,
   return listing;
 }
 
-/// Selects one cluster's backups at `url`. Returns nullopt if there are none.
-std::optional<backups::repository> choose_cluster(const std::string& url,
-                                                  const admin_options& options,
-                                                  cluster_id wanted) {
-  const auto store = open_backup_store(url);
-  auto clusters = backups::repository::find_clusters(store);
-  if (clusters.empty())
-    return std::nullopt;
-  std::erase_if(clusters, [&](cluster_id id) {
-    return options.cluster.empty()
-             ? wanted != cluster_id{} && id != wanted
-             : backups::cluster_text(id) != options.cluster;
-  });
-  const auto key = backups::cipher::from_file(options.backup_key_file);
-  if (clusters.size() != 1)
-    throw std::runtime_error{
-      "choose a cluster with --cluster. A node that starts with an empty disk "
-      "creates a new cluster, so the newest backup may be empty:"
-      + describe_backups(store, key, 1).lines};
-  return backups::repository{store, clusters.front(), key};
+/// A directory or bucket with cluster-wide backups.
+struct backup_location {
+  std::string url;
+  files::object_store_ptr store;
+  std::vector<cluster_id> clusters;
+};
+
+/// Selects the cluster to restore. Without a hint, it is the only one in the
+/// first location.
+cluster_id choose_cluster(const std::vector<backup_location>& locations,
+                          const admin_options& options, cluster_id wanted) {
+  for (const auto& location : locations)
+    for (const auto id : location.clusters)
+      if (backups::cluster_text(id) == options.cluster)
+        return id;
+  const auto& first = locations.front();
+  if (options.cluster.empty() && wanted != cluster_id{})
+    return wanted;
+  if (options.cluster.empty() && first.clusters.size() == 1)
+    return first.clusters.front();
+  throw std::runtime_error{
+    "choose a cluster with --cluster. A node that starts with an empty disk "
+    "creates a new cluster, so the newest backup may be empty:"
+    + describe_backups(first.store,
+                       backups::cipher::from_file(options.backup_key_file), 1)
+        .lines};
 }
 
 /// If the manifest is damaged, there is no automatic fallback: the operator
@@ -104,20 +112,41 @@ backups::manifest load_chosen(backups::repository& from,
   }
 }
 
-/// Returns the backup `name`, or else the newest.
-backups::manifest choose_backup(backups::repository& from,
+/// Returns the backup `name`, or else the newest in any location. Moves its
+/// location to the front of `places`.
+backups::manifest choose_backup(std::vector<backups::repository>& places,
                                 const std::string& name) {
-  const auto newest = from.load_newest(from.list_manifests()).value();
-  if (!name.empty()
-      && std::ranges::count(newest.kept, name, &backups::kept_backup::name)
-           == 0)
+  std::vector<backups::manifest> newest;
+  // A mirror may have an intact copy of a damaged manifest.
+  std::vector<std::tuple<unix_ms, std::string, unix_ms>> ranks;
+  for (auto& place : places) {
+    const auto& one
+      = newest.emplace_back(place.load_newest(place.list_manifests()).value());
+    const bool has_name
+      = std::ranges::count(one.kept, name, &backups::kept_backup::name) > 0;
+    const auto offered = name.empty() ? place.find_newest_name()
+                         : has_name   ? name
+                                      : "";
+    ranks.emplace_back(backups::time_in_name(offered), offered, one.began_ms());
+  }
+  const auto best = static_cast<std::size_t>(
+    std::ranges::max_element(
+      ranks, {},
+      [](const auto& rank) {
+        return std::pair{std::get<0>(rank), std::get<2>(rank)};
+      })
+    - ranks.begin());
+  const auto& chosen = std::get<1>(ranks[best]);
+  if (chosen.empty())
     throw std::runtime_error{"there is no backup " + name
                              + ": see `caucus admin backup list`"};
-  auto backup = load_chosen(from, name.empty() ? from.find_newest_name() : name,
-                            newest.name());
+  std::swap(places.front(), places[best]);
+  auto& from = places.front();
+  auto backup = load_chosen(from, chosen, newest[best].name());
   // Restoring an older backup must not bring back a revoked signing key.
-  if (auth::key_ring keys{backup.token_key}; keys.merge(newest.token_key))
-    backup.token_key = keys.encode();
+  for (const auto& other : newest)
+    if (auth::key_ring keys{backup.token_key}; keys.merge(other.token_key))
+      backup.token_key = keys.encode();
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
             << backups::cluster_text(from.cluster()) << std::endl;
   if (!backup.behind.empty() || backup.missing_files > 0)
@@ -139,36 +168,60 @@ std::optional<backups::backup_pin> try_pin(backups::repository& from,
   }
 }
 
-/// Loads the stored list of deleted accounts. A damaged list is an error unless
-/// `--erasures` provides a replacement, or the operator accepts losses in the
-/// newest backup, whose data contains the same deletions.
-backups::erasure_list fetch_erasures(backups::repository& from,
-                                     const admin_options& options) {
+/// Loads the stored lists of deleted accounts. A damaged list is an error
+/// unless another location has a backup that is as new, or `--erasures`
+/// provides a replacement, or the operator accepts losses in the newest backup,
+/// whose data contains the same deletions.
+void fetch_erasures(std::vector<backups::repository>& places,
+                    const admin_options& options, backups::erasure_list& into) {
+  std::string problem;
+  unix_ms lost_ms = 0; // the last backup with a damaged list
+  unix_ms read_ms = 0;
+  for (auto& place : places) {
+    const auto at_ms = backups::time_in_name(place.find_newest_name());
+    try {
+      for (auto& erasure : place.load_erasures())
+        push_checked(into, std::move(erasure));
+      read_ms = std::max(read_ms, at_ms + 1);
+    } catch (const backups::damage& found) {
+      problem = found.what();
+      lost_ms = std::max(lost_ms, at_ms + 1);
+    }
+  }
+  if (problem.empty())
+    return;
+  const bool is_lost = lost_ms > read_ms && options.erasures.empty();
+  if (is_lost && !(options.gives_up_shards && options.backup.empty()))
+    throw std::runtime_error{
+      problem
+      + ". If the cluster is running, run `caucus admin backup`. Otherwise "
+        "pass the list of deleted accounts with --erasures, or restore the "
+        "newest backup with --give-up-shards"};
+  print_progress(problem);
+  if (is_lost)
+    print_progress("the list of deleted accounts is lost: only the account "
+                   "deletions in the restored data apply");
+}
+
+/// Loads another cluster's list of deleted accounts. Returns nullopt if it is
+/// damaged or has another encryption key.
+std::optional<backups::erasure_list>
+try_load_erasures(const files::object_store_ptr& store, cluster_id cluster,
+                  const backups::cipher& key) {
   try {
-    return from.load_erasures();
-  } catch (const backups::damage& found) {
-    if (options.erasures.empty()
-        && !(options.gives_up_shards && options.backup.empty()))
-      throw std::runtime_error{
-        std::string{found.what()}
-        + ". If the cluster is running, run `caucus admin backup`. Otherwise "
-          "pass the list of deleted accounts with --erasures, or restore the "
-          "newest backup with --give-up-shards"};
-    print_progress(found.what());
-    if (options.erasures.empty())
-      print_progress("the list of deleted accounts is lost: only the account "
-                     "deletions in the restored data apply");
-    return {};
+    return backups::repository{store, cluster, key}.load_erasures();
+  } catch (const backups::damage&) {
+    return std::nullopt;
   }
 }
 
-/// Unpacks `backup` into `to`, and reports and records all damage. Returns
-/// whether data was lost.
-bool unpack_and_report(backups::repository& from,
-                       const backups::manifest& backup,
-                       const std::filesystem::path& to) {
-  bool has_loss = false;
-  bool has_damage = false;
+/// Unpacks `backup` from the first of `places` into `to`, and reports and
+/// records all damage there.
+backups::unpack_losses
+unpack_and_report(std::vector<backups::repository>& places,
+                  const backups::manifest& backup,
+                  const std::filesystem::path& to, bool& has_damage) {
+  auto& from = places.front();
   std::optional<std::string> write_error;
   const auto on_object = [&](const backups::damage& found) {
     has_damage = true;
@@ -180,21 +233,27 @@ bool unpack_and_report(backups::repository& from,
       write_error = why.what();
     }
   };
-  const auto on_loss = [&has_loss](const std::string& line) {
-    has_loss = true;
+  const auto on_loss = [](const std::string& line) {
     print_progress("restored from this backup, " + line);
   };
-  node::unpack_backup(from, backup, to, {on_object, on_loss});
+  auto losses = node::unpack_backup(from, backup, to, {on_object, on_loss},
+                                    std::span{places}.subspan(1));
+  // Pruning deletes a manifest before its objects. That is no loss to accept.
+  if (!losses.empty()
+      && !std::ranges::binary_search(from.list_manifests(), backup.name()))
+    throw std::runtime_error{
+      "the running cluster has pruned this backup during the download. Repeat "
+      "the command with write access, or choose a daily backup with --backup"};
   if (write_error)
     print_progress("the damage could NOT be recorded (" + *write_error
                    + "), so new backups may still depend on the damaged "
                      "objects. Run `backup verify` with write access, or set "
                      "--backup-to to a new location");
-  else if (has_loss && has_damage)
+  else if (has_damage)
     print_progress("the damage is recorded in this location, so the next "
                    "backup to it will be intact. If the cluster is running, "
                    "run `caucus admin backup`");
-  return has_loss;
+  return losses;
 }
 
 } // namespace
@@ -207,7 +266,7 @@ CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
           "Backup directory or bucket, as for caucusd "
           "--backup-to. Also accepts "
           "a copy of a node's data, such as one from caucusd --repair; "
-          "repeat --from for each copy")
+          "repeat --from for each location or copy")
         ->type_name("LOCATION");
   command
     .add_option("--cluster", into.cluster,
@@ -238,42 +297,106 @@ int list_backups(const admin_options& options) {
 
 fetched_backup::fetched_backup(const admin_options& options,
                                const std::filesystem::path& scratch,
-                               cluster_id wanted) {
+                               fetch_purpose purpose, cluster_id wanted)
+  : scratch_(scratch) {
   if (!options.erasures.empty())
     erasures = read_erasures(options.erasures);
+  std::vector<backup_location> locations;
   for (const auto& url : options.from) {
-    auto from = choose_cluster(url, options, wanted);
-    if (!from) {
-      // `url` has no cluster-wide backups, so treat it as a plain database
-      // copy. Fail instead if an encryption key was given, because the operator
-      // then expects an authenticated backup.
-      if (files::is_bucket(url) || !options.backup_key_file.empty())
-        throw std::runtime_error{url + " has no backup"};
+    const auto store = open_backup_store(url);
+    if (auto found = backups::repository::find_clusters(store); !found.empty())
+      locations.push_back({url, store, std::move(found)});
+    // Treat `url` as a plain database copy, unless an encryption key was given:
+    // the operator then expects an authenticated backup.
+    else if (files::is_bucket(url) || !options.backup_key_file.empty())
+      throw std::runtime_error{url + " has no backup"};
+    else
       directories.emplace_back(url);
-      continue;
-    }
-    if (options.from.size() > 1)
-      throw wrong_options{
-        url + " contains cluster-wide backups: pass only one --from"};
-    const auto backup = choose_backup(*from, options.backup);
-    // Check the version first, because even the pin is a write to the backup.
-    stop_on_error(check_compatibility(this_program(), backup.format),
-                  "backup " + backup.name() + ": this binary ");
-    const auto pin = try_pin(*from, backup.name());
-    for (auto& erasure : fetch_erasures(*from, options))
-      push_checked(erasures, std::move(erasure));
-    // The replay copies this list. Fail before a long download.
-    require_memory(erasures.size() * sizeof(remove_user));
-    lost_files = backup.missing_files;
-    directories
-      = {directory_.emplace(scratch / "caucus-fetched").path() / "backup"};
-    has_loss = unpack_and_report(*from, backup, directories.front());
-    if (has_loss && !options.gives_up_shards)
-      throw std::runtime_error{
-        "the backup is damaged or incomplete. Try another --backup, or restore "
-        "with "
-        "--give-up-shards to accept the losses that are listed above"};
   }
+  if (locations.empty())
+    return;
+  const auto cluster = choose_cluster(locations, options, wanted);
+  std::vector<backups::repository> places;
+  for (const auto& [url, store, clusters] : locations) {
+    if (std::ranges::count(clusters, cluster) > 0)
+      places.emplace_back(store, cluster,
+                          backups::cipher::from_file(options.backup_key_file));
+    else if (backups::find_successors(store, cluster).empty())
+      throw std::runtime_error{url + " has no backup of cluster "
+                               + backups::cluster_text(cluster)
+                               + " or of a successor"};
+    if (purpose != fetch_purpose::verify)
+      fetch_later_erasures(options, store, cluster);
+  }
+  if (!places.empty())
+    download(options, places, purpose);
+}
+
+void fetched_backup::fetch_later_erasures(const admin_options& options,
+                                          const files::object_store_ptr& store,
+                                          cluster_id former) {
+  const auto key = backups::cipher::from_file(options.backup_key_file);
+  for (const auto& [cluster, kind] : backups::find_successors(store, former)) {
+    const auto id = backups::cluster_text(cluster);
+    if (std::ranges::count(options.ignored_erasures_of, id) > 0)
+      continue;
+    const bool is_named = std::ranges::count(options.erasures_of, id) > 0;
+    auto list = try_load_erasures(store, cluster, key);
+    // Anyone with write access can forge an unencrypted list beside encrypted
+    // backups, so only the operator can vouch for it.
+    const bool is_trusted
+      = is_named || (list && kind == backups::succession::replaced);
+    if (!list)
+      list = try_load_erasures(store, cluster, {});
+    const auto problem
+      = "the list of accounts that the later cluster " + id
+        + " has deleted is damaged, or has another encryption key";
+    if (!list && options.erasures.empty()
+        && (is_named || kind != backups::succession::unknown))
+      throw std::runtime_error{
+        problem
+        + ". Pass the output of `caucus admin erasures` in that cluster "
+          "with --erasures, or let those accounts return with "
+          "--ignore-erasures-of "
+        + id};
+    if (!list)
+      print_progress(problem);
+    else if (!is_trusted)
+      doubts.push_back({cluster, std::move(*list)});
+    else
+      for (auto& erasure : *list)
+        push_checked(erasures, std::move(erasure));
+  }
+}
+
+void fetched_backup::download(const admin_options& options,
+                              std::vector<backups::repository>& places,
+                              fetch_purpose purpose) {
+  const auto backup = choose_backup(places, options.backup);
+  // Check the version first, because even the pin is a write to the backup.
+  stop_on_error(check_compatibility(this_program(), backup.format),
+                "backup " + backup.name() + ": this binary ");
+  if (purpose == fetch_purpose::restore && backup.token_key.empty()
+      && directories.empty() && options.signing_key_file.empty()
+      && !options.gives_up_signing_key) // fail before a long download
+    throw std::runtime_error{node::describe_missing_key()};
+  const auto pin = try_pin(places.front(), backup.name());
+  fetch_erasures(places, options, erasures);
+  // The replay copies this list. Fail before a long download.
+  require_memory(erasures.size() * sizeof(remove_user));
+  lost_files = backup.missing_files;
+  directories.insert(directories.begin(),
+                     directory_.emplace(scratch_ / "caucus-fetched").path()
+                       / "backup");
+  origin = {backup.name(),
+            unpack_and_report(places, backup, directories.front(), has_damage),
+            backup.behind.empty() && lost_files == 0};
+  if (!origin->losses.empty() && !options.gives_up_shards
+      && purpose != fetch_purpose::recover)
+    throw std::runtime_error{
+      "the backup is damaged or incomplete. Add another location with --from, "
+      "or restore with --give-up-shards to accept the losses that are listed "
+      "above"};
 }
 
 } // namespace caucus::cli

@@ -3,7 +3,7 @@
 
 #include "apps/caucus/admin/admin.hpp"
 #include "apps/caucus/admin/temporary_directory.hpp"
-#include "model/log/removal_commands.hpp"
+#include "apps/caucusd/restore/restore.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -21,24 +21,38 @@ CLI::Option* add_backup_options(CLI::App& command, admin_options& into);
 /// `caucus admin backup list`. Returns 1 if any backup is unreadable.
 [[nodiscard]] int list_backups(const admin_options& options);
 
+enum class fetch_purpose : std::uint8_t { verify, restore, recover };
+
 /// Local copies of the backup in `--from`. The destructor deletes downloads.
 class fetched_backup {
 public:
   /// Downloads to a new directory in `scratch`, and prints the chosen backup to
   /// stderr. If there are backups of several clusters, `--cluster` or `wanted`
   /// must select one. Throws std::runtime_error, also if damage loses data and
-  /// `--give-up-shards` is not set.
+  /// `--give-up-shards` is not set. A recovery decides that later, because the
+  /// surviving nodes may have that data.
   fetched_backup(const admin_options& options,
-                 const std::filesystem::path& scratch, cluster_id wanted = {});
+                 const std::filesystem::path& scratch, fetch_purpose purpose,
+                 cluster_id wanted = {});
 
   std::vector<std::filesystem::path> directories;
-  /// Account deletions to replay: those stored with the backup, plus those in
-  /// `--erasures`.
+  std::optional<node::unpacked_origin> origin; // of the first directory
+  /// Account deletions to replay: those stored with the backups of the cluster
+  /// and its successors, plus those in `--erasures`.
   std::vector<remove_user> erasures;
+  std::vector<node::doubtful_erasures> doubts;
   std::uint64_t lost_files = 0; // uploads that the backup never contained
-  bool has_loss = false;        // some data was skipped because of damage
+  bool has_damage = false;      // even if it has lost nothing
 
 private:
+  void fetch_later_erasures(const admin_options& options,
+                            const files::object_store_ptr& store,
+                            cluster_id former);
+  void download(const admin_options& options,
+                std::vector<backups::repository>& places,
+                fetch_purpose purpose);
+
+  std::filesystem::path scratch_;
   std::optional<temporary_directory> directory_;
 };
 

@@ -1,5 +1,5 @@
-// `caucus admin recover`: builds a new cluster from the surviving nodes' data
-// after quorum loss.
+// `caucus admin restore` and `recover`: build a new cluster from backups, or
+// from the surviving nodes' data.
 #pragma once
 
 #include "apps/caucus/admin/admin.hpp"
@@ -7,6 +7,7 @@
 
 namespace caucus::cli {
 
+void add_restore(CLI::App& admin, admin_options& into);
 void add_recover(CLI::App& admin, admin_options& into);
 
 } // namespace caucus::cli

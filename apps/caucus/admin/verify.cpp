@@ -31,7 +31,10 @@ fs::path find_scratch_place() {
 
 int read_backup(const admin_options& options, const fs::path& scratch) {
   try {
-    const fetched_backup fetched{options, scratch};
+    const fetched_backup fetched{options, scratch, fetch_purpose::verify};
+    if (fetched.has_damage)
+      throw std::runtime_error{"the backup is damaged, but other copies have "
+                               "all its data, so it can still be restored"};
     if (fetched.lost_files > 0)
       throw std::runtime_error{"uploaded files that are missing or damaged: "
                                + std::to_string(fetched.lost_files)};

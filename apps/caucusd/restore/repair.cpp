@@ -3,11 +3,11 @@
 
 #include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/restore.hpp"
-#include "cluster/raft/raft_peer.hpp"
-#include "model/limits.hpp"
+#include "apps/caucusd/restore/salvage.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/repair/repair.hpp"
+#include "storage/rocks/corruption_record.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/directory_lock.hpp"
 #include "storage/rocks/stop_on_error.hpp"
@@ -15,11 +15,11 @@
 #include "support/expected.hpp"
 #include "support/stop_with.hpp"
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <fcntl.h>
 #include <iostream>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -40,123 +40,6 @@ void list(const char* title, const std::vector<std::string>& lines) {
     std::cout << "  " << line << '\n';
 }
 
-/// The Raft group metadata that survived on this node.
-struct group {
-  replica_id replica{};                       // 0: unknown
-  std::vector<replication::member> members{}; // empty: unknown
-};
-
-/// Reads a Raft group's latest membership configuration, without which it
-/// cannot elect a leader. An intact log starts with a configuration entry or a
-/// snapshot.
-group group_of(const shard_log& log) {
-  std::string_view newest;
-  log_index index;
-  if (log.snapshot) {
-    newest = log.snapshot->configuration;
-    index = log.snapshot->configuration_index;
-  } else if (log.entries.empty()
-             || log.entries.front().kind != entry_kind::change) {
-    return {log.replica};
-  }
-  for (const auto& entry : log.entries)
-    if (entry.kind == entry_kind::change && entry.index > index)
-      newest = *entry.payload;
-  auto members = replication::decode_configuration(newest);
-  return {log.replica,
-          members ? std::move(*members) : std::vector<replication::member>{}};
-}
-
-/// Rebuilds the node identity and Raft metadata of a repaired database.
-class finisher {
-public:
-  finisher(storage::database& db, std::vector<std::string>& gone)
-    : db_(db), gone_(gone) {}
-
-  /// Throws if a node cannot start from the database.
-  void run() {
-    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
-      shard_log log;
-      stop_on_error(db_.log().load(shard_id{i}, log), shard_label(i));
-      groups_.push_back(group_of(log));
-    }
-    stop_on_error(find_identity());
-    if (!who_.node)
-      return;
-    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
-      stop_on_error(repair_shard(shard_id{i}), shard_label(i));
-    if (alone())
-      stop_on_error(begin_raft_groups(db_.log(), *who_.node));
-  }
-
-  /// Whether the surviving data indicates a single-node cluster.
-  [[nodiscard]] bool alone() const {
-    const auto is_other = [&](const replication::member& one) {
-      return node_of(one.id) != who_.node;
-    };
-    return std::ranges::count_if(who_.map.nodes,
-                                 [](const node_row& one) {
-                                   return one.state != node_state::removed;
-                                 })
-             <= 1
-           && std::ranges::none_of(groups_, [&](const group& one) {
-                return std::ranges::any_of(one.members, is_other);
-              });
-  }
-
-  [[nodiscard]] bool has_started() const { return who_.node.has_value(); }
-
-private:
-  /// Loads the node's identity, or derives it from the Raft groups if it was
-  /// lost.
-  expected<void> find_identity() {
-    if (auto loaded = load_identity(db_.node(), who_); !loaded)
-      return loaded;
-    if (auto map = db_.state().cluster(); map.version > who_.map.version)
-      who_.map = std::move(map);
-    if (who_.node && who_.cluster != cluster_id{})
-      return {};
-    for (const auto& one : groups_)
-      if (!who_.node && one.replica != replica_id{})
-        who_.node = node_of(one.replica);
-    if (who_.cluster == cluster_id{})
-      who_.cluster = who_.map.cluster;
-    if (!who_.node)
-      take_only_member();
-    if (who_.node)
-      return save_identity(db_.node(), who_);
-    return {};
-  }
-
-  /// If all Raft groups have the same single member, it must be this node.
-  void take_only_member() {
-    for (const auto& one : groups_)
-      if (!one.members.empty())
-        who_.node = node_of(one.members.front().id);
-    if (!alone())
-      who_.node.reset();
-  }
-
-  /// Re-registers a replica whose id was lost. In a single-node cluster, drops
-  /// a Raft group whose membership configuration was lost.
-  storage::io_status repair_shard(shard_id shard) {
-    const auto& [replica, members] = groups_[shard.value()];
-    const auto self = std::ranges::find_if(
-      members, [&](const auto& one) { return node_of(one.id) == who_.node; });
-    if (replica == replica_id{} && self != members.end())
-      return db_.log().create(shard, self->id, nullptr);
-    if (!members.empty() || !alone())
-      return {};
-    gone_.push_back(shard_label(shard.value()) + "all data");
-    return db_.log().drop(shard);
-  }
-
-  storage::database& db_;
-  std::vector<std::string>& gone_;
-  identity who_;
-  std::vector<group> groups_; // by shard
-};
-
 /// Treats a repaired database like a restored backup, since it may have lost
 /// recent writes: clients must resync, and nobody may register the username of
 /// an account that was lost. This applies even if no loss was detected, because
@@ -166,6 +49,7 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   recover({.survivors = {fresh},
            .to = recovered,
            .gives_up_shards = true,
+           .gives_up_signing_key = true, // it stays in `data`
            .is_store_only = true,
            .progress = [](const std::string&) {}});
   fs::remove_all(fresh / "db");
@@ -177,51 +61,6 @@ void begin_new_cluster(const fs::path& data, const fs::path& fresh) {
   std::cout << "The node will start a new cluster, as after a recovery. If "
                "uploads are in a bucket or a shared directory, run `caucus "
                "admin files move --take-over`.\n";
-}
-
-/// Whether the database has all synced writes, valid checksums and complete
-/// Raft logs. Read-only.
-bool passes_store_checks(const fs::path& data) {
-  const auto db = storage::database::open({.dir = data, .read_only = true})
-                    .value_or(nullptr);
-  if (!db || !db->verify_tables())
-    return false;
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
-    shard_log log;
-    if (!db->log().load(shard_id{i}, log))
-      return false;
-  }
-  return true;
-}
-
-/// Makes the repaired database in `fresh` startable, and prints what was lost.
-/// Returns true for a single-node cluster.
-bool finish_fresh_store(const fs::path& data, const fs::path& fresh,
-                        expected<storage::repair_report> report) {
-  bool alone = true;
-  try {
-    if (!report)
-      stop_with(report.error());
-    auto db = storage::database::open({.dir = fresh}).value();
-    finisher work{*db, report->gone};
-    work.run();
-    alone = work.alone();
-    db.reset();
-    if (alone && work.has_started())
-      begin_new_cluster(data, fresh);
-  } catch (const std::exception& why) {
-    std::error_code ignored;
-    fs::remove_all(fresh, ignored);
-    stop_with("cannot repair " + data.string() + ": " + why.what()
-              + ". Restore a backup (caucus admin restore)");
-  }
-  list("Damaged, but recovered from redundant data:", report->recovered);
-  list("Lost:", report->gone);
-  std::cout << (report->gone.empty() ? "No loss was found"
-                                     : "No other loss was found")
-            << ", but the loss of recent changes cannot always be detected. "
-               "Check the settings, the API keys and the disabled users.\n";
-  return alone;
 }
 
 /// Swaps in the repaired database, and returns the corrupt database's new path.
@@ -259,7 +98,88 @@ void lock_for_repair(storage::directory_lock& lock, const fs::path& data) {
   stop_with(data.string() + " cannot be written: " + detail);
 }
 
-void repair(const fs::path& data) {
+std::string make_recover_command(const fs::path& data) {
+  const auto directory = (fs::absolute(data) / "").parent_path().string();
+  return "caucus admin recover --survivor " + directory + " --data " + directory
+         + ".recovered";
+}
+
+/// Throws if the repair would give up data that may exist elsewhere.
+void refuse_loss(const repair_request& request, const salvaged_node& found) {
+  if (request.accepts_loss || (found.is_alone && found.report.gone.empty()))
+    return;
+  list("This node alone would lose:", found.report.gone);
+  const auto recover_command = make_recover_command(request.data);
+  if (found.is_alone)
+    stop_with("nothing was changed, because a backup may have what is listed "
+              "above. To combine it with this database, run:\n  "
+              + recover_command + " --from "
+              + (request.backups.empty() ? "BACKUPS" : request.backups)
+              + "\nThen put that new directory in the place of this one. If "
+                "there is no backup, repeat --repair with --accept-loss");
+  stop_with(
+    "nothing was changed, because other nodes may have what this one has lost. "
+    "Keep this data directory. If `caucus admin status` on another node "
+    "advises replacing this node, do that. Otherwise stop all nodes, and "
+    "run:\n  "
+    + recover_command
+    + "\nwith one more --survivor for each other node's data directory, even a "
+      "damaged one, and with --from if you have backups "
+      "(docs/guides/recover.md). To repair only this node's data, repeat "
+      "--repair with --accept-loss");
+}
+
+/// Builds the repaired database in `fresh`. Returns nullopt if the original is
+/// intact.
+std::optional<salvaged_node> build_fresh_store(const repair_request& request,
+                                               const fs::path& fresh,
+                                               bool has_passed) {
+  salvaged_node found;
+  try {
+    found = salvage_node(request.data, fresh, storage::gap_handling::close);
+  } catch (const std::exception& why) {
+    stop_with("cannot repair " + request.data.string() + ": " + why.what()
+              + ". Keep this data directory. Recover from the other nodes "
+                "(caucus admin recover), or restore a backup (caucus admin "
+                "restore)");
+  }
+  if (has_passed && found.report.gone.empty() && found.report.recovered.empty())
+    return std::nullopt;
+  refuse_loss(request, found);
+  if (found.is_alone && found.has_started)
+    begin_new_cluster(request.data, fresh);
+  return found;
+}
+
+void print_repair_report(const storage::repair_report& report) {
+  list("Damaged, but recovered from redundant data:", report.recovered);
+  list("Lost:", report.gone);
+  std::cout << (report.gone.empty() ? "No loss was found"
+                                    : "No other loss was found")
+            << ", but the loss of recent changes cannot always be detected. "
+               "Check the settings, the API keys and the disabled users.\n";
+}
+
+void install_fresh_store(const fs::path& data, const fs::path& fresh,
+                         const salvaged_node& found) {
+  print_repair_report(found.report);
+  if (!found.is_alone) {
+    std::cout << "The repaired copy must never rejoin its cluster. To create a "
+                 "new cluster from it, run: caucus admin restore --from "
+              << fresh.string() << " --signing-key-file "
+              << token_key_file(data).string() << " --data NEWDIR\n";
+    return;
+  }
+  // Delete the search index, because it may refer to messages that were lost.
+  fs::remove_all(data / search::directory_name);
+  const auto kept = replace_store(data, fresh);
+  std::cout
+    << "Repaired. Start the node as usual. The damaged database is now in "
+    << kept.string() << ": remove it when you no longer need it.\n";
+}
+
+void repair(const repair_request& request) {
+  const auto& data = request.data;
   std::error_code error;
   if (!fs::is_directory(data / "db", error))
     stop_with(data.string() + " has no database to repair");
@@ -275,36 +195,28 @@ void repair(const fs::path& data) {
   if (fs::exists(fresh, error))
     stop_with(fresh.string()
               + " is left over from an earlier repair: remove it first");
-  const auto report = storage::repair(data, fresh);
-  if (has_passed && report && report->gone.empty()
-      && report->recovered.empty()) {
-    fs::remove_all(fresh);
-    std::cout << "The database is intact. Nothing was changed.\n";
-    return;
+  std::optional<salvaged_node> found;
+  try {
+    found = build_fresh_store(request, fresh, has_passed);
+  } catch (const std::exception&) {
+    fs::remove_all(fresh, error);
+    throw;
   }
-  if (finish_fresh_store(data, fresh, report)) {
-    // Delete the search index, because it may refer to messages that were lost.
-    fs::remove_all(data / search::directory_name);
-    const auto kept = replace_store(data, fresh);
-    std::cout
-      << "Repaired. Start the node as usual. The damaged database is now in "
-      << kept.string() << ": remove it when you no longer need it.\n";
-    return;
-  }
-  std::cout << "This node belongs to a cluster with other nodes, and must not "
-               "rejoin with an incomplete database. Move "
-            << data.string()
-            << " aside and start the node again: it replicates all data from "
-               "the other nodes. Only if all other nodes are lost, run: caucus "
-               "admin restore --from "
-            << fresh.string() << " --data NEWDIR\n";
+  if (found)
+    return install_fresh_store(data, fresh, *found);
+  fs::remove_all(fresh);
+  std::cout << "The database is intact. "
+            << (fs::remove(data / "db" / storage::corruption_record::file_name)
+                  ? "The read error has passed, and its alarm is cleared. "
+                    "Start the node as usual, and check the disk.\n"
+                  : "Nothing was changed.\n");
 }
 
 } // namespace
 
-int repair_directory(const fs::path& data) {
+int repair_directory(const repair_request& request) {
   try {
-    repair(data);
+    repair(request);
     return 0;
   } catch (const std::exception& why) {
     std::cerr << "caucusd: " << why.what() << '\n';

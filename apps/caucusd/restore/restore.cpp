@@ -3,14 +3,18 @@
 
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_directory/identity.hpp"
+#include "apps/caucusd/restore/copy_groups.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "apps/caucusd/restore/replay_erasures.hpp"
 #include "apps/caucusd/restore/restore_plan.hpp"
 #include "apps/caucusd/restore/restored_control.hpp"
+#include "apps/caucusd/restore/salvage.hpp"
+#include "apps/caucusd/restore/signing_key.hpp"
 #include "auth/token.hpp"
 #include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/files/backup.hpp"
 #include "storage/files/backup_checksums_rc1.hpp"
 #include "storage/files/directory_store.hpp"
@@ -96,14 +100,85 @@ void check_survivor(const fs::path& dir) {
   reject_special_files(dir);
 }
 
-restore_plan plan_restore(const recovery& request) {
-  std::vector<source_store> sources;
-  for (const auto& dir : request.survivors) {
-    check_survivor(dir);
-    sources.push_back(read_source(dir, true));
+/// Creates `dir`, which only its owner may read, because it will hold messages
+/// and password hashes.
+void create_work_directory(const fs::path& dir) {
+  std::error_code error;
+  if (!fs::create_directory(dir, error))
+    stop_with(dir.string() + ": "
+              + (error ? error.message()
+                       : "this directory is left over from an interrupted "
+                         "restore: remove it"));
+  fs::permissions(dir, fs::perms::owner_all, error);
+}
+
+fs::path target_of(const recovery& request) {
+  return request.to.has_filename() ? request.to : request.to.parent_path();
+}
+
+/// Reads the surviving nodes, and keeps repaired copies of the corrupt ones.
+class survivor_reader {
+public:
+  explicit survivor_reader(const recovery& request) : request_(request) {}
+  survivor_reader(const survivor_reader&) = delete;
+  survivor_reader& operator=(const survivor_reader&) = delete;
+  ~survivor_reader() {
+    std::error_code ignored;
+    if (copies_ > 0)
+      fs::remove_all(scratch_, ignored);
   }
-  for (const auto& dir : find_backup_copies(request.backups, request.progress))
+
+  std::vector<source_store> read_all() {
+    std::vector<source_store> sources;
+    for (const auto& dir : request_.survivors) {
+      check_survivor(dir);
+      if (passes_store_checks(dir))
+        sources.push_back(read_source(dir, true));
+      else if (auto source = read_corrupt(dir))
+        sources.push_back(std::move(*source));
+    }
+    return sources;
+  }
+
+  std::vector<fs::path> unreadable;
+
+private:
+  std::optional<source_store> read_corrupt(const fs::path& dir) {
+    stop_on_error(storage::check_data_version(dir), directory_label(dir));
+    storage::directory_lock lock;
+    if (const auto locked = lock.take(dir); !locked)
+      stop_with(directory_label(dir)
+                + (locked.error().is_held
+                     ? "is in use by another node (process "
+                         + locked.error().detail + ")"
+                     : "cannot be written: " + locked.error().detail));
+    request_.progress(dir.string() + " is damaged: copying what is readable");
+    if (copies_ == 0)
+      create_work_directory(scratch_);
+    try {
+      return read_corrupt_source(dir, scratch_ / std::to_string(++copies_));
+    } catch (const std::runtime_error& why) {
+      request_.progress(dir.string() + " cannot be read: " + why.what());
+      unreadable.push_back(dir);
+      return std::nullopt;
+    }
+  }
+
+  const recovery& request_;
+  const fs::path scratch_ = target_of(request_).string() + ".salvaged";
+  unsigned copies_ = 0;
+};
+
+restore_plan plan_restore(const recovery& request, survivor_reader& survivors) {
+  auto sources = survivors.read_all();
+  for (const auto& dir :
+       find_backup_copies(request.backups, request.progress)) {
     sources.push_back(read_source(dir, false));
+    if (request.origin && dir == request.backups.front())
+      for (const auto shard : request.origin->losses.patched)
+        sources.back().replicas.at(shard.value()).damage.losses
+          = {shard_label(shard.value()) + "what is damaged in the backup"};
+  }
   restore_plan plan{std::move(sources)};
   if (const auto lost = plan.lost_shards();
       !lost.empty() && !request.gives_up_shards)
@@ -115,24 +190,6 @@ restore_plan plan_restore(const recovery& request) {
                + "Add another --survivor, or a backup with --from. If you have "
                  "neither, --give-up-shards recreates these shards empty"));
   return plan;
-}
-
-/// Returns the newest signing key file (token.key) among the restore sources.
-/// That is the longest, because each key rotation grows the file. Empty if no
-/// source has one.
-std::string read_newest_token_key(const recovery& request) {
-  auto directories = request.survivors;
-  directories.insert(directories.end(), request.backups.begin(),
-                     request.backups.end());
-  std::string newest;
-  for (const auto& dir : directories) {
-    if (!fs::exists(token_key_file(dir)))
-      continue;
-    const auto secret = auth::load_secret(token_key_file(dir)).value();
-    if (secret.size() > newest.size())
-      newest = secret;
-  }
-  return newest;
 }
 
 /// Builds the restored data directory. Nothing is written until `write`.
@@ -147,7 +204,7 @@ public:
         += request_.backups.empty()
              ? "Uploaded files: LOST, because no restore source contains them\n"
              : "Uploaded files: from the backup; later uploads are missing\n";
-    if (token_key_.empty())
+    if (keys_.empty())
       text += "No surviving node has token.key: all users must log in again\n";
     return text;
   }
@@ -156,24 +213,22 @@ public:
   void write(const fs::path& dir) {
     if (plan_.source_of(control_shard) == nullptr)
       request_.progress("no restore source contains the webhooks");
-    if (token_key_.empty())
-      request_.progress(
-        "warning: token.key is not restored, so all users are logged out and "
-        "2FA accepts only recovery codes. To avoid that, copy your newest "
-        "token.key into the new data directory before you start the node. An "
-        "older copy makes revoked signing keys valid again");
-    else
-      stop_on_error(auth::store_secret(token_key_file(dir), token_key_));
+    copy_shards(dir);
     const auto db = open(dir);
-    stop_on_error(storage::save_format(db->node(), control_.map.format));
     storage::offline_store store{*db};
-    copy_shards(store);
+    const auto key = request_.is_store_only ? signing_key_copies::choice{}
+                                            : keys_.choose(store, control_);
+    if (!key.key.empty())
+      stop_on_error(auth::store_secret(token_key_file(dir), key.key));
     storage::reconcile_shards(store, now_ms());
     const auto high_water_mark_ms = repeat_removals(store);
+    reject_doubts(store.state());
     if (const auto& layout = control_.map.files; !layout.empty())
       stop_on_error(
         db->node().put(files::fact_unscanned_store, layout.back().id));
-    write_files(dir, store.state());
+    write_files(dir, store);
+    report_losses();
+    record_lineage(key.is_whole);
     for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
       const auto replica = make_replica_id(self_, random_number());
       store.start_group(shard_id{i}, replica,
@@ -205,9 +260,37 @@ private:
                     const std::string& name) const {
     const auto id = files::parse_object_name(name);
     const auto row = id ? tables.file(*id) : std::nullopt;
-    return row && !row->is_released()
-           && (source.is_survivor || !has_file_store()
-               || plan_.source_of(shard_of(*id)) == &source);
+    if (!row || row->is_released())
+      return false;
+    return source.is_survivor
+             ? is_intact_upload(source.dir, name)
+             : !has_shared_store() || plan_.source_of(shard_of(*id)) == &source;
+  }
+
+  [[nodiscard]] bool has_shared_store() const {
+    return has_file_store() && !control_.map.files.back().is_local();
+  }
+
+  [[nodiscard]] bool is_intact_upload(const fs::path& dir,
+                                      const std::string& name) const {
+    const auto path = dir / files::local_directory / name;
+    if (const auto file = files::measure_file(path);
+        file && name.starts_with(file->sha256))
+      return true;
+    request_.progress(path.string() + " is damaged");
+    return false;
+  }
+
+  void find_lost_uploads(const fs::path& dir,
+                         const storage::offline_store& store) {
+    store.scan<storage::data_table::file>(
+      [&](const auto&, const file_row& file) {
+        if (file.state != file_state::begun && !file.is_released()
+            && !fs::exists(dir / files::local_directory
+                           / object_name(file.id, file.sha256)))
+          push_checked(losses_,
+                       "the uploaded file of " + backups::describe_use(file));
+      });
   }
 
   [[nodiscard]] bool supplies_shard(const source_store& source) const {
@@ -217,30 +300,46 @@ private:
     return false;
   }
 
-  void write_files(const fs::path& dir, storage::state_store& tables) {
+  void write_files(const fs::path& dir, storage::offline_store& store) {
+    auto& tables = store.state();
     auto& layout = control_.map.files;
     if (request_.is_store_only)
       return;
     const bool keeps_store = has_file_store();
     std::vector<files::upload_source> directories;
-    for (const auto& source : plan_.sources())
-      if (source.is_survivor || !keeps_store || supplies_shard(source))
-        directories.push_back(
-          {source.dir.string(), [&](const std::string& name) {
-             return needs_upload(tables, source, name);
-           }});
+    std::vector<source_store> unreadable;
+    for (const auto& survivor : survivors_.unreadable)
+      unreadable.push_back({survivor, true});
+    for (const auto* sources : {&plan_.sources(), &std::as_const(unreadable)})
+      for (const auto& source : *sources)
+        if (source.is_survivor || !has_shared_store() || supplies_shard(source))
+          directories.push_back(
+            {source.dir.string(), [&](const std::string& name) {
+               return needs_upload(tables, source, name);
+             }});
     const auto before = layout;
+    const bool expects_all = keeps_store
+                               ? before.size() == 1 && before.back().is_local()
+                               : !request_.survivors.empty() && request_.origin
+                                   && request_.origin->losses.lacks_uploads;
     if (const auto written
         = files::restore_files(directories, dir.string(), self_, layout);
         !written.ok())
       stop_with(written.problem);
+    if (expects_all)
+      find_lost_uploads(dir, store);
     if (keeps_store) {
       // Keep all buckets and shared directories, even those being migrated.
       const auto is_shared = std::not_fn(&store_row::is_local);
       std::erase_if(layout, is_shared);
       std::ranges::copy_if(before, std::back_inserter(layout), is_shared);
     }
-    if (layout.empty() && !before.empty())
+    report_file_store(!before.empty());
+  }
+
+  void report_file_store(bool had_store) const {
+    const auto& layout = control_.map.files;
+    if (layout.empty() && had_store)
       request_.progress("no restore source contains the uploaded files");
     else if (!layout.empty() && !layout.back().is_local())
       request_.progress(
@@ -249,25 +348,70 @@ private:
         + ", until you run `caucus admin files move --take-over`");
   }
 
-  void copy_shards(storage::offline_store& store) const {
+  void copy_shards(const fs::path& dir) {
     constexpr std::size_t shards_per_line = 8;
+    const auto db = open(dir);
+    stop_on_error(storage::save_format(db->node(), control_.map.format));
+    storage::repair_report repairs;
     std::size_t done = 0;
-    for (const auto& source : plan_.sources()) {
-      std::unique_ptr<storage::database> old;
-      for (std::uint16_t i = 0; i < limits::shard_count; ++i) {
-        if (plan_.source_of(shard_id{i}) != &source)
-          continue;
-        if (!old)
-          old = open_backup_copy(source.dir);
-        try {
-          store.copy_shard(*old, shard_id{i});
-        } catch (const std::runtime_error& why) {
-          stop_with(source.dir.string() + ": " + shard_label(i) + why.what());
-        }
+    copy_groups(
+      plan_, shard_id{0}, shard_id{limits::shard_count - 1}, *db, repairs, [&] {
         if (++done % shards_per_line == 0)
           request_.progress(std::to_string(done) + " of "
                             + std::to_string(limits::shard_count) + " shards");
-      }
+      });
+    std::ranges::move(repairs.gone, std::back_inserter(losses_));
+  }
+
+  /// Throws if damage has lost anything, unless the request accepts that.
+  void report_losses() {
+    std::ranges::copy(control_.losses, std::back_inserter(losses_));
+    if (!plan_.is_complete())
+      for (const auto& dir : survivors_.unreadable)
+        losses_.push_back("whatever only " + dir.string() + " has");
+    if (request_.origin && !request_.survivors.empty())
+      for (const auto shard : request_.origin->losses.outdated)
+        if (const auto* source = plan_.log_source_of(shard);
+            source != nullptr && !source->is_survivor)
+          losses_.push_back(shard_label(shard.value())
+                            + "what is damaged in the backup");
+    for (const auto& line : losses_)
+      request_.progress("lost: " + line);
+    if (!losses_.empty() && !request_.gives_up_shards)
+      stop_with("no source has an intact copy of what is listed above. Add "
+                "another --survivor, or backups with --from. If you have no "
+                "more, --give-up-shards accepts these losses");
+  }
+
+  void record_lineage(bool has_signing_key) {
+    const auto& origin = request_.origin;
+    control_.lineage = backups::extend_lineage(
+      control_.lineage,
+      {.cluster = plan_.sources().front().owner.cluster,
+       .backup = origin ? origin->name : "",
+       .restored_ms = began_ms_,
+       // A recovery does not check the uploads in a surviving bucket.
+       .is_whole = origin && origin->is_complete && origin->losses.empty()
+                   && request_.survivors.empty() && has_signing_key});
+  }
+
+  /// Throws if a possible successor has deleted an account that is still here.
+  void reject_doubts(storage::state_store& tables) const {
+    for (const auto& [cluster, erasures] : request_.doubts) {
+      std::string names;
+      for (const auto& erasure : erasures)
+        if (const auto account = tables.user(erasure.user);
+            account
+            && (!account->removal || account->removal->mode < erasure.mode))
+          names += "\n  " + erasure.user.value();
+      const auto id = backups::cluster_text(cluster);
+      if (!names.empty())
+        stop_with(
+          "cluster " + id + " has deleted these accounts:" + names
+          + "\nIf it replaced the cluster that you are restoring, add "
+            "--erasures-of "
+          + id + ". If it was a test or is unrelated, add --ignore-erasures-of "
+          + id);
     }
   }
 
@@ -309,9 +453,12 @@ private:
   }
 
   const recovery& request_;
-  const restore_plan plan_ = plan_restore(request_);
+  const unix_ms began_ms_ = now_ms();
+  survivor_reader survivors_{request_};
+  const restore_plan plan_ = plan_restore(request_, survivors_);
   const node_id self_ = *plan_.sources().front().owner.node;
-  const std::string token_key_ = read_newest_token_key(request_);
+  const signing_key_copies keys_{request_};
+  std::vector<std::string> losses_ = plan_.list_losses();
   restored_control control_ = read_control(plan_);
 };
 
@@ -344,15 +491,18 @@ std::unique_ptr<storage::database> open_backup_copy(const fs::path& dir) {
 cluster_id cluster_of_survivor(const fs::path& dir) {
   check_survivor(dir);
   identity owner;
-  stop_on_error(load_identity(open_backup_copy(dir)->node(), owner),
-                dir.string() + ": ");
+  const auto db
+    = storage::database::open(fit_to_memory({.dir = dir, .read_only = true}));
+  // `recover` reports why a database does not open.
+  if (db)
+    (void)storage::try_reads(
+      [&] { (void)load_identity((*db)->node(), owner); });
   return owner.cluster;
 }
 
 void recover(const recovery& request) {
   directory_builder builder{request};
-  const auto& given = request.to;
-  const auto to = given.has_filename() ? given : given.parent_path();
+  const auto to = target_of(request);
   const auto part = to.string() + ".part";
   std::error_code error;
   if (fs::exists(to, error))
@@ -360,13 +510,7 @@ void recover(const recovery& request) {
               + ": this directory already exists; choose a new path");
   if (request.confirm)
     request.confirm(builder.describe());
-  if (!fs::create_directory(part, error))
-    stop_with(part + ": "
-              + (error ? error.message()
-                       : "this directory is left over from an interrupted "
-                         "restore: remove it"));
-  // Restrict access to the owner, to protect messages and password hashes.
-  fs::permissions(part, fs::perms::owner_all, error);
+  create_work_directory(part);
   try {
     builder.write(part);
     files::sync_path(part);
@@ -389,8 +533,11 @@ expected<void> restore(const std::vector<std::filesystem::path>& from,
                        const restore_progress& progress,
                        const std::vector<remove_user>& erasures) {
   try {
-    recover(
-      {.backups = from, .erasures = erasures, .to = to, .progress = progress});
+    recover({.backups = from,
+             .erasures = erasures,
+             .to = to,
+             .gives_up_signing_key = true,
+             .progress = progress});
     return {};
   } catch (const std::exception& why) {
     return unexpected{why.what()};

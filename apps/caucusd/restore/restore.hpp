@@ -3,11 +3,13 @@
 
 #include "model/ids.hpp"
 #include "model/log/removal_commands.hpp"
+#include "storage/backup/unpack.hpp"
 #include "support/expected.hpp"
 
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -21,6 +23,20 @@ namespace caucus::node {
 /// Called with one line of text for each step.
 using restore_progress = std::function<void(const std::string&)>;
 
+/// Account deletions by a cluster that may or may not have replaced the old
+/// one.
+struct doubtful_erasures {
+  cluster_id cluster{};
+  std::vector<remove_user> erasures{};
+};
+
+/// The origin of a backup that `unpack_backup` has written.
+struct unpacked_origin {
+  std::string name{};
+  backups::unpack_losses losses{};
+  bool is_complete = false; // it had every shard's newest data and every upload
+};
+
 struct recovery {
   /// The data directories of surviving nodes, which must be stopped.
   std::vector<std::filesystem::path> survivors{};
@@ -29,30 +45,39 @@ struct recovery {
   std::vector<std::filesystem::path> backups{};
   std::span<const remove_user> erasures{}; // account deletions to replay
   std::filesystem::path to{};
-  bool gives_up_shards = false;     // recreate missing shards empty
+  std::filesystem::path signing_key_file{}; // empty: only those in the sources
+  /// Recreate missing shards empty, and accept what damage loses.
+  bool gives_up_shards = false;
+  bool gives_up_signing_key = false;
   bool has_lost_file_store = false; // restore uploads from the backup
   bool is_store_only = false;       // database only; skip the uploads
   restore_progress progress{};
   /// Optional. Receives a summary of the possible data loss before anything is
   /// written, and may throw to cancel.
   std::function<void(const std::string&)> confirm{};
+  std::optional<unpacked_origin> origin{}; // of the first of `backups`
+  /// The restore stops if one of these names an account that it would keep.
+  std::span<const doubtful_erasures> doubts{};
 };
 
 /// Creates the data directory `to` for a single-node cluster with a new cluster
 /// id and the first source's node id. Each Raft group is restored from the
 /// source with the newest log, including uncommitted entries (decision 0109).
+/// Whatever is damaged there comes from the other sources.
 /// Webhooks receive some events again. Blocks, and never modifies the sources.
 ///
 /// Writes to `to`.part, which is renamed on success and deleted on failure.
 /// Throws std::runtime_error if a shard is missing, the sources belong to
-/// different clusters, a surviving node is running, `to` exists, or a file is
-/// corrupt.
+/// different clusters, a surviving node is running, `to` exists, or data or the
+/// signing key would be lost and the request does not accept that.
 void recover(const recovery& request);
 
-/// Reads the cluster id from a data directory. Throws like `recover`.
+/// Reads the cluster id from a data directory. Returns 0 if the database is too
+/// damaged to tell. Throws like `recover`.
 [[nodiscard]] cluster_id cluster_of_survivor(const std::filesystem::path& dir);
 
-/// Runs `recover` from backups only, and returns the error that it throws.
+/// Runs `recover` from backups only, with or without a signing key, and returns
+/// the error that it throws.
 expected<void> restore(const std::vector<std::filesystem::path>& from,
                        const std::filesystem::path& to,
                        const restore_progress& progress,

@@ -3,6 +3,7 @@
 
 #include "actors/sequencer/sequencer.hpp"
 #include "apps/caucusd/restore/restore.hpp"
+#include "apps/caucusd/restore/salvage.hpp"
 #include "cluster/raft/configuration.hpp"
 #include "cluster/rollback/rollback_detector.hpp"
 #include "model/limits.hpp"
@@ -28,7 +29,15 @@ source_store::replica summarize_replica(const shard_log& log,
                                         const storage::shard_state& tables) {
   source_store::replica replica{log.replica, {tables.applied, tables.term}};
   auto configuration = tables.configuration;
+  replica.first_entry = log.entries.empty()
+                          ? log_index{tables.applied.value() + 1}
+                          : log.entries.front().index;
+  // Without the entry, assume that it was a command.
+  replica.last_command
+    = std::min(tables.applied, log_index{replica.first_entry.value() - 1});
   for (const auto& entry : log.entries) {
+    if (entry.kind == entry_kind::command && entry.index <= tables.applied)
+      replica.last_command = entry.index;
     if (entry.index.value() != replica.log.last_index().value() + 1)
       continue;
     replica.log.unapplied.push_back(entry.term);
@@ -47,7 +56,8 @@ std::string describe_source(const source_store& source) {
   return fmt::format(
     "{}: {}\n",
     source.is_survivor
-      ? fmt::format("Surviving node {}", source.owner.node->value())
+      ? fmt::format("Surviving node {}{}", source.owner.node->value(),
+                    source.is_corrupt() ? " (damaged)" : "")
       : "Backup",
     newest == 0 ? "no messages"
                 : fmt::format("messages up to {:%Y-%m-%d %H:%M:%S} UTC",
@@ -78,11 +88,31 @@ source_store read_source(const std::filesystem::path& dir, bool is_survivor) {
     shard_log log;
     stop_on_error(db->log().load(shard, log), where + shard_label(i));
     source.replicas.push_back(summarize_replica(log, store.state_of(shard)));
-    source.replicas.back().log.is_damaged
-      = is_corrupt || std::ranges::count(outvoted, shard) > 0;
+    auto& replica = source.replicas.back();
+    replica.damage.is_unreliable = std::ranges::count(outvoted, shard) > 0;
+    replica.log.is_damaged = is_corrupt || replica.damage.is_unreliable;
     if (const auto clock = store.find(store.keys(shard).log_clock()))
       source.newest_message_ms
         = std::max(source.newest_message_ms, clock->wall_ms);
+  }
+  return source;
+}
+
+source_store read_corrupt_source(const std::filesystem::path& dir,
+                                 const std::filesystem::path& scratch) {
+  auto report = salvage_node(dir, scratch, storage::gap_handling::keep).report;
+  auto source = read_source(scratch, true);
+  source.dir = dir;
+  source.lost_writes = std::move(report.lost_writes);
+  source.may_lack_writes = report.may_lack_writes;
+  for (auto& replica : source.replicas)
+    replica.log.is_damaged = true;
+  for (auto& [shard, damage] : report.shards) {
+    auto& replica = source.replicas.at(shard.value());
+    damage.is_unreliable |= replica.damage.is_unreliable;
+    replica.first_entry = std::max(
+      replica.first_entry, log_index{damage.last_lost_entry.value() + 1});
+    replica.damage = std::move(damage);
   }
   return source;
 }
@@ -96,12 +126,65 @@ restore_plan::restore_plan(std::vector<source_store> sources)
       stop_with(source.dir.string() + " and " + sources_.front().dir.string()
                 + " belong to different clusters");
   reject_diverged_survivors();
-  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
-    std::vector<cluster::log_tail> logs;
-    for (const auto& source : sources_)
-      logs.push_back(source.replicas.at(i).log);
-    chosen_.push_back(cluster::find_newest_log(logs));
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+    chosen_.push_back(choose(shard_id{i}));
+}
+
+std::optional<std::size_t>
+restore_plan::find_newest(shard_id shard,
+                          bool (*accepts)(const storage::shard_damage&)) const {
+  std::vector<cluster::log_tail> logs;
+  for (const auto& source : sources_) {
+    const auto& replica = source.replicas.at(shard.value());
+    logs.push_back(accepts(replica.damage) ? replica.log : cluster::log_tail{});
   }
+  return cluster::find_newest_log(logs);
+}
+
+std::optional<restore_plan::choice> restore_plan::choose(shard_id shard) const {
+  const auto replica_in = [&](std::size_t source) -> const auto& {
+    return sources_[source].replicas[shard.value()];
+  };
+  const auto newest = find_newest(shard, [](const auto&) { return true; });
+  if (!newest)
+    return std::nullopt;
+  const auto has_same_end = [&](std::size_t other) {
+    const auto& [one, two]
+      = std::tie(replica_in(*newest).log, replica_in(other).log);
+    return one.last_index() == two.last_index()
+           && one.term_at(one.last_index()) == two.term_at(two.last_index());
+  };
+  if (const auto intact = find_newest(
+        shard, [](const auto& damage) { return damage.is_intact(); })) {
+    const auto& replica = replica_in(*intact);
+    if (has_same_end(*intact) || has_quorum(shard, replica.voters, true))
+      return choice{*intact, *intact};
+    if (replica_in(*newest).first_entry.value()
+        <= replica.log.applied.value() + 1)
+      return choice{*intact, *newest};
+  }
+  const auto usable = find_newest(shard, [](const auto& damage) {
+                        return !damage.is_unreliable;
+                      }).value_or(*newest);
+  return choice{usable, usable, has_same_end(usable) ? std::nullopt : newest};
+}
+
+bool restore_plan::has_quorum(shard_id shard,
+                              const std::set<replica_id>& voters,
+                              bool needs_intact_tables) const {
+  auto missing = voters;
+  for (const auto& source : sources_) {
+    // If a node's disk was reverted to an earlier state, even a surviving
+    // quorum may lack committed Raft log entries.
+    if (source.disks.quarantine != cluster::quarantine_cause::none)
+      return false;
+    if (const auto& replica = source.replicas[shard.value()];
+        source.is_survivor && !source.may_lack_writes
+        && !replica.damage.may_lack_entries
+        && (replica.damage.is_intact() || !needs_intact_tables))
+      missing.erase(replica.id);
+  }
+  return 2 * missing.size() < voters.size();
 }
 
 /// Rejects surviving nodes whose histories have diverged. Merging them would
@@ -125,29 +208,64 @@ void restore_plan::reject_diverged_survivors() const {
 
 const source_store* restore_plan::source_of(shard_id shard) const {
   const auto chosen = chosen_.at(shard.value());
-  return chosen ? &sources_[*chosen] : nullptr;
+  return chosen ? &sources_[chosen->tables] : nullptr;
+}
+
+const source_store* restore_plan::log_source_of(shard_id shard) const {
+  const auto chosen = chosen_.at(shard.value());
+  return chosen ? &sources_[chosen->log] : nullptr;
 }
 
 restore_plan::loss restore_plan::loss_of(shard_id shard) const {
-  const auto* chosen = source_of(shard);
+  const auto* chosen = log_source_of(shard);
   if (chosen == nullptr)
     return loss::all;
   if (!chosen->is_survivor)
     return loss::since_backup;
+  if (!source_of(shard)->replicas[shard.value()].damage.is_intact()
+      || chosen_[shard.value()]->skipped)
+    return loss::damaged;
   const auto& voters = chosen->replicas[shard.value()].voters;
-  auto missing = voters;
-  for (const auto& source : sources_)
-    if (source.is_survivor)
-      missing.erase(source.replicas[shard.value()].id);
-  if (missing == voters)
-    return loss::unfinished;
-  // If a node's disk was reverted to an earlier state, even a surviving quorum
-  // may lack committed Raft log entries.
-  if (std::ranges::any_of(sources_, [](const source_store& source) {
-        return source.disks.quarantine != cluster::quarantine_cause::none;
+  if (std::ranges::none_of(sources_, [&](const source_store& source) {
+        return source.is_survivor
+               && voters.contains(source.replicas[shard.value()].id);
       }))
-    return loss::newest;
-  return 2 * missing.size() < voters.size() ? loss::none : loss::newest;
+    return loss::unfinished;
+  return has_quorum(shard, voters, false) ? loss::none : loss::newest;
+}
+
+bool restore_plan::is_complete() const {
+  return loss_of(control_shard) == loss::none
+         && shards_with(loss::none).size() == limits::shard_count;
+}
+
+std::vector<std::string> restore_plan::list_losses() const {
+  std::vector<std::string> lines;
+  for (std::uint16_t i = 0; i < limits::raft_group_count; ++i) {
+    if (!chosen_[i])
+      continue;
+    const auto& source = sources_[chosen_[i]->tables];
+    const auto& damage = source.replicas[i].damage;
+    lines.insert(lines.end(), damage.losses.begin(), damage.losses.end());
+    if (damage.is_unreliable)
+      lines.push_back(shard_label(i) + "possibly any of its data, because "
+                      + source.dir.string() + " is badly damaged");
+    for (const auto& other : sources_)
+      if (other.replicas[i].damage.may_lack_entries
+          && loss_of(shard_id{i}) != loss::none)
+        lines.push_back(shard_label(i) + "possibly the newest changes in "
+                        + other.dir.string());
+    if (const auto skipped = chosen_[i]->skipped)
+      lines.push_back(shard_label(i)
+                      + "the newest changes, which only the "
+                        "badly damaged "
+                      + sources_[*skipped].dir.string() + " has");
+  }
+  if (!is_complete())
+    for (const auto& source : sources_)
+      for (const auto& line : source.lost_writes)
+        lines.push_back(source.dir.string() + ": " + line);
+  return lines;
 }
 
 std::vector<std::uint16_t> restore_plan::shards_with(loss wanted) const {
@@ -169,7 +287,7 @@ std::string restore_plan::describe_absent_nodes() const {
     = std::ranges::max_element(sources_, {}, map_version)->owner.map;
   std::map<node_id, std::size_t> counts;
   for (const auto& row : map.placement)
-    if (row.shard != control_shard && loss_of(row.shard) > loss::newest)
+    if (row.shard != control_shard && loss_of(row.shard) > loss::damaged)
       for (const auto holder : row.nodes)
         ++counts[holder];
   for (const auto& source : sources_)
@@ -189,6 +307,8 @@ std::string restore_plan::describe() const {
     {loss::none, "complete, because a quorum has survived"},
     {loss::newest, "from a surviving node; changes that were not yet "
                    "replicated to it may be missing"},
+    {loss::damaged,
+     "no up-to-date copy is intact, so parts of several are combined"},
     {loss::unfinished, "from a replica that was being added or removed; much "
                        "data may be missing"},
     {loss::since_backup, "from the backup; all later changes are missing"},
@@ -206,11 +326,14 @@ std::string restore_plan::describe() const {
     if (kind == control)
       text += fmt::format(
         "{}: {}\n",
-        kind <= loss::newest ? "Settings, API keys and webhooks" : "Webhooks",
+        kind <= loss::damaged ? "Settings, API keys and webhooks" : "Webhooks",
         meaning);
   }
-  if (control == loss::none
-      && shards_with(loss::none).size() == limits::shard_count)
+  if (is_complete() && std::ranges::none_of(sources_, [](const auto& source) {
+        return std::ranges::any_of(source.replicas, [](const auto& replica) {
+          return replica.log.is_damaged;
+        });
+      }))
     text += "No recovery is needed: start these nodes again.\n";
   return text + describe_absent_nodes();
 }

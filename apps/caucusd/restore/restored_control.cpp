@@ -3,10 +3,10 @@
 #include "apps/caucusd/restore/restored_control.hpp"
 
 #include "apps/caucusd/data_directory/identity.hpp"
-#include "apps/caucusd/restore/restore.hpp"
+#include "apps/caucusd/restore/copy_groups.hpp"
 #include "cluster/key_rules.hpp"
 #include "model/log/command.hpp"
-#include "storage/restore/offline_store.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/rocks/stop_on_error.hpp"
 #include "support/codec.hpp"
 #include "support/stop_with.hpp"
@@ -22,6 +22,7 @@ namespace {
 
 restored_control read_control_tables(storage::state_store& tables) {
   restored_control control{tables.cluster()};
+  control.lineage = tables.setting(backups::setting_lineage).value_or("");
   if (!from_bytes(tables.setting(setting_webhooks).value_or(""),
                   control.webhooks))
     control.webhooks.clear();
@@ -59,6 +60,7 @@ std::vector<command> make_control_commands(const restored_control& control) {
           to_bytes(control.progress.at(definition.name)));
   if (!control.webhooks.empty())
     set(setting_webhooks, to_bytes(control.webhooks));
+  set(backups::setting_lineage, control.lineage);
   set(setting_server, control.map.settings);
   set(setting_files, encode_layout(control.map.files));
   return commands;
@@ -68,12 +70,13 @@ std::vector<command> make_control_commands(const restored_control& control) {
 
 restored_control read_control(const restore_plan& plan) {
   restored_control control;
-  if (const auto* source = plan.source_of(control_shard)) {
+  if (plan.source_of(control_shard) != nullptr) {
     const auto scratch
       = storage::database::open({.dir = "/control", .in_memory = true}).value();
-    storage::offline_store{*scratch}.copy_shard(*open_backup_copy(source->dir),
-                                                control_shard);
+    storage::repair_report losses;
+    copy_groups(plan, control_shard, control_shard, *scratch, losses, [] {});
     control = read_control_tables(scratch->state());
+    control.losses = std::move(losses.gone);
   }
   // Use the newest cluster metadata. On a tie, prefer a surviving node, because
   // backups omit bucket credentials.

@@ -17,6 +17,8 @@ struct restored_control {
   cluster_map map{};
   std::vector<webhook> webhooks{};
   std::map<std::string, webhook_progress> progress{}; // by name
+  std::string lineage{};             // see `backups::setting_lineage`
+  std::vector<std::string> losses{}; // from damage to the control group
 };
 
 /// Reads the cluster-wide state from the restore source that `plan` selected.

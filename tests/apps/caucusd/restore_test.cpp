@@ -5,6 +5,7 @@
 #include "model/files/file.hpp"
 #include "model/integrations/webhook.hpp"
 #include "model/snowflake.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/files/marker.hpp"
 #include "support/codec.hpp"
 #include "support/expected.hpp"
@@ -43,7 +44,7 @@ std::vector<std::uint16_t> all_groups() {
 
 /// Backups of the nodes of an old cluster, and a data directory for the new
 /// cluster.
-struct backups {
+struct old_cluster {
   /// Makes the backup of node `number`, with these Raft groups and `said`
   /// messages.
   std::filesystem::path make(std::uint16_t number,
@@ -103,6 +104,7 @@ struct backups {
 
   void recover_with(recovery request) {
     request.to = fresh;
+    request.gives_up_signing_key = true;
     request.progress = [](const std::string&) {};
     request.confirm = [this](const std::string& text) {
       check_nothing();
@@ -135,7 +137,7 @@ struct backups {
 };
 
 /// A backup of node 3 that has all Raft groups.
-struct old_node : backups {
+struct old_node : old_cluster {
   std::filesystem::path backup = make(3, all_groups(), 1, "1800000000000");
 };
 
@@ -157,7 +159,9 @@ TEST_CASE_FIXTURE(old_node, "restored data is available in a new cluster") {
   CHECK(self.cluster != cluster_id{77});
   CHECK(self.map.version == 0);
   CHECK(db->node().get(fact_sequencer_high_water_mark) == "1800000000000");
-  CHECK(said.at(said.size() - 2) == "64 of 64 shards");
+  CHECK(said.at(said.size() - 3) == "64 of 64 shards");
+  CHECK(
+    said.at(said.size() - 2).starts_with("warning: the signing key is lost"));
   CHECK(said.back().starts_with("warning: access that was revoked"));
   CHECK_FALSE(std::filesystem::exists(fresh.string() + ".part"));
 }
@@ -193,6 +197,11 @@ TEST_CASE_FIXTURE(old_node, "API keys and webhooks are restored") {
         == to_bytes(webhook_progress{"@1799999940000", 1'800'000'000'000}));
   // A webhook without a stored cursor starts with new events.
   CHECK_FALSE(db->state().setting("webhook/new"));
+  const auto formers
+    = backups::decode_lineage(db->state().setting("lineage").value()).formers;
+  REQUIRE(formers.size() == 1);
+  CHECK(formers[0].cluster == cluster_id{77});
+  CHECK_FALSE(formers[0].is_whole);
 }
 
 TEST_CASE_FIXTURE(old_node,
@@ -214,7 +223,7 @@ TEST_CASE_FIXTURE(old_node,
   }
 }
 
-TEST_CASE_FIXTURE(backups,
+TEST_CASE_FIXTURE(old_cluster,
                   "partial copies are combined into a complete store") {
   auto most = all_groups();
   most.erase(std::find(most.begin(), most.end(), home_shard.value()));
@@ -247,7 +256,7 @@ TEST_CASE_FIXTURE(backups,
 }
 
 TEST_CASE_FIXTURE(
-  backups, "shards without a copy are reported, and nothing is restored") {
+  old_cluster, "shards without a copy are reported, and nothing is restored") {
   auto most = all_groups();
   most.erase(most.begin() + 7);
   most.pop_back(); // the control group is not needed: a restore recreates it
@@ -268,7 +277,8 @@ TEST_CASE_FIXTURE(
   CHECK(open(fresh)->state().applied(shard_id{7}) == log_index{2});
 }
 
-TEST_CASE_FIXTURE(backups, "copies of different clusters cannot be combined") {
+TEST_CASE_FIXTURE(old_cluster,
+                  "copies of different clusters cannot be combined") {
   const auto one = make(1, all_groups(), 0, "1");
   const auto two = make(2, all_groups(), 0, "1", 78);
   CHECK(run({one, two}).error()
@@ -375,8 +385,9 @@ TEST_CASE_FIXTURE(
     CHECK(entry.as<message_entry>() == nullptr);
 }
 
-TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
-                           "uploads without a row are not copied") {
+TEST_CASE_FIXTURE(old_cluster,
+                  "a shard from the backup gets its files back, and "
+                  "uploads without a row are not copied") {
   const auto survivor = make(1, all_groups(), 1, "1");
   const auto backup = make(2, {home_shard.value()}, 2, "1");
   const auto add_object = [](const std::filesystem::path& dir, char fill) {
@@ -402,7 +413,7 @@ TEST_CASE_FIXTURE(backups, "a shard from the backup gets its files back, and "
   CHECK_FALSE(has_object(uploaded_later));
 }
 
-TEST_CASE_FIXTURE(backups, "a restore keeps the backup's cluster version") {
+TEST_CASE_FIXTURE(old_cluster, "a restore keeps the backup's cluster version") {
   const auto copy = make(1, all_groups(), 1, "1000");
   auto version = first_version;
   SUBCASE("the first version") {}

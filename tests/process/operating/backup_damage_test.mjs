@@ -8,7 +8,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, truncateSync } from "nod
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { succeeds } from "../files/album.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { damageRandomFile } from "../lib/damage.mjs";
 import { makeKey } from "../lib/feed.mjs";
@@ -67,12 +67,13 @@ const readLosses = text =>
 
 /// Whether the reported loss covers the message.
 function coversMessage({ shard, what }, { conv, ackedMs }) {
+  if (what.startsWith(`conversation ${conv}`)) return shard === shardOf(conv);
   const time = /^the changes after (.*) UTC$/.exec(what)?.[1];
-  return shard === shardOf(conv) && (what === "all its data" || ackedMs >= Date.parse(`${time}Z`));
+  return shard === shardOf(conv) && (what.startsWith("all its data") || ackedMs >= Date.parse(`${time}Z`));
 }
 
 const coversFile = ({ shard, what }, { conv, seq }) =>
-  shard === shardOf(conv) && (what.startsWith("its uploaded files") || what.endsWith(`at seq ${seq} in ${conv}`));
+  shard === shardOf(conv) && what.endsWith(`at seq ${seq} in ${conv}`);
 
 /// Starts a node on `data`, and compares its data with `sent`. It must have the messages of the backups
 /// up to `newest`. Only `losses` may take any away, and none of the backups below `intactBelow`.
@@ -87,13 +88,17 @@ async function checkRestored(data, { newest = lastBackup, losses = [], intactBel
         .catch(error => (error.code === "conv_not_found" ? { messages: [] } : Promise.reject(error)));
       const found = new Map(messages.filter(one => one.body?.text).map(one => [one.seq, one.body.text]));
       for (const message of sent.filter(one => one.conv === conv && one.backup <= newest)) {
-        if (!found.has(message.seq)) {
+        // After a damaged full backup, later messages can have other seqs.
+        const seq = losses.some(({ what }) => what.startsWith(`conversation ${conv} (`))
+          ? [...found].find(([, text]) => text === message.text)?.[0]
+          : message.seq;
+        if (!found.has(seq)) {
           const isReported = losses.some(loss => coversMessage(loss, message));
           assert(isReported && message.backup >= intactBelow, `lost: ${message.text}`);
           continue;
         }
-        assert.equal(found.get(message.seq), message.text);
-        found.delete(message.seq);
+        assert.equal(found.get(seq), message.text);
+        found.delete(seq);
         if (!message.file) continue;
         const reply = await fetch(await addressOf(node, token, message.file.id));
         const bytes = Buffer.from(await reply.arrayBuffer());
@@ -115,14 +120,20 @@ async function checkRestored(data, { newest = lastBackup, losses = [], intactBel
 async function runRound(damage) {
   const [dir, data] = [join(place, "copy"), join(place, "restored")];
   const verify = () => caucus("admin", "backup", "verify", "--from", dir);
-  const restore = (...args) => caucus("admin", "restore", "--from", dir, "--data", data, ...args);
+  const restore = (...args) =>
+    caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(live), ...args);
   for (const old of [dir, data]) rmSync(old, { recursive: true, force: true });
   execFileSync("cp", ["-r", original, dir]);
   const file = damage(join(dir, readdirSync(dir)[0]));
   const verified = await verify();
   const refused = await restore();
-  assert.equal(refused.code, verified.code, verified.text + refused.text);
-  if (verified.code === 0) return checkRestored(data, {}).then(() => []);
+  // `verify` also fails if other objects make up for the damage.
+  assert.equal(
+    refused.code,
+    /can still be restored/.test(verified.text) ? 0 : verified.code,
+    verified.text + refused.text,
+  );
+  if (refused.code === 0) return checkRestored(data, {}).then(() => []);
 
   assert.match(refused.text, /is (damaged|missing)[^]*run `caucus admin backup`/);
   assert(!existsSync(data));
@@ -154,6 +165,26 @@ test("a truncated log segment loses only its own and later changes", async () =>
     return segment;
   });
   assert.match(losses[0].what, /^the changes after .* UTC$/);
+});
+
+test("a second location makes up for a damaged one, in either order", async () => {
+  const [one, two, data] = ["one", "two", "restored"].map(name => join(place, name));
+  for (const [i, dir] of [one, two].entries()) {
+    execFileSync("cp", ["-r", original, dir]);
+    rmSync(join(dir, readdirSync(dir)[0], `shard-${shardOf(convs[i])}`), { recursive: true });
+  }
+  rmSync(join(one, readdirSync(one)[0], "erasures"), { recursive: true });
+  truncateSync(objectsOf(join(one, readdirSync(one)[0]), "backups", lastBackup)[0], 10);
+  for (const [first, second] of [
+    [one, two],
+    [two, one],
+  ]) {
+    rmSync(data, { recursive: true, force: true });
+    await succeeds(
+      caucus("admin", "restore", "--from", first, "--from", second, "--data", data, ...signingKeyOf(live)),
+    );
+    await checkRestored(data, {});
+  }
 });
 
 test("the uploaded files survive the loss of the control group", async () => {

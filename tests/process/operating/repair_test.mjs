@@ -59,7 +59,16 @@ async function repair(node) {
   const rejected = await run(["--data", node.data, "--listen", "127.0.0.1:0"]);
   assert.equal(rejected.code, 2, rejected.stderr);
   assert.match(rejected.stderr, /caucusd --repair/);
-  const done = await run(["--repair", "--data", node.data]);
+  const files = () => [readdirSync(node.data), fileStates(join(node.data, "db"))];
+  const before = files();
+  let done = await run(["--repair", "--data", node.data]);
+  if (done.code === 0) assert.doesNotMatch(done.stdout, /Lost:/);
+  else {
+    assert.match(done.stdout, /would lose:/);
+    assert.match(done.stderr, /caucus admin recover .* --from [^]*--accept-loss/);
+    assert.deepEqual(files(), before);
+    done = await run(["--repair", "--accept-loss", "--data", node.data]);
+  }
   assert.equal(done.code, 0, done.stderr);
   assert.match(done.stdout, /Repaired\. Start the node as usual/);
   assert(readdirSync(node.data).includes("db.damaged-1"));
@@ -91,6 +100,38 @@ test("an intact store stays unchanged, after a kill and after a stop", () =>
       await node.stop();
     }
   }));
+
+test("a repair ends the alarm about a read error that has passed", () =>
+  withMessages(async node => {
+    writeFileSync(join(node.data, "db", "caucus.corrupt"), "IO error: Input/output error");
+    const done = await run(["--repair", "--data", node.data]);
+    assert.equal(done.code, 0, done.stderr);
+    assert.match(done.stdout, /intact.*alarm is cleared/);
+    await node.up();
+    assert.doesNotMatch((await adminAt(node, "status")).text, /corrupt/);
+  }));
+
+test("the advised recovery takes from the backup what a repair would lose", async t => {
+  const place = tempDir();
+  const node = await Node.start();
+  t.after(() => node.remove().finally(() => rmSync(place, { recursive: true })));
+  const album = await Album.begin(node);
+  const backUp = () => succeeds(adminAt(node, "backup", "--dir", join(place, "backup")));
+  const begin = walSize(node);
+  for (let i = 0; i < 5; ++i) await album.add(node);
+  const end = walSize(node);
+  await backUp();
+  await album.add(node);
+  await node.kill();
+  damage(node, end - begin, begin);
+
+  const refused = await run(["--repair", "--data", node.data, "--backup-to", join(place, "backup")]);
+  assert.equal(refused.code, 2, refused.stdout);
+  const advice = /^ +caucus (admin recover .*)$/m.exec(refused.stderr)[1].split(" ");
+  await succeeds(caucus(...advice, "--yes"));
+  const recovered = await Node.start({ data: `${node.data}.recovered` });
+  await album.check(recovered).finally(() => recovered.remove());
+});
 
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {

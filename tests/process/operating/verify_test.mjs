@@ -83,7 +83,7 @@ test("a restore skips a damaged upload only with --give-up-shards", async () => 
   const piece = filesIn(backup).find(file => readFileSync(file).includes(album.files[0].bytes));
   const restore = (...args) =>
     withDamage(piece, "other", () =>
-      caucus("admin", "restore", "--from", backup, "--data", join(place, "without"), ...args),
+      caucus("admin", "restore", "--from", backup, "--data", join(place, "without"), "--give-up-signing-key", ...args),
     );
   assert.equal((await restore()).code, 1);
   assert.match(
