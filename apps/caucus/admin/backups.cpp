@@ -112,6 +112,21 @@ backups::manifest load_chosen(backups::repository& from,
   }
 }
 
+/// Restoring an older backup must not bring back a revoked signing key.
+void take_newest_signing_key(backups::manifest& backup,
+                             const std::vector<backups::manifest>& newest) {
+  auth::key_ring keys{backup.token_key};
+  auto hashed_ms = backup.began_ms();
+  for (const auto& other : newest) {
+    if (keys.merge(other.token_key))
+      backup.token_key = keys.encode();
+    if (!other.token_key_hash.empty() && other.began_ms() > hashed_ms) {
+      backup.token_key_hash = other.token_key_hash;
+      hashed_ms = other.began_ms();
+    }
+  }
+}
+
 /// Returns the backup `name`, or else the newest in any location. Moves its
 /// location to the front of `places`.
 backups::manifest choose_backup(std::vector<backups::repository>& places,
@@ -143,10 +158,7 @@ backups::manifest choose_backup(std::vector<backups::repository>& places,
   std::swap(places.front(), places[best]);
   auto& from = places.front();
   auto backup = load_chosen(from, chosen, newest[best].name());
-  // Restoring an older backup must not bring back a revoked signing key.
-  for (const auto& other : newest)
-    if (auth::key_ring keys{backup.token_key}; keys.merge(other.token_key))
-      backup.token_key = keys.encode();
+  take_newest_signing_key(backup, newest);
   std::cerr << "  fetching backup " << backup.name() << " of cluster "
             << backups::cluster_text(from.cluster()) << std::endl;
   if (!backup.behind.empty() || backup.missing_files > 0)
@@ -390,7 +402,7 @@ void fetched_backup::download(const admin_options& options,
                        / "backup");
   origin = {backup.name(),
             unpack_and_report(places, backup, directories.front(), has_damage),
-            backup.behind.empty() && lost_files == 0};
+            backup.behind.empty() && lost_files == 0, backup.token_key_hash};
   if (!origin->losses.empty() && !options.gives_up_shards
       && purpose != fetch_purpose::recover)
     throw std::runtime_error{

@@ -35,6 +35,7 @@ struct unpacked_origin {
   std::string name{};
   backups::unpack_losses losses{};
   bool is_complete = false; // it had every shard's newest data and every upload
+  std::string token_key_hash{}; // see `backups::manifest`; empty if unknown
 };
 
 struct recovery {

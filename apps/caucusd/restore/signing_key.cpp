@@ -87,6 +87,15 @@ bool has_same_first_key(std::string_view one, std::string_view other) {
   return other.starts_with(one.substr(0, auth::key_ring::key_bytes));
 }
 
+/// Whether `key` had this hash, before any later rotations.
+bool had_hash(std::string_view key, const std::string& hash) {
+  for (; !key.empty(); key.remove_suffix(1))
+    if (auth::key_ring::has_valid_size(key.size())
+        && backups::cipher{}.hash(key) == hash)
+      return true;
+  return false;
+}
+
 } // namespace
 
 std::string describe_missing_key() {
@@ -154,24 +163,38 @@ signing_key_copies::choose(const storage::offline_store& store,
               + " is another cluster's signing key: omit "
                 "--signing-key-file to use "
               + best.origin);
-  const auto& lost = unreadable[best.key];
-  if (lost.empty())
-    return {best.key, true};
-  const auto problem = best.origin + " cannot decrypt:" + list_secrets(lost);
-  // With the key that it had itself, the old cluster could not read them
-  // either.
-  const bool is_own = request_.survivors.empty() && is_vouched_for(best);
+  return {best.key, accept(best, list_secrets(unreadable[best.key]))};
+}
+
+bool signing_key_copies::accept(const copy& best,
+                                const std::string& unreadable) const {
+  const bool is_only_backups = request_.survivors.empty();
+  const bool is_own = is_only_backups && is_vouched_for(best);
+  const bool is_other = is_only_backups && !is_own && request_.origin
+                        && !request_.origin->token_key_hash.empty();
+  if (unreadable.empty() && !is_other)
+    return true;
+  const auto problem
+    = best.origin
+      + (unreadable.empty()
+           ? " is not the key that the cluster had at its last backup."
+           : " cannot decrypt:" + unreadable);
+  // With its own key, the old cluster could not read those secrets either.
   if (!is_own && !request_.gives_up_signing_key)
     stop_with(problem + "\nIt is outdated, damaged or another cluster's. "
               + signing_key_advice);
   request_.progress("warning: " + problem);
-  return {best.key, is_own};
+  return is_own;
 }
 
 bool signing_key_copies::is_vouched_for(const copy& one) const {
-  return std::ranges::any_of(copies_, [&one](const copy& other) {
-    return other.is_from_backup && one.key.starts_with(other.key);
-  });
+  return std::ranges::any_of(copies_,
+                             [&one](const copy& other) {
+                               return other.is_from_backup
+                                      && one.key.starts_with(other.key);
+                             })
+         || (request_.origin
+             && had_hash(one.key, request_.origin->token_key_hash));
 }
 
 } // namespace caucus::node

@@ -39,7 +39,11 @@ private:
   };
 
   void add(const std::filesystem::path& dir, bool is_backup);
-  /// Whether `one` includes the key in a backup, which has a checksum.
+  /// Returns whether `best` loses nothing. `unreadable` lists the secrets that
+  /// it cannot decrypt. Throws like `choose`.
+  [[nodiscard]] bool accept(const copy& best,
+                            const std::string& unreadable) const;
+  /// Whether `one` includes the key that a backup has, or has the hash of.
   [[nodiscard]] bool is_vouched_for(const copy& one) const;
 
   const recovery& request_;

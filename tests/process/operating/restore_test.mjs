@@ -41,6 +41,9 @@ test("a restore asks for the signing key, and rejects a wrong or outdated one", 
   copyFileSync(right, outdated);
   writeFileSync(wrong, randomBytes(32), { mode: 0o600 });
   await succeeds(adminAt(node, "token-key", "rotate"));
+  await backUp(node);
+  for (const file of [outdated, wrong])
+    assert.match((await restore("second", "--signing-key-file", file)).text, /is not the key that the cluster had/);
   await node.accounts("ann");
   const { secret } = await enroll(node, { user: "ann", password });
   await backUp(node);
