@@ -132,7 +132,8 @@ try {
   });
   await step("restore it to a new node", async () => {
     const data = join(tempDir(), "restored");
-    const memory = await adminPeakMemory("restore", "--from", backups, "--data", data);
+    const key = join(cluster.nodes.find(node => node.alive).data, "token.key");
+    const memory = await adminPeakMemory("restore", "--from", backups, "--data", data, "--signing-key-file", key);
     assert(memory < MEMORY_LIMIT, "the restore exceeded the memory limit");
     await (await launch(restored, { data })).ready(SLOW.ms);
     return { "the command's peak memory, MB": megabytes(memory) };

@@ -71,7 +71,7 @@ await once(server.listen(0, "127.0.0.1").unref(), "listening");
 const began = performance.now();
 await promisify(execFile)(
   join(dirname(binary), "caucus"),
-  ["admin", "restore", "--from", "s3://bucket", "--data", join(place, "restored")],
+  ["admin", "restore", "--from", "s3://bucket", "--data", join(place, "restored"), "--give-up-signing-key"],
   {
     env: {
       ...process.env,

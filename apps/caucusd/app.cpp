@@ -197,7 +197,8 @@ int run(int argc, const char* const* argv) {
     return settings.error();
   start_logging(settings->check_config ? "off" : settings->log_level);
   if (settings->repair)
-    return repair_directory(settings->data);
+    return repair_directory(
+      {settings->data, settings->backup.to, settings->accepts_loss});
   const auto files = settings->allowed.files;
   if (files < limits::files_min)
     return fail_startup("the open file limit (ulimit -n) is "

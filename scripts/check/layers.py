@@ -52,7 +52,7 @@ SUBDIRECTORIES = {
         "apply": {"format"},
         "rocks": {"apply", "format"},
         "repair": {"rocks", "format"},
-        "restore": {"rocks", "format"},
+        "restore": {"repair", "rocks", "format"},
         "convert": {"restore", "rocks", "format"},
     },
     "actors": {

@@ -124,6 +124,12 @@ struct manifest {
   std::uint64_t bytes = 0;      // total size of rows and log entries
   /// The signing key. Only in encrypted backups, and in the default directory.
   std::string token_key{};
+  /// If `token_key` is omitted, its unkeyed hash. With it, a restore can tell
+  /// whether the operator's copy is the right one.
+  std::string token_key_hash{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&manifest::token_key_hash, 6}};
 
   [[nodiscard]] const std::string& name() const { return kept.at(0).name; }
   [[nodiscard]] unix_ms began_ms() const { return kept.at(0).began_ms; }

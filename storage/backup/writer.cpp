@@ -606,6 +606,12 @@ void write_shards(backup_run& run, const object_list& earlier,
       }
 }
 
+void omit_token_key(manifest& backup) {
+  if (const auto key = std::exchange(backup.token_key, {});
+      !key.empty() && backup.format.version >= version_1_3)
+    backup.token_key_hash = cipher{}.hash(key);
+}
+
 std::string make_name(std::uint64_t number, unix_ms now, node_id writer) {
   return prefix_of(number) + format_utc(now, name_time_format)
          + std::to_string(writer.value());
@@ -667,7 +673,7 @@ written_backup write_backup(repository& target, const source& from,
   new_manifest.high_water_mark_ms
     = std::max(new_manifest.high_water_mark_ms, parent.high_water_mark_ms);
   if (!target.key().has_key() && !target.may_hold_signing_key)
-    new_manifest.token_key.clear();
+    omit_token_key(new_manifest);
   if (run.needs_all_erasures || !run.erasures.empty())
     target.add_erasures(std::move(run.erasures), run.needs_all_erasures);
   if (run.origin) {

@@ -19,7 +19,6 @@
 #include "apps/caucus/http_client.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_directory/address_file.hpp"
-#include "apps/caucusd/restore/restore.hpp"
 #include "auth/key_registry.hpp"
 #include "auth/signed_codes.hpp"
 #include "auth/token.hpp"
@@ -472,28 +471,6 @@ int backup(const admin_options& options) {
   return json::parse(response).contains("problem") ? 3 : 0;
 }
 
-int restore(const admin_options& options) {
-  const auto directory = std::filesystem::absolute(options.data);
-  if (std::filesystem::exists(directory)) // fail before a long download
-    throw std::runtime_error{
-      options.data
-      + ": the directory already exists; choose a new one with --data"};
-  const fetched_backup fetched{options, (directory / "..").lexically_normal()};
-  node::recover({.backups = fetched.directories,
-                 .erasures = fetched.erasures,
-                 .to = options.data,
-                 .gives_up_shards = options.gives_up_shards,
-                 .progress = print_progress});
-  std::cout << options.data << " is ready: caucusd --data " << options.data
-            << " starts a new cluster with it\n";
-  if (fetched.has_loss)
-    print_progress("warning: the data that is listed above is lost");
-  if (!fetched.erasures.empty())
-    print_progress("the erasures are applied. The node's next purge removes "
-                   "the erased text from disk");
-  return 0;
-}
-
 // -- files --------------------------------------------------------------------
 
 /// Each node notices a file store's new owner only at its next health check.
@@ -873,18 +850,8 @@ void add_backup_verbs(CLI::App& admin, admin_options& into) {
                    : list.parsed() ? list_backups
                                    : backup;
   });
-  auto& renewed = add_verb(
-    admin, into, "restore", restore,
-    "Restore a backup to the data directory of a new single-node cluster");
-  for (auto* command : {&verify, &renewed})
-    add_backup_options(*command, into)->required();
-  renewed.add_flag(
-    "--give-up-shards", into.gives_up_shards,
-    "Restore a damaged backup, and lose the data that depends on its damaged "
-    "objects");
-  renewed.add_option("--data", into.data, "Data directory to create")
-    ->type_name("DIR")
-    ->required();
+  add_backup_options(verify, into)->required();
+  add_restore(admin, into);
   add_request(admin, into, "erasures", print_erasures,
               "List deleted accounts, for `restore --erasures`");
 }

@@ -78,7 +78,11 @@ struct admin_options {
   std::string cluster{}; // cluster ID in hex
   std::string backup{};
   std::string backup_key_file{};
-  std::string erasures{}; // a file; empty: none
+  std::string erasures{};                 // a file; empty: none
+  std::vector<std::string> erasures_of{}; // cluster IDs
+  std::vector<std::string> ignored_erasures_of{};
+  std::string signing_key_file{};
+  bool gives_up_signing_key = false;
 };
 
 /// Reads `2026-12-20` or `2026-12-20T18:30`, in UTC. Throws

@@ -489,6 +489,11 @@ void describe_storage(CLI::App& app, config& c) {
               "Repair a damaged database, list any lost data, and exit")
     ->excludes("--check-config")
     ->configurable(false);
+  app
+    .add_flag("--accept-loss", c.accepts_loss,
+              "Let --repair give up data that backups or other nodes may have")
+    ->needs("--repair")
+    ->configurable(false);
 }
 
 /// Adds all options, in the order and groups that --help shows.

@@ -90,6 +90,7 @@ struct config {
   std::string files{};
   bool check_config = false;
   bool repair = false;
+  bool accepts_loss = false; // with `repair`
   bool trusts_clock = false;
   std::string log_level = "info";
   access_config access{};

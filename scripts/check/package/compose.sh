@@ -56,7 +56,7 @@ a_backup_is_restored() {
   admin_at caucus backup verify --from "$backup" >/dev/null
   compose down
   compose run --rm -T --entrypoint caucus caucus admin restore --from "$backup" \
-    --data /var/lib/caucus/restored >/dev/null
+    --data /var/lib/caucus/restored --signing-key-file /var/lib/caucus/data/token.key >/dev/null
   CAUCUS_FOLDER=restored compose up -d
   visit_again 8080
   expect_output data=/var/lib/caucus/restored compose logs

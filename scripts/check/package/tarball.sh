@@ -26,7 +26,8 @@ a_node_starts_through_a_symlink_and_keeps_its_process_name() {
 
 a_backup_can_be_made_and_restored() {
   expect_output 'complete' "${caucus[@]}" admin backup --dir /srv/backup
-  expect_output 'is ready' "${caucus[@]}" admin restore --from /srv/backup --data /srv/restored
+  expect_output 'is ready' "${caucus[@]}" admin restore --from /srv/backup --data /srv/restored \
+    --signing-key-file /srv/data/token.key
 }
 
 system_ca_certificates_replace_the_bundled_ones() {

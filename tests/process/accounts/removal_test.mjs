@@ -6,7 +6,7 @@ import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { wordsIn } from "../lib/files.mjs";
@@ -199,7 +199,8 @@ test("a restore replays a list of erasures", async t => {
   );
   const lines = (await admin(node, "erasures")).match(/^{.*\n/gm).join("");
   const [list, data] = [join(place, "erasures.jsonl"), join(place, "restored")];
-  const restore = () => caucus("admin", "restore", "--from", backup, "--data", data, "--erasures", list);
+  const restore = () =>
+    caucus("admin", "restore", "--from", backup, "--data", data, ...signingKeyOf(node), "--erasures", list);
   assert.match((await restore()).text, /cannot read /);
   writeFileSync(list, lines.slice(0, -5));
   assert.match((await restore()).text, /line 3: /);

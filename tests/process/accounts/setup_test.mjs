@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addKey, backEnd, call } from "../lib/back_end.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { setupCode, setupCodes } from "../lib/setup.mjs";
@@ -32,7 +32,7 @@ test("the link survives mistakes and restarts, and stays used after a crash or a
   const [copy, data] = [`${node.data}/copy`, `${node.data}/restored`];
   assert.equal((await adminAt(node, "backup", "--dir", copy)).code, 0);
   assert.equal(setupCodes(node).length, 2);
-  assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data)).code, 0);
+  assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data, ...signingKeyOf(node))).code, 0);
   const restored = await Node.start({ data });
   try {
     const { token } = await restored.login("ann");

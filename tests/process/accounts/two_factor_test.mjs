@@ -182,7 +182,7 @@ describe("one node", () => {
     assert.equal(await logIn(node, "hal", codeOf(hal.secret, 1)), "ok");
     const [copy, data] = [join(node.data, "copy"), join(node.data, "restored")];
     assert.equal((await adminAt(node, "backup", "--dir", copy)).code, 0);
-    assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data)).code, 0);
+    assert.equal((await caucus("admin", "restore", "--from", copy, "--data", data, "--give-up-signing-key")).code, 0);
     const restored = await Node.start({ data, args: ["--min-free", "1000T"] });
     t.after(() => restored.remove());
     await until("the node to see its disk", () => restored.said.includes("msg=disk_low"));

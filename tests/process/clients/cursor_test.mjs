@@ -2,10 +2,10 @@
 // takes the same measurements with 3,000 conversations, and `./dev soak` runs the simulated devices
 // against a cluster.
 import assert from "node:assert/strict";
-import { copyFileSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { countReconnect } from "../lib/costs/resume.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { Devices } from "../lib/traffic/devices.mjs";
@@ -46,9 +46,16 @@ test("devices that were offline converge on the server's state, also after a res
   await live(200);
 
   const data = join(place, "restored");
-  const restored = await caucus("admin", "restore", "--from", join(place, "backup"), "--data", data);
+  const restored = await caucus(
+    "admin",
+    "restore",
+    "--from",
+    join(place, "backup"),
+    "--data",
+    data,
+    ...signingKeyOf(node),
+  );
   assert.equal(restored.code, 0, restored.text);
-  copyFileSync(join(node.data, "token.key"), join(data, "token.key"));
   await node.remove();
   node.data = data;
   await node.up();

@@ -1,9 +1,9 @@
 // A simulated user who sends files, and later checks that all of them can be downloaded.
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
-import { copyFileSync, readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
 import { download, upload } from "../lib/uploads.mjs";
@@ -23,8 +23,7 @@ export async function startRestored(t, node, args = []) {
   const dir = tempDir();
   const [backup, data] = [join(dir, "backup"), join(dir, "data")];
   await succeeds(adminAt(node, "backup", "--dir", backup));
-  await succeeds(caucus("admin", "restore", "--from", backup, "--data", data));
-  copyFileSync(join(node.data, "token.key"), join(data, "token.key"));
+  await succeeds(caucus("admin", "restore", "--from", backup, "--data", data, ...signingKeyOf(node)));
   const restored = await Node.start({ data, args });
   t.after(() => restored.remove().finally(() => rmSync(dir, { recursive: true })));
   return restored;

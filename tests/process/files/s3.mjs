@@ -1,7 +1,7 @@
 // Tests files and backups in a real bucket. `./dev check s3` runs this.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { Node, promptMs } from "../lib/node.mjs";
@@ -87,7 +87,7 @@ test("a backup in a bucket is not pruned while a restore reads it", async t => {
     garage.beforePiece = null;
     for (let i = 0; i < 3; ++i) await backUp(); // enough to prune a backup that has no pin
   };
-  await succeeds(caucus("admin", "restore", "--from", url, "--data", `${node.data}/restored`));
+  await succeeds(caucus("admin", "restore", "--from", url, "--data", `${node.data}/restored`, ...signingKeyOf(node)));
   assert.equal(album.files.length, 4);
 });
 

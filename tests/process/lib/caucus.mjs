@@ -16,5 +16,8 @@ export function runCli(program, ...args) {
 
 export const caucus = (...args) => runCli(join(dirname(binary), "caucus"), ...args);
 
+/// The options that give `caucus admin restore` this node's signing key.
+export const signingKeyOf = node => ["--signing-key-file", join(node.data, "token.key")];
+
 /// Runs `caucus admin` against this node.
 export const adminAt = (node, ...args) => caucus("admin", ...args, "--url", node.http, "--data", node.data);

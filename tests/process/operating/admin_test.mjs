@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
 import { Node, tempDir } from "../lib/node.mjs";
@@ -151,7 +151,7 @@ describe("a backup", () => {
     const old = await settled();
 
     const data = join(tempDir(), "restored");
-    const back = await caucus("admin", "restore", "--from", dir, "--data", data);
+    const back = await caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(node));
     assert.match(back.text, /works again: disabled users, revoked API keys/);
     assert.equal(back.code, 0, back.text);
     assert.match(back.text, /64 of 64 shards/);

@@ -5,7 +5,7 @@ import { readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Album, objectsIn, succeeds } from "../files/album.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { preload } from "../lib/faults/preload.mjs";
@@ -57,7 +57,7 @@ async function startWithBackup(t, size, isScheduled) {
     await backUp(node);
     assert.deepEqual(largeObjects(), history);
     const data = join(place, "restored");
-    await succeeds(caucus("admin", "restore", "--from", dir, "--data", data));
+    await succeeds(caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(node)));
     assert.deepEqual(await wordsIn(data, words), [words[1]]);
   }
   return { cluster, node, place, editAndPurge, checkIncrementalBackup };
@@ -124,7 +124,7 @@ test("a restore omits the files that were deleted after the last full backup", a
   await album.ask(node, "msg.delete", { conv: album.conv, seq: deleted.seq });
   await succeeds(adminAt(node, "purge"));
   await succeeds(adminAt(node, "backup", "--dir", dir));
-  await succeeds(caucus("admin", "restore", "--from", dir, "--data", data));
+  await succeeds(caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(node)));
   const restoredIds = objectsIn(join(data, "files")).map(name => name.split("-")[1]);
   assert.deepEqual(restoredIds, [kept.id]);
 });

@@ -16,7 +16,9 @@ export async function followBackupGuide(t, target, more = []) {
   const place = tempDir();
   const nodes = [];
   t.after(() => Promise.all(nodes.map(node => node.remove())).finally(() => rmSync(place, { recursive: true })));
-  const guide = readFileSync(new URL("../../../docs/guides/backup.md", import.meta.url), "utf8")
+  const guide = ["backup", "restore"]
+    .map(name => readFileSync(new URL(`../../../docs/guides/${name}.md`, import.meta.url), "utf8"))
+    .join("")
     .replace(/\/(etc|var\/lib)\/caucus/g, place)
     .replace(/"?s3:\/\/chat-backups"?/g, () => target);
   const run = (verb, ...args) =>

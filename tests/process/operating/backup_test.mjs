@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
 import { call } from "../lib/back_end.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { makeKey } from "../lib/feed.mjs";
@@ -100,9 +100,8 @@ test("five nodes are backed up under load and restored into one", async () => {
 
     const verified = await caucus("admin", "backup", "verify", "--from", dir);
     assert.equal(verified.code, 0, verified.text);
-    const back = await caucus("admin", "restore", "--from", dir, "--data", data);
+    const back = await caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf({ data: place }));
     assert.equal(back.code, 0, back.text);
-    copyFileSync(join(place, "token.key"), join(data, "token.key"));
     const first = await restored.launch({ data });
     await first.ready();
     await readRestored(first, traffic, before);
@@ -153,7 +152,7 @@ test("a restored node replicates shards that were never written to", async () =>
   try {
     const made = await adminAt(single.nodes[0], "backup", "--dir", dir);
     assert.equal(made.code, 0, made.text);
-    const back = await caucus("admin", "restore", "--from", dir, "--data", data);
+    const back = await caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(single.nodes[0]));
     assert.equal(back.code, 0, back.text);
     await (await restored.launch({ data })).ready();
     await (await restored.launch()).ready();

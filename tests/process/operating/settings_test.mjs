@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, test } from "node:test";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { fetch } from "../lib/contract/contract_http.mjs";
@@ -224,7 +224,7 @@ test("a single node obeys its options, and no default replaces a stored value", 
 
   const [backup, data] = [join(work, "backup"), join(work, "restored")];
   await admin(node, "backup", "--dir", backup);
-  assert.equal((await caucus("admin", "restore", "--from", backup, "--data", data)).code, 0);
+  assert.equal((await caucus("admin", "restore", "--from", backup, "--data", data, ...signingKeyOf(node))).code, 0);
   const restored = await Node.start({ data });
   t.after(() => restored.remove());
   await node.kill();

@@ -3,7 +3,7 @@
 // each release's export format.
 import assert from "node:assert/strict";
 import { randomInt } from "node:crypto";
-import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { after, test } from "node:test";
 import { succeeds } from "../files/album.mjs";
@@ -64,12 +64,11 @@ async function restore({ path, crashes }, name) {
   const restored = `restored-${name}`;
   for (const words of [
     ["backup", "verify"],
-    ["restore", "--data", path(restored)],
+    ["restore", "--data", path(restored), "--signing-key-file", path(`${Object.keys(crashes)[0]}/token.key`)],
   ]) {
     const { code, text } = await caucus("admin", ...words, "--from", path(name));
     assert.equal(code, 0, text);
   }
-  copyFileSync(path(`${Object.keys(crashes)[0]}/token.key`), path(`${restored}/token.key`));
   return restored;
 }
 

@@ -5,7 +5,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { succeeds } from "../files/album.mjs";
-import { adminAt, caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { Usage, readThreads } from "../lib/costs/usage.mjs";
@@ -90,7 +90,7 @@ test("backups finish and restore while a full backup hangs", async t => {
     const sentAt = Date.now();
     await until("a complete backup", async () => (await backedUpAt()) > sentAt);
     const data = join(place, `restored-${words.length}`);
-    await succeeds(caucus("admin", "restore", "--from", dir, "--data", data));
+    await succeeds(caucus("admin", "restore", "--from", dir, "--data", data, ...signingKeyOf(node)));
     assert.deepEqual((await wordsIn(data, words)).sort(), [...words].sort());
   }
   for (let i = 0; i < 4; ++i) await checkNextBackup();

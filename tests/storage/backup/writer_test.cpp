@@ -654,10 +654,10 @@ TEST_CASE_FIXTURE(rig,
     store->objects = intact;
     target = {store, cluster_id{1}, {}};
     stored(object).pop_back();
-    CHECK(restore([this](auto& found) {
-            target.record_damage(found);
-          }).losses.size()
-          == 1);
+    const auto result
+      = restore([this](auto& found) { target.record_damage(found); });
+    // Earlier backups name the same log segments without that list.
+    CHECK(result.losses.empty() == (object == index.log_lists.at(0)));
     back_up();
     CHECK(restores_same_rows());
     const auto replaced = newest_index().rows;

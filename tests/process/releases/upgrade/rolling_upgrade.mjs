@@ -247,7 +247,7 @@ test("no command was rejected except during a crash, and no message was lost", a
 
 test("a backup of the upgraded cluster restores every old message", async () => {
   const data = join(work, "restored");
-  await slowAdmin(current, "restore", "--from", join(work, "after"), "--data", data);
+  await slowAdmin(current, "restore", "--from", join(work, "after"), "--data", data, "--give-up-signing-key");
   const node = await Node.start({ data, args: noRateLimits });
   await expectHistory(node).finally(() => node.remove());
 });
