@@ -12,7 +12,7 @@ import { Cluster } from "../lib/cluster.mjs";
 import { FailingRead, flipBit } from "../lib/damage.mjs";
 import { makeKey } from "../lib/feed.mjs";
 import { readAll } from "../lib/log.mjs";
-import { Node, freePort, tempDir } from "../lib/node.mjs";
+import { Node, freePort, run, tempDir } from "../lib/node.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -161,6 +161,21 @@ test("a flipped bit at the start of a level's second file fails the backup", () 
 
 test("one failed read at the start of a level's second file is reported", () =>
   runCase({ file: files[1], block: "first", fault: "EIO", reader: "backup" }, (_, alarm) => assert(alarm)));
+
+test("after one failed read, the advised repair ends the alarm", () =>
+  runCase({ file: files[1], block: "last", fault: "EIO", reader: "backup" }, async (node, alarm) => {
+    assert.match(alarm, /caucusd --repair/);
+    await node.stop();
+    const repair = await run(["--repair", "--data", node.data]);
+    assert.match(repair.stdout, /intact/, repair.stderr);
+    await node.up();
+    assert(await readers.backup(node));
+    let last;
+    await until(
+      () => `an OK status: ${last.text}`,
+      async () => (last = await adminAt(node, "status")).code === 0,
+    );
+  }));
 
 test("a joining node gets no incomplete snapshot", async t => {
   const cluster = new Cluster();
