@@ -147,3 +147,29 @@ test("default backups expire after a change of destination, also on a node that 
   assert.deepEqual(readdirSync(`${first.data}-backups`), []);
   assert.deepEqual(await first.counters("backup_sent_bytes"), [0]);
 });
+
+test("a restored node deletes its former cluster's backups after the retention period", async t => {
+  const clocks = new WrongClocks();
+  const node = await start(t, { wrap: clocks.wrap("node") });
+  t.after(() => clocks.remove());
+  const directory = `${node.data}-backups`;
+  await node.register("ann");
+  await succeeds(adminAt(node, "backup"));
+  await node.stop();
+  const [former] = readdirSync(directory);
+  rmSync(node.data, { recursive: true });
+  await succeeds(caucus("admin", "restore", "--from", directory, "--data", node.data));
+
+  for (const [days, isKept] of [
+    [8, true],
+    [9, false],
+  ]) {
+    clocks.set("node", days * dayS * 1000);
+    await node.up();
+    await backUpLater(node);
+    assert.equal(existsSync(join(directory, former)), isKept, `after ${days} days`);
+    await node.stop();
+  }
+  assert.doesNotMatch(node.said, /backup_abandoned/);
+  await succeeds(caucus("admin", "backup", "verify", "--from", directory));
+});
