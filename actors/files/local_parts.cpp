@@ -182,7 +182,7 @@ void local_parts::check_large_image(const part_ptr& upload) {
                                        + std::to_string(limit) + " pixels"});
       },
       [this, upload](const caf::error& why) {
-        end_finish(upload, {errc::unavailable, text_of(why)});
+        end_finish(upload, report(text_of(why)));
       });
 }
 
@@ -194,6 +194,8 @@ void local_parts::store(const part_ptr& upload) {
 
 void local_parts::put(const part_ptr& upload) {
   const auto confirm = [this, upload](const net::file_response& response) {
+    if (response.error == errc::conflict) // the client must resend the file
+      remove(upload);
     if (response.error != errc::none)
       return end_finish(upload, report(response.text));
     upload->is_put = true;
@@ -213,6 +215,8 @@ void local_parts::put(const part_ptr& upload) {
      name = object_name(upload->id, source.sha256)] {
       const auto result = services->file_store->put(name, source);
       services->metrics.transferred.uploads.succeeded += result.ok() ? 1 : 0;
+      if (result.code == files::outcome::damaged)
+        return net::file_response{errc::conflict, result.problem};
       return net::file_response{result.ok() ? errc::none : errc::unavailable,
                                 result.problem};
     },
@@ -228,7 +232,8 @@ void local_parts::commit(const part_ptr& upload, const command& step,
         return then();
       if (result.error != errc::message_not_found
           && result.error != errc::conflict)
-        return end_finish(upload, {errc::unavailable, result.reason});
+        return end_finish(
+          upload, report(to_string(result.error) + ' ' + result.reason));
       // The upload was cancelled, or the client resent it with different
       // content after this node restarted.
       remove(upload);

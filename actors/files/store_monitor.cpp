@@ -2,6 +2,7 @@
 // configuration.
 #include "actors/files/store_monitor.hpp"
 
+#include "actors/files/version_sweeper.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
@@ -48,6 +49,7 @@ public:
 private:
   void tick() {
     self_->delayed_send(self_, limits::control_tick, caf::tick_atom_v);
+    sweeper_.tick();
     const auto map = services_->settings.map.get();
     if (!map || map->format.version == 0 || is_asking_
         || services_->status.stopping
@@ -76,6 +78,7 @@ private:
   files::cluster_facts facts_of(const cluster_map& map,
                                 const admin_response* nodes) const {
     files::cluster_facts facts{map.files};
+    facts.stores_checksums = map.format.version >= version_1_3;
     for (const auto& row : map.nodes)
       if (row.node != services_->actors.node
           && row.state != node_state::removed)
@@ -216,6 +219,7 @@ private:
   std::string option_url_;
   files::store_manager manager_;
   storage::database& db_;
+  version_sweeper sweeper_{self_, services_};
   std::string unscanned_store_
     = db_.node().get(files::fact_unscanned_store).value_or("");
   mono_ms scan_at_ = 0;

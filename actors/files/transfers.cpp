@@ -6,7 +6,7 @@
 #include "actors/messages/type_ids.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits/transfers.hpp"
-#include "storage/files/file_store.hpp"
+#include "storage/files/checked_reader.hpp"
 
 #include <map>
 
@@ -16,22 +16,23 @@ namespace {
 
 /// Blocking; runs on a file worker thread.
 net::file_response read_from_store(node_services& services,
+                                   files::checked_reader& reader,
                                    const net::piece_request& request) {
   if (request.from.client.has_left())
     return {errc::unavailable};
-  auto read
-    = services.file_store->read(request.object, request.offset, request.length);
+  auto read = reader.read(
+    {request.object, request.size, request.offset, request.length});
   if (read.code == files::outcome::missing)
     return {errc::message_not_found, "this file no longer exists"};
-  if (read.ok() && read.bytes.size() == request.length) {
+  if (read.code == files::outcome::damaged) // has its own health check
+    return {errc::conflict, "the stored file is damaged"};
+  if (read.ok()) {
     services.metrics.transferred.downloaded_bytes += request.length;
     ++services.metrics.transferred.downloads.succeeded;
     return {.bytes = std::move(read.bytes)};
   }
   ++services.metrics.transferred.downloads.failed;
-  services.events.add(log_level::warning, "download_failed", {},
-                      read.ok() ? request.object + " is truncated"
-                                : read.problem);
+  services.events.add(log_level::warning, "download_failed", {}, read.problem);
   return {errc::unavailable, "the file is temporarily unavailable"};
 }
 
@@ -51,8 +52,8 @@ public:
       [this](const download_step& step) {
         readers_.run(
           std::to_string(net::ip_prefix_of(step.request.from.address)),
-          [services = services_, request = step.request] {
-            return read_from_store(*services, request);
+          [services = services_, reader = reader_, request = step.request] {
+            return read_from_store(*services, *reader, request);
           },
           step.done);
       },
@@ -109,6 +110,11 @@ private:
   transfers_actor::pointer self_;
   services_ptr services_;
   local_parts parts_;
+  std::shared_ptr<files::checked_reader> reader_
+    = std::make_shared<files::checked_reader>(services_->file_store, [] {
+        return in_ms(std::chrono::duration_cast<std::chrono::milliseconds>(
+          std::chrono::steady_clock::now().time_since_epoch()));
+      });
   file_workers readers_;
   std::map<node_id, fair_pool> link_turns_;
 };

@@ -15,6 +15,12 @@ inline constexpr std::size_t scrub_bytes_per_second = 16 * 1024 * 1024;
 inline constexpr std::size_t manual_scrub_bytes_per_second = 128 * 1024 * 1024;
 /// One step reads about this much, or one SST file.
 inline constexpr std::size_t scrub_step_bytes = 1024 * 1024;
+/// Each upload counts as at least this much, which limits the rate of requests
+/// to a bucket.
+inline constexpr std::size_t scrub_upload_bytes_min = 128 * 1024;
+/// After this many uploads in a row that cannot be read, a scrub skips the
+/// remaining uploads, and reports them as not checked.
+inline constexpr int scrub_upload_failures_max = 3;
 /// One step verifies this many blocks of a search index, of about 2 KB each.
 inline constexpr std::size_t scrub_step_index_blocks = 256;
 /// How long a comparison of replicas waits for a commit or a response, or for a

@@ -80,7 +80,7 @@ private:
                                                 is_head() ? 1 : bytes_max);
     context_.stream.reserve_piece(length);
     context_.files->read_piece(
-      {file_.object, left_.begin, length, context_.request.from},
+      {file_.object, file_.size, left_.begin, length, context_.request.from},
       resume_with<file_response>(
         [this](file_response response) { send_piece(std::move(response)); }));
   }

@@ -24,6 +24,7 @@ struct signed_file {
 
 struct piece_request {
   std::string object;
+  std::uint64_t size = 0; // of the whole file
   std::uint64_t offset = 0;
   std::size_t length = 0;
   caller from{};
@@ -56,8 +57,8 @@ public:
   /// errc::node_not_found if the upload is lost or its node is unreachable.
   virtual void call_part(part_call call, on_response done) = 0;
 
-  /// Reads a byte range. Fails with errc::message_not_found if the file is
-  /// missing.
+  /// Reads and verifies a byte range. Fails with errc::message_not_found if the
+  /// file is missing, and with errc::conflict if it is damaged.
   virtual void read_piece(piece_request request, on_response done) = 0;
 };
 

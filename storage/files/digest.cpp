@@ -3,6 +3,7 @@
 #include "storage/files/digest.hpp"
 
 #include "support/encoding/base64.hpp"
+#include "support/freed_by.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/rand.h>
@@ -32,12 +33,16 @@ void sha256_hasher::add(std::string_view bytes) {
 }
 
 std::string sha256_hasher::hex() const {
+  return to_hex(bytes());
+}
+
+std::string sha256_hasher::bytes() const {
   const sha256_hasher copy;
   std::string hash(sha256_digits / 2, '\0');
   if (EVP_MD_CTX_copy_ex(copy.context_.get(), context_.get()) != 1
       || EVP_DigestFinal_ex(copy.context_.get(), bytes_of(hash), nullptr) != 1)
     throw std::bad_alloc{};
-  return to_hex(hash);
+  return hash;
 }
 
 std::string sha256_hex(std::string_view bytes) {
@@ -67,6 +72,19 @@ std::optional<local_file> measure_stream(std::istream& in) {
   if (in.bad() || !in.eof())
     return std::nullopt;
   return local_file{{}, size, hasher.hex()};
+}
+
+std::string md5_base64(std::FILE* in) {
+  const std::unique_ptr<EVP_MD_CTX, freed_by<&EVP_MD_CTX_free>> context{
+    EVP_MD_CTX_new()};
+  if (!context || EVP_DigestInit_ex(context.get(), EVP_md5(), nullptr) != 1)
+    return {};
+  std::string block(64 * 1024, '\0');
+  while (const auto count = std::fread(block.data(), 1, block.size(), in))
+    EVP_DigestUpdate(context.get(), block.data(), count);
+  unsigned size = 0;
+  EVP_DigestFinal_ex(context.get(), bytes_of(block), &size);
+  return to_base64({block.data(), size});
 }
 
 std::string random_hex() {

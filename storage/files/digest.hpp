@@ -3,6 +3,7 @@
 
 #include "storage/files/file_store.hpp"
 
+#include <cstdio>
 #include <iosfwd>
 #include <memory>
 #include <optional>
@@ -23,6 +24,7 @@ public:
 
   /// The hash of all bytes so far. More may follow.
   [[nodiscard]] std::string hex() const;
+  [[nodiscard]] std::string bytes() const;
 
 private:
   std::unique_ptr<evp_md_ctx_st, void (*)(evp_md_ctx_st*)> context_;
@@ -35,6 +37,10 @@ private:
 
 /// Computes the size and hash of the rest of a stream. The result has no path.
 [[nodiscard]] std::optional<local_file> measure_stream(std::istream& in);
+
+/// The MD5 hash of the rest of a stream, for the header Content-MD5. Empty if
+/// OpenSSL offers no MD5, as in FIPS mode.
+[[nodiscard]] std::string md5_base64(std::FILE* in);
 
 /// Returns 32 random hex digits.
 [[nodiscard]] std::string random_hex();

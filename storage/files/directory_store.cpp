@@ -55,6 +55,11 @@ bool is_object_name(std::string_view name) {
          && name.find_first_not_of("0123456789abcdef") >= sha256_digits;
 }
 
+bool is_intact(const fs::path& object) {
+  const auto file = measure_file(object);
+  return file && object.filename().string().starts_with(file->sha256);
+}
+
 class directory_store final : public object_store {
 public:
   using object_store::object_store;
@@ -176,9 +181,13 @@ result copy_objects(const std::string& from, const std::string& to,
     create_private_directory(to);
     for (const auto& entry : fs::directory_iterator{from}) {
       const auto name = entry.path().filename();
-      if (!is_object_name(name.string()) || fs::exists(to / name)
+      if (!is_object_name(name.string())
           || (is_wanted && !is_wanted(name.string())))
         continue;
+      if (fs::exists(to / name)
+          && (is_intact(to / name) || !is_intact(entry.path())))
+        continue;
+      fs::remove(to / name);
       try {
         link_or_copy(entry.path(), to / name);
         sync_path(to / name);

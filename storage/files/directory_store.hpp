@@ -26,7 +26,8 @@ void sync_path(const std::filesystem::path& path);
 using object_filter = std::function<bool(const std::string&)>;
 
 /// Durably copies the objects that `to` lacks, as hard links if possible.
-/// Creates `to`. Skips objects that are deleted in the meantime.
+/// Replaces a damaged object by an intact one. Creates `to`. Skips objects that
+/// are deleted in the meantime.
 result copy_objects(const std::string& from, const std::string& to,
                     const object_filter& is_wanted);
 

@@ -12,6 +12,7 @@ enum class outcome : std::uint8_t {
   done,
   missing, // reads only: the store is reachable, but has no such object
   failed,  // the store is unreachable or returned an error; may be retried
+  damaged, // verified reads and writes only: the content has a wrong checksum
 };
 
 struct [[nodiscard]] result {
@@ -20,6 +21,12 @@ struct [[nodiscard]] result {
   std::string bytes{};   // the data returned by a read
 
   [[nodiscard]] bool ok() const noexcept { return code == outcome::done; }
+};
+
+/// A position in a listing of a bucket's object versions.
+struct version_cursor {
+  std::string key{}; // empty at the start and at the end
+  std::string version{};
 };
 
 /// A local file that will not be modified any more.
@@ -33,7 +40,8 @@ struct local_file {
 /// followed by any of `0-9 a-z - _ .`.
 ///
 /// Thread safe. `put`, `read` and `remove` are blocking and idempotent. They
-/// fail on shutdown, or when a bucket stalls for limits::store_stall_max.
+/// fail on shutdown, or when a bucket has failed all retries
+/// (model/limits/buckets.hpp).
 class file_store {
 public:
   virtual ~file_store() = default;
@@ -44,6 +52,7 @@ public:
   virtual result put(const std::string& name, const local_file& source) = 0;
 
   /// Reads `length` bytes into memory, or fewer at the end of the object.
+  /// The caller must verify them: see `checked_reader` and `file_verifier`.
   virtual result read(const std::string& name, std::uint64_t offset,
                       std::size_t length)
     = 0;

@@ -3,6 +3,9 @@
 #include "storage/files/guarded_store.hpp"
 
 #include "model/limits/file_store.hpp"
+#include "storage/files/checksums.hpp"
+
+#include <filesystem>
 
 namespace caucus::files {
 
@@ -46,8 +49,39 @@ result guarded_store::put(const std::string& name, const local_file& source) {
   const auto now = checked_view();
   if (!now->is_confirmed || !now->why_off.empty())
     return not_ready(*now);
-  return change_if_owned(
-    *now, [&](object_store& objects) { return objects.put(name, source); });
+  const std::filesystem::path path{source.path};
+  const auto directory = open_directory(path.parent_path());
+  file_verifier verifier{name, make_reader(*directory, path.filename())};
+  // A migration also moves a damaged file, whose hash differs from its name.
+  if (name.starts_with(source.sha256))
+    if (auto verified = verifier.finish(); !verified.ok())
+      return verified.code == outcome::failed ? verified
+                                              : damaged_object(source.path);
+  const auto checksums = now->stores_checksums ? verifier.checksums() : "";
+  return change_if_owned(*now, [&](object_store& objects) {
+    auto stored = objects.put(name, source);
+    return stored.ok() && !checksums.empty()
+             ? objects.write(checksums_prefix + name, checksums)
+             : stored;
+  });
+}
+
+void guarded_store::save_checksums(const std::string& name,
+                                   const std::string& checksums) {
+  const auto now = view();
+  if (checksums.empty() || !now->stores_checksums || now->stores.size() != 1)
+    return;
+  const auto own_name = checksums_prefix + name;
+  if (read(own_name, 0, checksums.size() + 1).bytes == checksums)
+    return;
+  (void)change_if_owned(*now, [&](object_store& objects) {
+    auto written = objects.write(own_name, checksums);
+    // `remove` deletes in the opposite order, so the checksums cannot outlive
+    // a file that is being deleted.
+    return objects.read(name, 0, 1).code == outcome::missing
+             ? objects.remove(own_name)
+             : written;
+  });
 }
 
 result guarded_store::read(const std::string& name, std::uint64_t offset,
@@ -83,8 +117,13 @@ result guarded_store::remove(const std::string& name) {
   const bool is_local = !now->stores.empty() && now->stores[0].row.is_local();
   if (!is_local && (!now->is_confirmed || !now->why_off.empty()))
     return not_ready(*now);
-  return change_if_owned(
-    *now, [&](object_store& objects) { return objects.remove(name); });
+  auto removed = change_if_owned(*now, [&](object_store& objects) {
+    auto step = objects.remove(name);
+    return step.ok() ? objects.remove(checksums_prefix + name) : step;
+  });
+  if (removed.ok())
+    damage_.forget(name);
+  return removed;
 }
 
 expected<void> guarded_store::check_uploads_enabled() const {

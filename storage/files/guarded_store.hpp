@@ -3,6 +3,7 @@
 // configuration never acknowledges a write to the wrong store.
 #pragma once
 
+#include "storage/files/damage_record.hpp"
 #include "storage/files/marker.hpp"
 
 #include <condition_variable>
@@ -28,16 +29,26 @@ struct store_view {
   bool is_confirmed = false;
   std::string why_off{}; // why uploads are disabled; shown to clients
   store_report report{};
+  /// Whether block checksums are stored. Release 1.2 would not delete them.
+  bool stores_checksums = false;
 };
 
 class guarded_store final : public file_store {
 public:
+  /// Also stores block checksums. Returns `damaged` if `source` no longer has
+  /// its hash.
   result put(const std::string& name, const local_file& source) override;
   result read(const std::string& name, std::uint64_t offset,
               std::size_t length) override;
   /// Fails during a file migration, which could resurrect the object.
   result remove(const std::string& name) override;
   [[nodiscard]] expected<void> check_uploads_enabled() const override;
+
+  /// Stores the `file_verifier::checksums` of an existing object, unless they
+  /// are stored already. After a failure, the next reader computes them again.
+  void save_checksums(const std::string& name, const std::string& checksums);
+
+  [[nodiscard]] damage_record& damage() noexcept { return damage_; }
 
   /// Returns the latest known state of the file stores. Never null.
   [[nodiscard]] std::shared_ptr<const store_view> view() const;
@@ -51,6 +62,7 @@ public:
   [[nodiscard]] std::shared_ptr<const store_view> checked_view() const;
 
 private:
+  damage_record damage_;
   mutable std::mutex mutex_;
   mutable std::condition_variable published_;
   std::shared_ptr<const store_view> view_ = std::make_shared<store_view>();

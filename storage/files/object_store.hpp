@@ -4,6 +4,7 @@
 #include "model/files/store_layout.hpp"
 #include "storage/files/file_store.hpp"
 #include "support/outbound_proxy.hpp"
+#include "support/synchronized.hpp"
 
 #include <atomic>
 #include <memory>
@@ -15,7 +16,18 @@ namespace caucus::files {
   return {outcome::failed, std::move(problem)};
 }
 
+/// What is known about old versions of deleted objects in a versioned bucket.
+struct kept_versions {
+  bool is_swept = true;        // false until a `version_sweep` has ended
+  std::string sweep_problem{}; // why the last sweep has failed
+  std::string cause{};         // why the bucket keeps some; empty if none
+  bool is_locked = false;      // the cause is Object Lock
+  std::uint64_t refusals = 0;  // counts all refused requests
+};
+
 /// Thread safe. `put`, `read` and `remove` work as those of `file_store`.
+/// `remove` also deletes the object's old versions. If the bucket refuses that,
+/// it succeeds nevertheless, and records the refusal in `kept`.
 class object_store {
 public:
   explicit object_store(std::string url) : url_(std::move(url)) {}
@@ -41,8 +53,23 @@ public:
                       std::vector<std::string>& names)
     = 0;
 
+  /// Appends one page of the deleted objects in `directory` that still have a
+  /// version or a delete marker, the oldest first. Advances `cursor`.
+  virtual result list_deleted(const std::string& /*directory*/,
+                              version_cursor& /*cursor*/,
+                              std::vector<std::string>& /*names*/) {
+    return {};
+  }
+
+  /// Deletes all versions and delete markers of an object, except for its
+  /// current content. Handles a refusal like `remove`.
+  virtual result remove_old_versions(const std::string& /*name*/) { return {}; }
+
+  [[nodiscard]] synchronized<kept_versions>& kept() noexcept { return kept_; }
+
 private:
   std::string url_;
+  synchronized<kept_versions> kept_;
 };
 
 using object_store_ptr = std::shared_ptr<object_store>;

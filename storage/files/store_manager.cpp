@@ -3,7 +3,7 @@
 #include "storage/files/store_manager.hpp"
 
 #include "model/limits/file_store.hpp"
-#include "storage/files/digest.hpp"
+#include "storage/files/checksums.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/expected.hpp"
@@ -36,6 +36,16 @@ std::string probe_name(node_id node) {
 
 bool has_seen(const store_report& report, const std::string& id) {
   return std::ranges::count(report.seen, id) > 0;
+}
+
+/// Deletes a migrated directory's temporary files and block checksums, which
+/// hold or describe user data.
+void remove_leftovers(object_store& directory) {
+  std::vector<std::string> names{unfinished_directory};
+  (void)directory.list({}, checksums_prefix, names);
+  std::error_code ignored;
+  for (const auto& name : names)
+    std::filesystem::remove_all(directory.url() + '/' + name, ignored);
 }
 
 /// Fails if the cluster cannot migrate its uploads to the file store whose
@@ -79,6 +89,7 @@ store_manager::store_manager(manager_options options,
 }
 
 store_layout store_manager::step(const cluster_facts& facts) {
+  view_.stores_checksums = facts.stores_checksums;
   follow(facts);
   check(facts);
   const bool is_shared = !layout_.empty() && !layout_.back().is_local();
@@ -396,19 +407,33 @@ result store_manager::move_batch(const found_store& from, bool& is_empty) {
   const auto until
     = std::chrono::steady_clock::now() + limits::store_move_slice;
   for (const auto& name : names) {
-    const auto path = directory + '/' + name;
-    const auto file = measure_file(path);
-    step = file ? store_->put(name, *file) : failure("cannot read " + path);
+    step = copy_to_last(name, directory + '/' + name);
     if (step.ok())
       step = from.objects->remove(name);
     view_.report.moved += step.ok() ? 1U : 0U;
     if (!step.ok() || stopping_ || std::chrono::steady_clock::now() >= until)
       break;
   }
-  if (std::error_code ignored; is_empty) // temporary files hold user data too
-    std::filesystem::remove_all(directory + '/' + unfinished_directory,
-                                ignored);
+  if (is_empty)
+    remove_leftovers(*from.objects);
   return step;
+}
+
+/// A damaged file is moved too, because it may be the only copy, and because
+/// deletions wait for the migration. It never replaces an intact copy.
+result store_manager::copy_to_last(const std::string& name,
+                                   const std::string& path) {
+  const auto file = measure_file(path);
+  if (!file)
+    return failure("cannot read " + path);
+  if (const auto& target = view_.stores.back().objects;
+      target && !name.starts_with(file->sha256)) {
+    auto copy = file_verifier{name, make_reader(*target, name)}.finish();
+    if (copy.ok() || copy.code == outcome::failed)
+      return copy;
+    store_->damage().add(name);
+  }
+  return store_->put(name, *file);
 }
 
 } // namespace caucus::files

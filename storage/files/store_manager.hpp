@@ -29,7 +29,8 @@ struct cluster_facts {
   /// The file store status of the other live nodes. Unset if the control
   /// group's leader, which collects the status, did not respond.
   std::optional<std::map<node_id, store_report>> reports{};
-  bool leads = false; // this node leads the control group
+  bool leads = false;            // this node leads the control group
+  bool stores_checksums = false; // see `store_view`
 };
 
 /// Blocking, and not thread safe. The class only proposes changes to the layout
@@ -77,6 +78,7 @@ private:
   [[nodiscard]] bool is_mover(const cluster_facts& facts) const;
   void advance_move(const cluster_facts& facts, store_layout& layout);
   result move_batch(const found_store& from, bool& is_empty);
+  result copy_to_last(const std::string& name, const std::string& path);
 
   manager_options options_;
   std::shared_ptr<guarded_store> store_;

@@ -10,12 +10,17 @@ FUZZ_TARGET(store, input) {
   if (const auto url = files::complete_url(text);
       url && files::complete_url(*url) != url)
     std::abort();
-  const auto response = files::read_s3_response(404, text);
+  const auto response = files::read_s3_response(404, text).content;
   if (response.ok() || response.problem.find_first_of("\"\n") != text.npos)
     std::abort();
   if (const auto listing = files::read_s3_listing(text, "a/");
       listing
       && files::make_list_query("a/", listing->next).find_first_of("# \n")
+           != text.npos)
+    std::abort();
+  if (const auto page = files::read_s3_versions(text, "a/");
+      page
+      && files::make_versions_query("a/", page->next).find_first_of("# \n")
            != text.npos)
     std::abort();
 }

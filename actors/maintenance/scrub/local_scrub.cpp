@@ -2,6 +2,7 @@
 #include "actors/maintenance/scrub/local_scrub.hpp"
 
 #include "model/limits/scrub.hpp"
+#include "storage/files/orphans.hpp"
 #include "storage/rocks/database.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/search/node_index.hpp"
@@ -12,7 +13,8 @@
 namespace caucus {
 
 local_scrub::local_scrub(scrub_targets targets, scrub_pass& pass)
-  : targets_(std::move(targets)), pass_(pass) {
+  : targets_(std::move(targets)), pass_(pass),
+    suspects_(targets_.uploads->damage().names()) {
   if (pass_.phase == scrub_phase::files)
     files_ = storage::list_table_files(targets_.db->handles(), pass_.position);
   file_count_ = files_.size();
@@ -21,13 +23,19 @@ local_scrub::local_scrub(scrub_targets targets, scrub_pass& pass)
 std::size_t local_scrub::step() {
   if (pass_.phase == scrub_phase::files)
     return verify_next_file();
+  if (!upload_ && !suspects_.empty()) {
+    begin_upload(suspects_.back());
+    suspects_.pop_back();
+    return 0;
+  }
+  if (upload_)
+    return verify_upload();
   switch (part_) {
     case part::log: return verify_rows(storage::shard_part::log, part::tables);
     case part::tables:
       return verify_rows(storage::shard_part::tables, part::uploads);
     case part::uploads:
-      if (!upload_)
-        find_next_upload();
+      find_next_upload();
       return upload_ ? verify_upload() : 0;
     case part::index: break;
   }
@@ -67,7 +75,8 @@ std::size_t local_scrub::verify_rows(storage::shard_part which, part then) {
 
 void local_scrub::find_next_upload() {
   bool has_more = false;
-  if (targets_.uploads)
+  if (upload_failures_ < limits::scrub_upload_failures_max
+      && targets_.checks_uploads_of(shard()))
     (void)storage::try_reads([&] { // the corruption record has any error
       const auto ids = targets_.db->state().positions(
         shard(), {storage::data_table::file}, key_, 1);
@@ -76,7 +85,7 @@ void local_scrub::find_next_upload() {
       has_more = true;
       key_ = ids.front();
       if (const auto row = find_stored(file_id{key_}))
-        upload_ = {row->id, object_name(row->id, row->sha256)};
+        begin_upload(object_name(row->id, row->sha256));
     });
   if (!has_more) {
     key_.clear();
@@ -84,33 +93,48 @@ void local_scrub::find_next_upload() {
   }
 }
 
+void local_scrub::begin_upload(const std::string& name) {
+  if (upload_failures_ < limits::scrub_upload_failures_max)
+    upload_.emplace(name, files::make_reader(*targets_.uploads, name));
+}
+
 std::size_t local_scrub::verify_upload() {
-  const auto piece = targets_.uploads->read(upload_->name, upload_->offset,
-                                            limits::scrub_step_bytes);
-  upload_->hasher.add(piece.bytes);
-  upload_->offset += piece.bytes.size();
-  if (piece.bytes.size() == limits::scrub_step_bytes)
-    return piece.bytes.size();
-  const auto done = *std::exchange(upload_, std::nullopt);
-  const bool is_elsewhere
-    = piece.code == files::outcome::missing && !targets_.has_all_uploads();
-  // Check the row again, because the file may have been deleted meanwhile.
-  if (is_elsewhere || (piece.ok() && done.name.starts_with(done.hasher.hex()))
-      || !find_stored(done.id))
-    return piece.bytes.size();
-  // An error such as a lack of file descriptors says nothing about the file.
-  if (piece.code == files::outcome::failed
-      && piece.problem.find(std::strerror(EIO)) == std::string::npos) {
-    if (pass_.unchecked.empty())
-      pass_.unchecked.push_back("an upload: " + piece.problem);
-    return 0;
+  const auto before = upload_->bytes_read();
+  const auto verdict = upload_->step();
+  const auto bytes = upload_->bytes_read() - before;
+  if (upload_->is_done()) {
+    targets_.uploads->save_checksums(upload_->name(), upload_->checksums());
+    note_upload(upload_->name(), verdict);
+    upload_.reset();
   }
+  return std::max<std::size_t>(bytes, limits::scrub_upload_bytes_min);
+}
+
+void local_scrub::note_upload(const std::string& name,
+                              const files::result& verdict) {
+  // An error such as a lack of file descriptors says nothing about the file.
+  if (verdict.code == files::outcome::failed
+      && verdict.problem.find(std::strerror(EIO)) == std::string::npos) {
+    if (pass_.unchecked.empty())
+      pass_.unchecked.push_back("an upload: " + verdict.problem);
+    if (++upload_failures_ == limits::scrub_upload_failures_max)
+      pass_.unchecked.emplace_back(
+        "the remaining uploads, because the file store keeps failing");
+    return;
+  }
+  upload_failures_ = 0;
+  // Check the row again, because the file may have been deleted meanwhile. If
+  // this node lacks the shard, another node reports a missing file.
+  const auto id = files::parse_object_name(name);
+  if (verdict.ok()
+      || (verdict.code == files::outcome::missing && !(id && find_stored(*id))))
+    return targets_.uploads->damage().forget(name);
+  targets_.uploads->damage().add(name);
   // A resumed scrub verifies a shard again.
   if (auto& names = pass_.damaged_uploads;
       names.size() < limits::scrub_named_uploads_max
-      && std::ranges::count(names, done.name) == 0)
-    names.push_back(done.name);
-  return piece.bytes.size();
+      && std::ranges::count(names, name) == 0)
+    names.push_back(name);
 }
 
 std::size_t local_scrub::verify_index() {

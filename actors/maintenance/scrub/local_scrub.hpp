@@ -3,8 +3,8 @@
 
 #include "model/cluster/scrub_state.hpp"
 #include "model/files/file.hpp"
-#include "storage/files/digest.hpp"
-#include "storage/files/object_store.hpp"
+#include "storage/files/checksums.hpp"
+#include "storage/files/guarded_store.hpp"
 #include "storage/rocks/verification.hpp"
 
 #include <functional>
@@ -22,9 +22,9 @@ class node_index;
 struct scrub_targets {
   storage::database* db = nullptr;
   search::node_index* index = nullptr; // may be null
-  files::object_store_ptr uploads{};   // the data directory's; may be null
-  /// Whether all uploads belong in `uploads`, so that none may be missing.
-  std::function<bool()> has_all_uploads = [] { return true; };
+  std::shared_ptr<files::guarded_store> uploads{};
+  /// Whether this node is the one that verifies a shard's uploads.
+  std::function<bool(shard_id)> checks_uploads_of{};
 };
 
 /// Runs the phases `files` and `shards` of a `scrub_pass`. A new object resumes
@@ -45,17 +45,12 @@ public:
 private:
   enum class part : std::uint8_t { log, tables, uploads, index };
 
-  struct upload_in_progress {
-    file_id id;
-    std::string name;
-    std::uint64_t offset = 0;
-    files::sha256_hasher hasher{};
-  };
-
   std::size_t verify_next_file();
   std::size_t verify_rows(storage::shard_part which, part then);
   void find_next_upload();
+  void begin_upload(const std::string& name);
   std::size_t verify_upload();
+  void note_upload(const std::string& name, const files::result& verdict);
   std::size_t verify_index();
   [[nodiscard]] std::optional<file_row> find_stored(const file_id& id) const;
   void note(const storage::io_status& status);
@@ -67,7 +62,10 @@ private:
   std::size_t file_count_ = 0;
   part part_ = part::log;
   std::string key_; // the position within `part_`
-  std::optional<upload_in_progress> upload_;
+  std::optional<files::file_verifier> upload_;
+  /// Uploads that were damaged before. They may be in any node's shards.
+  std::vector<std::string> suspects_;
+  int upload_failures_ = 0; // in a row
   std::int64_t index_block_ = 0;
 };
 

@@ -53,8 +53,11 @@ void publish_alarms(node_services& services, const scrub_state& state) {
                 join_findings(state.outvoted));
   publish_alarm(services, "replicas_disagree", "shards",
                 join_findings(state.disputed));
-  publish_alarm(services, "upload_damaged", "files",
-                join_findings(state.damaged_uploads));
+}
+
+std::vector<std::string> keep_named_uploads(std::vector<std::string> names) {
+  names.resize(std::min(names.size(), limits::scrub_named_uploads_max));
+  return names;
 }
 
 class scrubber_state : public actor_scoped {
@@ -84,6 +87,8 @@ private:
     handles_.hashes.cancel_idle();
     storage::lift_write_stalls(handles_);
     forget_dropped_replicas();
+    if (state_.damaged_uploads != list_damaged_uploads())
+      save(true);
     if (state_.finished_ms == 0) {
       state_.finished_ms = services_.now();
       save(false);
@@ -143,15 +148,24 @@ private:
   }
 
   [[nodiscard]] scrub_targets make_targets() const {
-    scrub_targets targets{deps_.db, deps_.index};
-    if (!deps_.uploads.empty())
-      targets.uploads = files::open_directory(deps_.uploads);
-    targets.has_all_uploads = [this] {
-      const auto map = services_.settings.map.get();
-      return map && map->files.size() == 1 && map->files[0].is_local()
-             && map->files[0].node == services_.actors.node;
-    };
-    return targets;
+    return {deps_.db, deps_.index, services_.file_store,
+            [this](shard_id shard) { return checks_uploads_of(shard); }};
+  }
+
+  /// In a shared file store, the first node in a shard's placement verifies the
+  /// shard's uploads, so that the cluster reads each file once.
+  [[nodiscard]] bool checks_uploads_of(shard_id shard) const {
+    const auto map = services_.settings.map.get();
+    if (!map || map->files.empty())
+      return false;
+    const auto& store = map->files.back();
+    return services_.actors.node
+           == (store.is_local() ? store.node
+                                : find_placement(shard).nodes.front());
+  }
+
+  [[nodiscard]] std::vector<std::string> list_damaged_uploads() const {
+    return keep_named_uploads(services_.file_store->damage().names());
   }
 
   void finish() {
@@ -162,7 +176,6 @@ private:
              return text.starts_with(comparison_label);
            }))
       handles_.corruption.clear(*errors_at_start_);
-    state_.damaged_uploads = pass_.damaged_uploads;
     state_.finished_ms = services_.now();
     pass_.phase = scrub_phase::idle;
     local_.reset();
@@ -280,6 +293,7 @@ private:
   /// A failed write is reported by the next write to the Raft log. On a full
   /// disk, it would terminate the node.
   void save(bool is_synced) {
+    state_.damaged_uploads = list_damaged_uploads();
     publish_alarms(services_, state_);
     if (services_.status.space_level == disk_space_level::exhausted)
       return;
@@ -316,6 +330,14 @@ scrubber_actor spawn_scrubber(caf::actor_system& system, scrubber_deps deps) {
     });
   auto state = storage::load_scrub_state(deps.db->node());
   publish_alarms(*deps.services, state);
+  auto& damage = deps.services->file_store->damage();
+  for (const auto& name : state.damaged_uploads)
+    damage.add(name);
+  damage.listen([weak = std::weak_ptr{deps.services}](const auto& names) {
+    if (const auto services = weak.lock())
+      publish_alarm(*services, "upload_damaged", "files",
+                    join_findings(keep_named_uploads(names)));
+  });
   return spawn_blocking<scrubber_actor::stateful_impl<scrubber_state>>(
     system, std::move(deps), std::move(state));
 }

@@ -3,8 +3,6 @@
 
 #include "actors/services/services.hpp"
 
-#include <filesystem>
-
 namespace caucus {
 
 namespace storage {
@@ -18,13 +16,13 @@ struct scrubber_deps {
   services_ptr services;
   storage::database* db = nullptr;
   search::node_index* index = nullptr; // may be null
-  std::filesystem::path uploads{};     // the local file store; may be empty
   std::uint64_t seed = 0;
 };
 
 /// Publishes the stored alarms before it returns, and from then on each change
-/// of the database's `corruption_record`. Runs on a dedicated thread, because
-/// it reads from disk. Starts on its first tick.
+/// of the database's `corruption_record` and of the file store's
+/// `damage_record`. Runs on a dedicated thread, because it reads from disk.
+/// Starts on its first tick.
 [[nodiscard]] scrubber_actor spawn_scrubber(caf::actor_system& system,
                                             scrubber_deps deps);
 

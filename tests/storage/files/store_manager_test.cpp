@@ -184,6 +184,33 @@ TEST_CASE_FIXTURE(
   CHECK(fs::exists(path("third/" + name_for("old"))));
 }
 
+TEST_CASE_FIXTURE(rig, "a file migration reports a damaged file") {
+  begin_with_file("first");
+  REQUIRE(put(at(0), "twin"));
+  REQUIRE(move("second"));
+  fs::copy(path("first/" + name_for("twin")), path("second"));
+  for (const auto* text : {"old", "twin"})
+    std::ofstream{path("first/" + name_for(text))} << "bad";
+  std::ofstream{path("first/checksums-" + name_for("old"))} << "any";
+  settle();
+  CHECK(layout.size() == 1);
+  CHECK(at(0).damage().names() == std::vector{name_for("old")});
+  CHECK(at(0).read(name_for("old"), 0, 9).bytes == "bad");
+  CHECK(has(0, "twin"));
+  CHECK(!fs::exists(path("first/checksums-" + name_for("old"))));
+}
+
+TEST_CASE_FIXTURE(rig, "a restore takes each file from an intact copy") {
+  const auto name = name_for("text");
+  for (const std::string copy : {"a", "b", "c"}) {
+    fs::create_directory(path(copy));
+    std::ofstream{path(copy + '/' + name)} << (copy == "b" ? "text" : "test");
+    REQUIRE(copy_objects(path(copy), path("restored"), {}).ok());
+  }
+  CHECK(open_directory(path("restored"))->read(name, 0, 9).bytes == "text");
+  CHECK(open_directory(path("a"))->read(name, 0, 9).bytes == "test");
+}
+
 TEST_CASE_FIXTURE(rig,
                   "a restored cluster leaves the files of the old one alone") {
   begin_with_file("shared");
