@@ -1,7 +1,7 @@
 // A simulated user who sends files, and later checks that all of them can be downloaded.
 import assert from "node:assert/strict";
 import { randomBytes, randomUUID } from "node:crypto";
-import { readdirSync, rmSync } from "node:fs";
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
@@ -16,6 +16,23 @@ export async function succeeds(run) {
   const { code, text } = await run;
   assert.equal(code, 0, text);
   return text;
+}
+
+/// Waits until `caucus admin status` prints `pattern`, and returns that run.
+export function statusSays(node, pattern) {
+  let last;
+  return until(
+    () => `${pattern} in ${last.text}`,
+    async () => pattern.test((last = await adminAt(node, "status")).text) && last,
+  );
+}
+
+/// Returns the options that encrypt backups with a new key.
+export function makeBackupKey(t) {
+  const dir = tempDir();
+  t.after(() => rmSync(dir, { recursive: true }));
+  writeFileSync(join(dir, "key"), randomBytes(32).toString("hex"));
+  return ["--backup-key-file", join(dir, "key")];
 }
 
 /// Backs up `node`, and starts another one from that backup.

@@ -1,15 +1,19 @@
-// Tests files and backups in a real bucket. `./dev check s3` runs this.
+// Tests files and backups in real buckets, of MinIO and of Garage, which has no versioning. `./dev check s3` runs this.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { Node, promptMs } from "../lib/node.mjs";
 import { addressOf } from "../lib/uploads.mjs";
 import { until, within } from "../lib/wait.mjs";
 import { followBackupGuide } from "../operating/backup_guide.mjs";
-import { Album, objectsIn, startRestored, succeeds } from "./album.mjs";
+import { Album, makeBackupKey, objectsIn, startRestored, succeeds } from "./album.mjs";
+import { testBuckets } from "./bucket_cases.mjs";
 import { Garage } from "./garage.mjs";
+import { Minio } from "./minio.mjs";
+
+testBuckets(Minio, { restores: 8 });
 
 /// Starts Garage, and puts its access key into the environment for processes that start later.
 async function startGarage(t) {
@@ -74,7 +78,10 @@ test("the guide restores a dead node from a bucket, with its files in a second b
 
 test("a backup in a bucket is not pruned while a restore reads it", async t => {
   const { garage, url } = await startGarage(t);
-  const node = await Node.start({ args: ["--backup-to", url, "--backup-keep", "1", "--backup-keep-daily", "0"] });
+  const key = makeBackupKey(t);
+  const node = await Node.start({
+    args: ["--backup-to", url, ...key, "--backup-keep", "1", "--backup-keep-daily", "0"],
+  });
   t.after(() => node.remove());
   const album = await Album.begin(node);
   const backUp = () => album.add(node).then(() => succeeds(adminAt(node, "backup")));
@@ -87,21 +94,22 @@ test("a backup in a bucket is not pruned while a restore reads it", async t => {
     garage.beforePiece = null;
     for (let i = 0; i < 3; ++i) await backUp(); // enough to prune a backup that has no pin
   };
-  await succeeds(caucus("admin", "restore", "--from", url, "--data", `${node.data}/restored`, ...signingKeyOf(node)));
+  await succeeds(caucus("admin", "restore", "--from", url, ...key, "--data", `${node.data}/restored`));
   assert.equal(album.files.length, 4);
 });
 
 test("a backup has more objects in one shard than a page of a list", async t => {
   const { url } = await startGarage(t);
   const target = url.replace("/chat", "");
-  const node = await Node.start({ args: ["--backup-to", target, "--backup-keep", "1"] });
+  const key = makeBackupKey(t);
+  const node = await Node.start({ args: ["--backup-to", target, ...key, "--backup-keep", "1"] });
   t.after(() => node.remove());
   const album = await Album.begin(node);
   for (let i = 0; i < 1010; ++i) await album.add(node, 20);
   await succeeds(adminAt(node, "backup"));
   await album.add(node, 20);
   assert(JSON.parse(await succeeds(adminAt(node, "backup", "--json"))).sent_bytes < 20_000);
-  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", target)), /files: 1011,/);
+  assert.match(await succeeds(caucus("admin", "backup", "verify", "--from", target, ...key)), /files: 1011,/);
 });
 
 test("messaging continues while the bucket hangs or is down, and uploads wait for it", async t => {

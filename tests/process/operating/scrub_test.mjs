@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { statusSays } from "../files/album.mjs";
 import { adminAt } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
@@ -35,14 +36,6 @@ async function readTexts(node, { ann, conv }) {
   } finally {
     client.terminate();
   }
-}
-
-function statusSays(node, pattern) {
-  let last;
-  return until(
-    () => `${pattern} in ${last.text}`,
-    async () => pattern.test((last = await adminAt(node, "status")).text) && last,
-  );
 }
 
 async function scrubEnds(node, code, pattern) {
