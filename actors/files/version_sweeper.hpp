@@ -1,8 +1,6 @@
-// Deletes the old versions of deleted uploads from a versioned bucket, and
-// reports the versions that a bucket refuses to delete.
+// Deletes the old versions of deleted uploads from a versioned bucket.
 #pragma once
 
-#include "actors/messages/cluster_messages.hpp"
 #include "actors/runtime/ask.hpp"
 #include "actors/services/services.hpp"
 
@@ -28,22 +26,6 @@ private:
   bool is_running_ = false;
   mono_ms ended_at_ = 0;
   mono_ms retry_at_ = 0;
-};
-
-/// Raises or ends the health checks about old versions in the bucket for
-/// backups. Pass a default `kept` if another node makes the backups.
-void publish_kept_backups(node_services& services,
-                          const files::kept_versions& kept);
-
-/// Adds the old versions that buckets keep to a node's response to a purge.
-class kept_versions_reporter {
-public:
-  /// A new purge first repeats the sweep, because the operator may have removed
-  /// the cause of an earlier refusal.
-  void add_to(node_jobs& report, node_services& services, mono_ms now);
-
-private:
-  std::optional<mono_ms> polled_at_;
 };
 
 } // namespace caucus

@@ -3,6 +3,7 @@
 
 #include "model/limits/file_checksums.hpp"
 #include "storage/files/checksums.hpp"
+#include "support/watchdog.hpp"
 
 #include <algorithm>
 
@@ -32,8 +33,10 @@ public:
   verification_turn(checked_reader& reader, std::string name)
     : reader_(reader), name_(std::move(name)) {
     std::unique_lock lock{reader_.mutex_};
-    for (; !reader_.verifying_.insert(name_).second; has_waited_ = true)
-      reader_.verified_.wait(lock);
+    for (; !reader_.verifying_.insert(name_).second; has_waited_ = true) {
+      reader_.verified_.wait_for(lock, std::chrono::seconds{1});
+      watched_thread::note_progress(); // the other thread reports any hang
+    }
   }
   verification_turn(const verification_turn&) = delete;
   verification_turn& operator=(const verification_turn&) = delete;

@@ -2,6 +2,7 @@
 #include "storage/files/checksums.hpp"
 
 #include "model/limits/file_checksums.hpp"
+#include "support/watchdog.hpp"
 
 namespace caucus::files {
 
@@ -34,6 +35,7 @@ result file_verifier::step() {
   is_done_ = !piece.ok() || piece.bytes.size() < limits::verify_step_bytes;
   if (!piece.ok())
     return piece;
+  watched_thread::note_progress();
   hasher_.add(piece.bytes);
   checksums_ += checksum_blocks(name_, offset_, piece.bytes);
   offset_ += piece.bytes.size();

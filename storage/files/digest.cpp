@@ -4,6 +4,7 @@
 
 #include "support/encoding/base64.hpp"
 #include "support/freed_by.hpp"
+#include "support/watchdog.hpp"
 
 #include <openssl/evp.h>
 #include <openssl/rand.h>
@@ -68,6 +69,7 @@ std::optional<local_file> measure_stream(std::istream& in) {
     const auto count = static_cast<std::size_t>(in.gcount());
     hasher.add({block.data(), count});
     size += count;
+    watched_thread::note_progress();
   }
   if (in.bad() || !in.eof())
     return std::nullopt;

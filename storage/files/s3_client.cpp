@@ -12,6 +12,7 @@
 #include "support/freed_by.hpp"
 #include "support/parsed_url.hpp"
 #include "support/random.hpp"
+#include "support/watchdog.hpp"
 
 #include <curl/curl.h>
 
@@ -22,6 +23,11 @@ namespace caucus::files {
 struct response_buffer {
   std::size_t bytes_max = 0;
   std::string bytes{};
+};
+
+struct transfer_progress {
+  const std::atomic<bool>* stopping = nullptr;
+  curl_off_t bytes = 0;
 };
 
 namespace {
@@ -37,9 +43,15 @@ std::size_t append_response(char* bytes, std::size_t, std::size_t size,
   return size;
 }
 
-int abort_if_stopping(void* stopping, curl_off_t, curl_off_t, curl_off_t,
-                      curl_off_t) {
-  return *static_cast<const std::atomic<bool>*>(stopping) ? 1 : 0;
+/// Aborts the transfer on shutdown.
+int follow_transfer(void* context, curl_off_t, curl_off_t received, curl_off_t,
+                    curl_off_t sent) {
+  auto& progress = *static_cast<transfer_progress*>(context);
+  if (received + sent > progress.bytes) {
+    progress.bytes = received + sent;
+    watched_thread::note_progress();
+  }
+  return *progress.stopping ? 1 : 0;
 }
 
 /// Whether a healthy bucket responds with this HTTP status. 416 means that a
@@ -103,6 +115,7 @@ struct s3_client::attempt {
   std::chrono::seconds stall_max{};
   std::chrono::milliseconds time_max{};
   response_buffer body{};
+  transfer_progress progress{};
 };
 
 s3_client::s3_client(const store_access& access,
@@ -141,6 +154,7 @@ s3_response s3_client::send_with_retries(const s3_request& request) {
                limits::store_call_max};
   for (;; call.stall_max = limits::store_stall_max) {
     call.body = {std::max(request.response_bytes_max, error_bytes_max)};
+    call.progress = {&stopping_};
     auto response = send_once(call);
     const auto elapsed = std::chrono::ceil<std::chrono::milliseconds>(
       steady_clock::now() - began);
@@ -174,8 +188,10 @@ s3_response s3_client::send_once(attempt& call) {
     keep_handle(std::move(curl));
   else
     close_idle_handles();
-  if (code == CURLE_OK)
+  if (code == CURLE_OK) {
+    watched_thread::note_progress();
     return read_s3_response(status, std::move(call.body.bytes));
+  }
   const std::string problem = curl_easy_strerror(code);
   const bool is_refused_by_proxy = proxy_status / 100 == 4;
   return {.content
@@ -185,7 +201,7 @@ s3_response s3_client::send_once(attempt& call) {
           = !is_refused_by_proxy && (is_network_error(code) || status >= 500)};
 }
 
-void s3_client::set_connection(void* curl, const attempt& call) const {
+void s3_client::set_connection(void* curl, attempt& call) const {
   const long stall_s = call.stall_max.count();
   const long time_ms = call.time_max.count();
   curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, stall_s);
@@ -196,8 +212,8 @@ void s3_client::set_connection(void* curl, const attempt& call) const {
   // After a timeout, do not wait for a pending DNS lookup to finish.
   curl_easy_setopt(curl, CURLOPT_QUICK_EXIT, 1L);
   curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-  curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, abort_if_stopping);
-  curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &stopping_);
+  curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, follow_transfer);
+  curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &call.progress);
   // OpenSSL reads these variables, but libcurl does not.
   if (const auto file = read_variable("SSL_CERT_FILE"); !file.empty())
     curl_easy_setopt(curl, CURLOPT_CAINFO, file.c_str());

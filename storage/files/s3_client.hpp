@@ -52,7 +52,7 @@ private:
 
   [[nodiscard]] s3_response send_with_retries(const s3_request& request);
   [[nodiscard]] s3_response send_once(attempt& call);
-  void set_connection(void* curl, const attempt& call) const;
+  void set_connection(void* curl, attempt& call) const;
   void set_request(void* curl, attempt& call) const;
   [[nodiscard]] bool uses_proxy() const;
   void sleep_unless_stopping(std::chrono::milliseconds time) const;
