@@ -47,7 +47,7 @@ caucus_library(net PUBLIC caucus_model
                        nlohmann_json::nlohmann_json unistring PkgConfig::md4c)
 caucus_add_emoji_codes(caucus_net)
 caucus_library(files PUBLIC caucus_model
-               PRIVATE PkgConfig::libcurl OpenSSL::Crypto)
+               PRIVATE PkgConfig::libcurl PkgConfig::libxml OpenSSL::Crypto)
 caucus_library(outbound PUBLIC caucus_model
                PRIVATE PkgConfig::libcurl OpenSSL::Crypto Threads::Threads
                        nlohmann_json::nlohmann_json PkgConfig::libxml

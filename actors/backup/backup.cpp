@@ -7,6 +7,7 @@
 #include "actors/backup/other_backups.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/services/kept_versions.hpp"
 #include "actors/services/requests.hpp"
 #include "auth/key_ring.hpp"
 #include "cluster/backup_replicas.hpp"
@@ -331,6 +332,8 @@ private:
       if (newest && newest->is_complete()
           && (newest->writer != node() || failures_in_a_row_ > 0))
         note_found_backup(*newest);
+      if (newest && newest->writer != node())
+        publish_kept_backups(services_, {});
       const auto claimed = read_claim(target);
       const auto now = services_.now();
       const bool is_early
@@ -424,6 +427,8 @@ private:
                                       : "verification of the retained backups",
                                     why.what());
     }
+    if (store == deps_.target)
+      publish_kept_backups(services_, store->kept().get());
     report.sent_bytes = target.sent_bytes();
     status_.sent_bytes += report.sent_bytes + background_bytes_.exchange(0);
     // Do not warn about a single incomplete backup: a slow election can cause

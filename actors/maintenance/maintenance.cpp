@@ -5,6 +5,7 @@
 #include "actors/maintenance/retention/persistent_clock.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "actors/runtime/blocking.hpp"
+#include "actors/services/kept_versions.hpp"
 
 namespace caucus {
 
@@ -133,6 +134,7 @@ private:
     const auto unchecked_ms
       = AWAIT(ask(self_, services_.actors.transfers, caf::get_atom_v));
     found.parts_unchecked_ms = unchecked_ms;
+    kept_versions_.add_to(found, services_, mono_now(self_));
     co_return found;
   }
 
@@ -152,6 +154,7 @@ private:
   tick_timer timer_;
   mono_ms publish_at_ = 0;
   std::string purge_problem_;
+  kept_versions_reporter kept_versions_;
 };
 
 } // namespace

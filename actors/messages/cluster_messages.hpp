@@ -374,6 +374,15 @@ struct node_jobs {
   /// many milliseconds ago. 0 if it holds no partial uploads.
   mono_ms parts_unchecked_ms = 0;
   bool has_sweeps = false; // an account deletion is in progress
+  /// Why a bucket keeps old versions of deleted uploads, or of expired backups.
+  std::string kept_uploads{};
+  std::string kept_backups{};
+  bool is_sweeping_versions = false; // `kept_uploads` is not known yet
+
+  static constexpr std::tuple added_fields{
+    added_field{&node_jobs::kept_uploads, 6},
+    added_field{&node_jobs::kept_backups, 6},
+    added_field{&node_jobs::is_sweeping_versions, 6}};
 
   /// How many shards still have deleted text to purge from this node's disk.
   [[nodiscard]] std::uint16_t purging() const {

@@ -147,7 +147,7 @@ to_string(purge_outcome outcome) noexcept {
 struct node_purge {
   node_id node;
   purge_outcome outcome = purge_outcome::done;
-  std::string problem{}; // error message if `outcome` is `failed`
+  std::string problem{}; // why it failed, or what backups keep if `done`
 };
 
 struct purge_report {

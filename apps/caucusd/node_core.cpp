@@ -410,11 +410,8 @@ void node_core::start_jobs() {
     = keep(spawn_purger(*system_, services_, &db_->purges(), index_.get()));
   services_->actors.purge_coordinator
     = keep(spawn_purge_coordinator(*system_, services_));
-  const auto uploads = outside_.has_data_directory
-                         ? options_.data / files::local_directory
-                         : std::filesystem::path{};
   services_->actors.scrubber = keep(spawn_scrubber(
-    *system_, {services_, db_, index_.get(), uploads, outside_.random()}));
+    *system_, {services_, db_, index_.get(), outside_.random()}));
 }
 
 void node_core::start_relays() {

@@ -100,7 +100,7 @@ LIBRARIES = {
     "jwt.h": ({"auth"}, NOT_IN_HEADERS),
     "curses.h": ({CLI}, {".cpp"}),
     "curl": ({"support", "storage/files", "net/outbound", CLI}, {".cpp"}),
-    "libxml": ({"net/outbound"}, {".cpp"}),
+    "libxml": ({"storage/files", "net/outbound"}, {".cpp"}),
     "md4c.h": ({"net"}, {".cpp"}),
     "zxcvbn.h": ({"auth"}, {".cpp"}),
     "hiredis": ({REDIS, CLI}, {".cpp"}),

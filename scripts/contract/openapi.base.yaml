@@ -161,6 +161,7 @@ paths:
         "206": { description: The requested byte range., content: { "*/*": { schema: { type: string, format: binary } } } }
         "403": { $ref: "#/components/responses/Problem" }
         "404": { $ref: "#/components/responses/Problem" }
+        "409": { $ref: "#/components/responses/Problem" }
         "416": { $ref: "#/components/responses/Problem" }
         "503": { $ref: "#/components/responses/TryAgain" }
     head:
@@ -171,6 +172,7 @@ paths:
         "200": { description: The file exists. }
         "403": { description: The URL is invalid or has expired. }
         "404": { description: The file no longer exists. }
+        "409": { description: The stored file is damaged. }
         "503": { description: Try again later. }
   /api/v1/commands:
     parameters: [{ $ref: "#/components/parameters/CaucusUser" }]

@@ -90,12 +90,21 @@ bool remove_cluster(repository& expired,
                     const std::function<bool()>& may_continue) {
   auto directories = list_shard_directories();
   directories.emplace_back(erasures_directory);
-  for (const auto& directory : directories)
+  const auto refusals = expired.store()->kept().get().refusals;
+  const auto is_any = [&](const std::string&) { return may_continue(); };
+  for (const auto& directory : directories) {
+    expired.sweep_versions(directory, is_any);
     for (const auto& name : expired.list(directory)) {
       if (!may_continue())
         return false;
       expired.remove(directory + name);
     }
+  }
+  expired.sweep_versions(manifests_directory, is_any);
+  // Without its manifests, nothing would delete the versions that a bucket
+  // kept.
+  if (!may_continue() || expired.store()->kept().get().refusals != refusals)
+    return false;
   expired.remove(claim_path);
   expired.remove(latest_path);
   for (const auto& name : expired.list(manifests_directory))

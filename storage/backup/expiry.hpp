@@ -28,8 +28,8 @@ enum class expiry : std::uint8_t {
                                 unix_ms now);
 
 /// Deletes the cluster's directory. Stops early if `may_continue` returns
-/// false, and returns whether it has finished. The manifests go last, so an
-/// interrupted deletion stays `due`.
+/// false, or if a bucket keeps old versions. Returns whether it has finished.
+/// The manifests go last, so an interrupted deletion stays `due`.
 bool remove_cluster(repository& expired,
                     const std::function<bool()>& may_continue);
 

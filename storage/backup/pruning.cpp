@@ -96,14 +96,24 @@ struct pruning {
   /// Deletes older objects that are not in `used`, and whose number is not in
   /// `pending`. Returns the paths in `used` that do not exist.
   path_set remove_unused(const std::string& directory, path_set used,
+                         bool sweeps_versions,
                          const std::set<std::uint64_t>& pending = {}) const {
+    const auto is_expired = [&](const std::string& name) {
+      const auto sender = leading_number(name);
+      return sender != 0 && sender < number && !pending.contains(sender);
+    };
+    // The old version of a used object that is missing may be its last copy.
+    if (sweeps_versions)
+      target.sweep_versions(directory, [&](const std::string& name) {
+        on_progress();
+        return !used.contains(directory + name)
+               && (is_expired(name) || leading_number(name) == 0);
+      });
     for (const auto& place :
          {directory, directory + files::unfinished_directory + '/'})
       for (const auto& name : target.list(place)) {
         on_progress();
-        const auto sender = leading_number(name);
-        if (used.erase(place + name) == 0 && sender != 0 && sender < number
-            && !pending.contains(sender))
+        if (used.erase(place + name) == 0 && is_expired(name))
           target.remove(place + name);
       }
     return used;
@@ -126,7 +136,7 @@ struct pruning {
         std::set<std::uint64_t> pending;
         auto used = find_used(target, shard, indexes, &pending);
         for (const auto& lost :
-             remove_unused(directory_of(shard), std::move(used), pending))
+             remove_unused(directory_of(shard), std::move(used), true, pending))
           note({lost, true});
       } catch (const damage& found) {
         note(found);
@@ -169,14 +179,18 @@ struct pruning {
     }
     if (!used.contains(manifests_directory + newest.name()))
       throw damage{newest.name(), false};
-    remove_unused(manifests_directory, used);
-    if (!collects_garbage)
+    if (!collects_garbage) {
+      remove_unused(manifests_directory, used, false);
       return;
+    }
     std::vector<object_list> kept;
     for (const auto& name : names)
       if (used.contains(manifests_directory + name))
         kept.push_back(load_manifest(name).shards);
-    collect_garbage(kept);
+    target.sweep_all_versions([&] {
+      remove_unused(manifests_directory, used, true);
+      collect_garbage(kept);
+    });
   }
 };
 

@@ -3,8 +3,10 @@
 
 #include "model/limits/backups.hpp"
 #include "storage/backup/compression.hpp"
+#include "storage/backup/lineage.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/directory_store.hpp"
+#include "storage/files/version_sweep.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/memory_guard.hpp"
@@ -168,6 +170,22 @@ void repository::upload(const std::string& path, const std::string& box) {
 
 void repository::remove(const std::string& path) {
   throw_if_failed(store_->remove(root_ + path));
+}
+
+void repository::sweep_versions(const std::string& directory,
+                                const files::object_filter& is_unused) {
+  throw_if_failed(
+    files::version_sweep{store_, root_ + directory}.run(is_unused));
+}
+
+void repository::sweep_all_versions(const std::function<void()>& sweep_rest) {
+  const auto refusals = store_->kept().get().refusals;
+  sweep_rest();
+  for (const auto* path : {latest_path, claim_path, lineage_path})
+    throw_if_failed(store_->remove_old_versions(root_ + path));
+  if (has_erasures())
+    sweep_versions(erasures_directory, [](const std::string&) { return true; });
+  files::finish_sweep(*store_, refusals);
 }
 
 std::vector<std::string> repository::list(const std::string& directory,

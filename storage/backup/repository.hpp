@@ -76,6 +76,13 @@ public:
   void write(const std::string& path, std::string_view bytes);
   void write_compressed(const std::string& path, std::string_view bytes);
   void remove(const std::string& path);
+  /// Deletes the old versions that a bucket keeps of the deleted objects in
+  /// `directory` that `is_unused` selects by name.
+  void sweep_versions(const std::string& directory,
+                      const std::function<bool(const std::string&)>& is_unused);
+  /// Runs `sweep_rest`, and sweeps the objects that are replaced or merged.
+  /// Then clears the store's `kept_versions`, unless a deletion was refused.
+  void sweep_all_versions(const std::function<void()>& sweep_rest);
   /// Returns the sorted names in `directory`, without the temporary files
   /// directory.
   [[nodiscard]] std::vector<std::string> list(const std::string& directory,

@@ -67,7 +67,8 @@ public:
     if (purging_.empty() && !purged_at_)
       purged_at_ = now;
     if (is_text_gone && !has_files)
-      nodes_[node] = evaluate_parts(node, response.parts_unchecked_ms, now);
+      nodes_[node] = evaluate_versions(
+        evaluate_parts(node, response.parts_unchecked_ms, now), response);
     else if (problem.empty())
       nodes_[node] = {node, purge_outcome::working};
     else
@@ -105,6 +106,19 @@ private:
       return {node, purge_outcome::working};
     return {node, purge_outcome::failed,
             "the node cannot check or delete its partial uploads"};
+  }
+
+  /// Old versions in a bucket matter only when all else is purged.
+  [[nodiscard]] static node_purge evaluate_versions(node_purge row,
+                                                    const node_jobs& response) {
+    if (row.outcome != purge_outcome::done)
+      return row;
+    if (response.is_sweeping_versions)
+      return {row.node, purge_outcome::working};
+    if (!response.kept_uploads.empty())
+      return {row.node, purge_outcome::failed,
+              "deleted text is purged, but " + response.kept_uploads};
+    return {row.node, purge_outcome::done, response.kept_backups};
   }
 
   [[nodiscard]] std::vector<shard_id> missing() const {

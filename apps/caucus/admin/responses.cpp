@@ -119,6 +119,8 @@ std::string purge_text(const json& node) {
     return "unreachable; it will purge when it reconnects";
   if (state == "working")
     return "still purging";
+  if (state == "done" && node.contains("problem"))
+    return "purged, but " + field_text(node, "problem");
   return state == "done"
            ? "purged"
            : "failed, and will retry: " + field_text(node, "problem");
@@ -398,7 +400,7 @@ std::string lines_of_purge(const json& response) {
       return out
              + "complete: no node has text that was deleted before the purge\n";
     case 3: return out + "complete on all reachable nodes\n";
-    default: return out + "INCOMPLETE: deleted text is left\n";
+    default: return out + "INCOMPLETE: deleted data is left\n";
   }
 }
 

@@ -78,7 +78,9 @@ void describe(auto& d, const node_purge& node) {
   d.object("NodePurge", "The progress of a purge on one node.");
   d.required("node", node.node);
   d.required("state", node.outcome);
-  d.optional("problem", node.problem, "Why the purge failed on this node.");
+  d.optional("problem", node.problem,
+             "Why the purge failed on this node. If the node is `done`: why a "
+             "bucket keeps expired backups.");
 }
 
 } // namespace caucus

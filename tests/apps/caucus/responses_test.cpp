@@ -69,7 +69,7 @@ TEST_CASE("a purge is complete only if every node is done in every shard") {
   CHECK(exit_code_of_purge(response) == 1);
   CHECK(lines_of_purge(response)
         == "node 1: failed, and will retry: no room\n"
-           "INCOMPLETE: deleted text is left\n");
+           "INCOMPLETE: deleted data is left\n");
 }
 
 TEST_CASE("a node is drained when it has, leads and is assigned no group") {

@@ -91,6 +91,11 @@ TEST_CASE_FIXTURE(restored, "an interrupted deletion continues") {
   int steps = 0;
   CHECK(!remove_cluster(former, [&] { return ++steps < 2; }));
   CHECK(judge() == expiry::due);
+  CHECK(!remove_cluster(former, [this] {
+    store->kept().update([](auto& kept) { ++kept.refusals; }); // as if locked
+    return true;
+  }));
+  CHECK(judge() == expiry::due);
   CHECK(remove_cluster(former, [] { return true; }));
   CHECK(!exists(dir.path() / "cluster-1"));
   CHECK(repository::find_clusters(store) == std::vector{cluster_id{2}});
