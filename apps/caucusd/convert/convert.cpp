@@ -186,7 +186,7 @@ void check_conversion_paths(const conversion& request,
 }
 
 /// Creates `work`, and replaces what a killed conversion has left there.
-void create_work_directory(const std::filesystem::path& work) {
+void begin_conversion_in(const std::filesystem::path& work) {
   if (storage::directory_lock lock;
       std::filesystem::exists(work) && !lock.take(work))
     stop_with(work.string() + " is in use by another conversion, or read-only");
@@ -204,7 +204,7 @@ std::string convert(const conversion& request) {
   check_conversion_paths(request, to, work);
   request.progress("verifying the old data");
   converted_directory directory{request};
-  create_work_directory(work);
+  begin_conversion_in(work);
   try {
     directory.write(work);
     files::sync_path(work);
