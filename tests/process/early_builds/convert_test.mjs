@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, 
 import { dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { caucus } from "../lib/caucus.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken, aged } from "../lib/token.mjs";
@@ -98,10 +98,14 @@ async function assertBackendSeesTheSame(node, old) {
   assert.deepEqual(await names("/api/v1/webhooks", "webhooks"), ["audit"]);
 }
 
-/// A retry stores nothing, a new message gets the next seq, and both survive a restart.
+/// Old messages are searchable, a retry stores nothing, a new message gets the next seq and survives a crash.
 async function assertChatContinues(t, node, old) {
   const { row, entries } = old.users.ann.conversations[old.team];
   const ann = await logIn(t, node, "ann", passwords[0]);
+  const finish = await adminAt(node, "upgrade", "finish");
+  assert.equal(finish.code, 0, finish.text);
+  const search = async () => (await ann.ask("msg.search", { text: "former member" })).messages.length === 1;
+  await until("an old message to be found", search);
   const retried = entries.find(entry => entry.cid === "line 1");
   assert.equal((await ann.send(old.team, retried.body.text, { cid: retried.cid })).seq, retried.seq);
   const sent = await ann.send(old.team, "after the conversion");
