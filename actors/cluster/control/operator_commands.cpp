@@ -62,7 +62,12 @@ task<admin_response> operator_commands::change_node(admin_call call) {
     = AWAIT(core_.write(set_node_state{call.node, state_after(call.op)}));
   changes_node_ = false;
   core_.plan_soon();
-  co_return AWAIT(make_response(result.error));
+  auto response = AWAIT(make_response(result.error));
+  // If leadership has just moved, this node has not applied the change yet.
+  for (auto& node : response.nodes)
+    if (node.row.node == call.node)
+      node.row.state = state_after(call.op);
+  co_return response;
 }
 
 /// Runs independently of node operations, so that it cannot block them. Adding

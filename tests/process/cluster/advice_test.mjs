@@ -3,10 +3,14 @@
 // CAUCUS_TEST_ADVICE_ROUNDS sets the number of generated rounds, CAUCUS_TEST_SEED the seed of the first one, and
 // CAUCUS_TEST_ADVICE_JOBS how many run at once.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { describe, it } from "node:test";
+import { succeeds } from "../files/album.mjs";
 import { Operator } from "../lib/advice/operator.mjs";
 import { Site, faultKinds } from "../lib/advice/site.mjs";
 import { adminAt } from "../lib/caucus.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { tempDir } from "../lib/node.mjs";
 import { Random } from "../lib/traffic/random.mjs";
 
 const rounds = Number(process.env.CAUCUS_TEST_ADVICE_ROUNDS ?? 2);
@@ -38,6 +42,20 @@ async function survive(site, faults, random = new Random(1)) {
   return [...operator.read];
 }
 
+it("the node with the only backups is removed only by force", async t => {
+  const [cluster, backups] = [new Cluster(), tempDir()];
+  t.after(() => cluster.remove().finally(() => rmSync(backups, { recursive: true })));
+  const staying = await cluster.launch({ expect: 2 });
+  const leaving = await cluster.launch({ expect: 2, args: ["--backup-to", backups] });
+  await cluster.ready();
+  await succeeds(adminAt(staying, "drain", leaving.number));
+  const { code, text } = await adminAt(staying, "remove", leaving.number);
+  assert.equal(code, 1, text);
+  assert.match(text, /the only backups are on the disk of node \d: first set --backup-to on another node.*--force/);
+  await succeeds(adminAt(staying, "remove", leaving.number, "--force"));
+  await leaving.ends();
+});
+
 describe("the advice", { concurrency }, () => {
   it("saves the uploads of a corrupt node, which cannot be drained or removed before", async t => {
     const site = await startSite(t, 4, true);
@@ -60,6 +78,11 @@ describe("the advice", { concurrency }, () => {
 
   it("names a node that corruption has terminated, and saves its uploads", async t => {
     await survive(await startSite(t, 3, true), { 0: "terminated" });
+  });
+
+  it("recovers if every node is corrupt", async t => {
+    const steps = await survive(await startSite(t, 3, false), { 0: "corrupt", 1: "corrupt", 2: "corrupt" });
+    assert(!steps.some(step => /--repair|^replace/.test(step)), steps.join("\n"));
   });
 
   for (let seed = firstSeed; seed < firstSeed + rounds; ++seed) {
