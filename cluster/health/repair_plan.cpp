@@ -208,7 +208,7 @@ private:
     add("start " + name
         + ", or start a new node with only the subdirectory `files` of its "
           "data directory, which holds the only copy of the uploads");
-    add_forced_removal(node.node);
+    add_last_resort(node.node);
   }
 
   /// What the operator can do instead of starting a node that is down.
@@ -282,13 +282,15 @@ private:
       add("stop " + node_label(heir->node) + ", move " + files
           + " into its data directory, and start it again");
     }
-    add_forced_removal(node.node);
+    add_last_resort(node.node);
   }
 
   // -- writing the plan -------------------------------------------------------
 
-  void add_forced_removal(node_id node) {
-    add("only if that directory is permanently lost, run `caucus admin remove "
+  void add_last_resort(node_id node) {
+    add("only if that directory is permanently lost, restore a backup into a "
+        "spare directory, and use its subdirectory `files` instead; without a "
+        "backup, run `caucus admin remove "
         + std::to_string(node.value()) + " --force`");
   }
 

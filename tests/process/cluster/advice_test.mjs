@@ -85,6 +85,11 @@ describe("the advice", { concurrency }, () => {
     assert(!steps.some(step => /--repair|^replace/.test(step)), steps.join("\n"));
   });
 
+  it("repairs a single node without loss", async t => {
+    const steps = await survive(await startSite(t, 1, true), { 0: "corrupt" });
+    assert.match(steps[0], /--repair/);
+  });
+
   for (let seed = firstSeed; seed < firstSeed + rounds; ++seed) {
     const random = new Random(seed);
     const size = random.chance(0.75) ? 3 : 4;

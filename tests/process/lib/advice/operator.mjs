@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { succeeds } from "../../files/album.mjs";
 import { adminAt, caucus } from "../caucus.mjs";
 import { moveMs } from "../cluster.mjs";
+import { run } from "../node.mjs";
 import { until } from "../wait.mjs";
 
 /// How long a node may take to start after the cluster has admitted it.
@@ -42,6 +43,8 @@ const steps = {
     op.moveFiles(),
   "repair the file store": op => op.repairFileStore(),
   "check the backup destination, then run `caucus admin backup`": op => adminAt(op.at, "backup"),
+  "keep the data directory: stop the node, and run `caucusd --repair --data DIR`, which loses nothing without asking, and names the next step *":
+    op => op.repair(),
   [recovery]: op => op.recover(),
   [`only if the nodes that are down are permanently lost, ${recovery}`]: op => op.areAllLost && op.recover(),
 };
@@ -197,6 +200,20 @@ export class Operator {
   repairFileStore() {
     const command = /run: caucus admin files move --take-over '(.*)'/.exec(this.text);
     return command && adminAt(this.at, "files", "move", "--take-over", command[1]);
+  }
+
+  /// Runs the command that a repair names if it would lose data.
+  async repair() {
+    const node = this.at;
+    await node.stop();
+    const { code, stderr } = await run(["--repair", "--data", node.data, ...node.args]);
+    if (code !== 0) {
+      const [, command] = /^ {2}caucus (admin recover .*)$/m.exec(stderr) ?? assert.fail(stderr);
+      await succeeds(caucus(...command.split(" "), "--yes"));
+      this.site.moveAside(node);
+      renameSync(/--data (\S+)/.exec(command)[1], node.data);
+    }
+    await node.up();
   }
 
   /// Follows docs/guides/recover.md.
