@@ -288,10 +288,11 @@ private:
   // -- writing the plan -------------------------------------------------------
 
   void add_last_resort(node_id node) {
-    add("only if that directory is permanently lost, restore a backup into a "
-        "spare directory, and use its subdirectory `files` instead; without a "
-        "backup, run `caucus admin remove "
-        + std::to_string(node.value()) + " --force`");
+    add("only if that directory is permanently lost, run `caucus admin remove "
+        + std::to_string(node.value())
+        + " --force` and `caucus admin files move URL`; then restore a backup "
+          "into a spare directory, and copy the uploads in its subdirectory "
+          "`files` to URL");
   }
 
   void add(std::string step) { plan_.steps.push_back(std::move(step)); }

@@ -216,7 +216,8 @@ TEST_CASE("the advice saves the uploads in a node's data directory") {
     CHECK(std::ranges::count_if(advice,
                                 [](const std::string& step) {
                                   return step.find("subdirectory `files`")
-                                         != step.npos;
+                                           != step.npos
+                                         && !step.starts_with("only if");
                                 })
           == 1);
     CHECK(advice.at(0).starts_with("save the uploads") == (state == corrupt));

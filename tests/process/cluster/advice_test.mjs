@@ -15,12 +15,12 @@ import { Random } from "../lib/traffic/random.mjs";
 
 const rounds = Number(process.env.CAUCUS_TEST_ADVICE_ROUNDS ?? 2);
 const firstSeed = Number(process.env.CAUCUS_TEST_SEED ?? 1);
-const concurrency = Number(process.env.CAUCUS_TEST_ADVICE_JOBS ?? 1);
+const concurrency = Number(process.env.CAUCUS_TEST_ADVICE_JOBS ?? 2);
 
-async function startSite(t, size, isGrown) {
+async function startSite(t, size, isGrown, isBackedUp = false) {
   const site = new Site();
   t.after(() => site.remove());
-  await site.start(size, isGrown);
+  await site.start(size, isGrown, isBackedUp);
   return site;
 }
 
@@ -80,6 +80,10 @@ describe("the advice", { concurrency }, () => {
     await survive(await startSite(t, 3, true), { 0: "terminated" });
   });
 
+  it("takes the uploads of a lost node from a backup", async t => {
+    await survive(await startSite(t, 3, true, true), { 0: "lost" });
+  });
+
   it("recovers if every node is corrupt", async t => {
     const steps = await survive(await startSite(t, 3, false), { 0: "corrupt", 1: "corrupt", 2: "corrupt" });
     assert(!steps.some(step => /--repair|^replace/.test(step)), steps.join("\n"));
@@ -98,7 +102,7 @@ describe("the advice", { concurrency }, () => {
     for (const count = random.chance(0.25) ? 1 : 2; Object.keys(faults).length < count; )
       faults[random.below(size)] = random.pick(faultKinds);
     it(`seed ${seed}: ${size} nodes, ${isGrown ? "local" : "shared"} uploads, ${JSON.stringify(faults)}`, async t => {
-      await survive(await startSite(t, size, isGrown), faults, random);
+      await survive(await startSite(t, size, isGrown, random.chance(0.5)), faults, random);
     });
   }
 });

@@ -1,9 +1,9 @@
 // An operator who does literally what `caucus admin status` prints, in order, and nothing else.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { succeeds } from "../../files/album.mjs";
-import { adminAt, caucus } from "../caucus.mjs";
+import { adminAt, caucus, signingKeyOf } from "../caucus.mjs";
 import { moveMs } from "../cluster.mjs";
 import { run } from "../node.mjs";
 import { until } from "../wait.mjs";
@@ -35,14 +35,14 @@ const steps = {
   [`stop node #, move ${oldFiles} into its data directory, and start it again`]: (op, heir, id) =>
     op.bringFiles(heir, id),
   "run `caucus admin remove #`: a new node has replaced it": (op, id) => op.remove(id),
-  "only if that directory is permanently lost, run `caucus admin remove # --force`": (op, id) =>
-    op.site.lost.has(op.site.machine(id)) && op.remove(id, "--force"),
+  "only if that directory is permanently lost, run `caucus admin remove # --force` and `caucus admin files move URL`; then restore a backup into a spare directory, and copy the uploads in its subdirectory `files` to URL":
+    (op, id) => op.site.lost.has(op.site.machine(id)) && op.restoreFiles(id),
   "save the uploads, which only node # holds: run `caucus admin files move URL` with a bucket or a shared directory":
     op => op.moveFiles(),
   "file uploads need a bucket or a shared directory: run `caucus admin files move URL`, or disable uploads *": op =>
     op.moveFiles(),
   "repair the file store": op => op.repairFileStore(),
-  "check the backup destination, then run `caucus admin backup`": op => adminAt(op.at, "backup"),
+  "check the backup destination, then run `caucus admin backup`": op => op.backUp(),
   "keep the data directory: stop the node, and run `caucusd --repair --data DIR`, which loses nothing without asking, and names the next step *":
     op => op.repair(),
   [recovery]: op => op.recover(),
@@ -190,6 +190,22 @@ export class Operator {
     await this.#stop(node);
     renameSync(files, join(node.data, "files"));
     await node.up();
+  }
+
+  async restoreFiles(id) {
+    if ((await this.remove(id, "--force")).code !== 0) return;
+    await succeeds(adminAt(this.at, "files", "move", this.cluster.filesDir));
+    if (!this.site.isBackedUp) return;
+    const spare = join(this.site.place, "spare");
+    await succeeds(caucus("admin", "restore", "--from", this.site.backups, "--data", spare, ...signingKeyOf(this.at)));
+    cpSync(join(spare, "files"), this.cluster.filesDir, { recursive: true });
+  }
+
+  /// The problem names the message of an upload that no longer exists.
+  async backUp() {
+    const [, seq, conv] = /or delete the message .*at seq (\d+) in (\S+)/.exec(this.text) ?? [];
+    if (conv && this.site.hasLostUploads) await this.site.album.ask(this.at, "msg.delete", { conv, seq: Number(seq) });
+    await adminAt(this.at, "backup");
   }
 
   moveFiles() {

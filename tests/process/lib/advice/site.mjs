@@ -35,9 +35,10 @@ export class Site {
   hasLostUploads = false;
   #probes = []; // conversations without damage
 
-  /// With `isGrown`, node 0 begins alone, and keeps the uploads in its data directory.
-  async start(size, isGrown) {
-    this.isGrown = isGrown;
+  /// With `isGrown`, node 0 begins alone, and keeps the uploads in its data directory. With `isBackedUp`, a backup
+  /// has the uploads, but not all messages.
+  async start(size, isGrown, isBackedUp) {
+    Object.assign(this, { isGrown, isBackedUp });
     const { cluster } = this;
     if (isGrown) await (await this.launch({ begins: true })).ready();
     else for (let i = 0; i < size; ++i) await this.launch({ expect: size });
@@ -45,6 +46,7 @@ export class Site {
     const [first] = cluster.nodes;
     this.album = await Album.begin(first);
     for (let i = 0; i < 2; ++i) await this.album.add(first);
+    if (isBackedUp) await until("a backup", async () => (await adminAt(first, "backup")).code === 0);
     while (cluster.nodes.length < size) await this.launch();
     await cluster.ready();
     await cluster.settled();
@@ -216,7 +218,7 @@ export class Site {
     } else if (kind === "lost") {
       rmSync(node.data, { recursive: true });
       this.lost.add(node);
-      this.hasLostUploads ||= this.isGrown && node.number === 0;
+      this.hasLostUploads ||= this.isGrown && !this.isBackedUp && node.number === 0;
     }
   }
 
