@@ -207,7 +207,12 @@ void wait_for_drain(const admin_options& options, std::string response) {
   const auto name = "node " + std::to_string(options.node);
   std::string said;
   for (;; response = ask(options, "GET", cluster_path)) {
-    const auto all = json::parse(response).at("nodes");
+    const auto cluster = json::parse(response);
+    if (!cluster.contains("controller")) { // the node's own map may be older
+      std::this_thread::sleep_for(limits::admin_poll);
+      continue;
+    }
+    const auto& all = cluster.at("nodes");
     const auto node
       = std::find_if(all.begin(), all.end(), [&options](const auto& each) {
           return each.at("node") == options.node;
