@@ -3572,6 +3572,9 @@ export interface Cluster {
  * nodes. */
 export interface NodeDrainFields {
   node: number;
+  /** Set to true to proceed although the node may hold the last good copy of uploads, shards or
+   * backups. */
+  force?: boolean;
 }
 
 /** Returns a draining or drained node to service. */
@@ -3582,6 +3585,9 @@ export interface NodeUndrainFields {
 /** Permanently removes a node that is drained or down. The node cannot rejoin. */
 export interface NodeRemoveFields {
   node: number;
+  /** Set to true to proceed although the node may hold the last good copy of uploads, shards or
+   * backups. */
+  force?: boolean;
 }
 
 /** Checks whether a node can be stopped safely now. */
@@ -3746,7 +3752,8 @@ export interface PurgeFields {
 export interface NodePurge {
   node: number;
   state: "done" | "away" | "working" | "failed";
-  /** Why the purge failed on this node. */
+  /** Why the purge failed on this node. If the node is `done`: why a bucket keeps expired
+   * backups. */
   problem?: string;
 }
 

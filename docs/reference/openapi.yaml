@@ -285,6 +285,8 @@ paths:
           $ref: "#/components/responses/Problem"
         "404":
           $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
         "416":
           $ref: "#/components/responses/Problem"
         "503":
@@ -301,6 +303,8 @@ paths:
           description: The URL is invalid or has expired.
         "404":
           description: The file no longer exists.
+        "409":
+          description: The stored file is damaged.
         "503":
           description: Try again later.
   /api/v1/commands:
@@ -2062,7 +2066,7 @@ paths:
       summary: "Drains a node: moves its shard leadership, then its clients, then its replicas to other nodes."
       description: |-
         - `node_not_found`: The node does not exist.
-        - `conflict`: The node is the last active node.
+        - `conflict`: The node is the last active node, or may hold the last good copy of some data.
       security:
         - operator: []
       x-caucus:
@@ -2080,6 +2084,12 @@ paths:
             minimum: 0
             maximum: 1023
             format: int64
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/DrainRequest"
       responses:
         "200":
           description: Success.
@@ -2170,7 +2180,7 @@ paths:
       summary: Permanently removes a node that is drained or down. The node cannot rejoin.
       description: |-
         - `node_not_found`: The node does not exist.
-        - `conflict`: The node is up and not drained, or a shard may need its data.
+        - `conflict`: The node is up and not drained, a shard needs it for a quorum, or it may hold the last good copy of some data.
       security:
         - operator: []
       x-caucus:
@@ -2188,6 +2198,12 @@ paths:
             minimum: 0
             maximum: 1023
             format: int64
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/RemoveRequest"
       responses:
         "200":
           description: Success.
@@ -6634,6 +6650,13 @@ components:
       type: object
       additionalProperties: true
       description: "The user's unsent draft: any JSON object of at most 8 KiB."
+    DrainRequest:
+      type: object
+      properties:
+        force:
+          type: boolean
+          default: false
+          description: Set to true to proceed although the node may hold the last good copy of uploads, shards or backups.
     Email:
       type: object
       description: The caller's email address, if any.
@@ -9571,7 +9594,7 @@ components:
             - failed
         problem:
           type: string
-          description: Why the purge failed on this node.
+          description: "Why the purge failed on this node. If the node is `done`: why a bucket keeps expired backups."
     NodeScrub:
       type: object
       description: The running or the last scrub of one node.
@@ -10379,6 +10402,13 @@ components:
         - keep
         - erase
       description: Whether a deleted user's messages are kept or erased.
+    RemoveRequest:
+      type: object
+      properties:
+        force:
+          type: boolean
+          default: false
+          description: Set to true to proceed although the node may hold the last good copy of uploads, shards or backups.
     RemovedSecondFactor:
       type: object
       description: The result of removing a user's 2FA.

@@ -66,7 +66,8 @@ test("damage to a database file is harmless or reported", async t => {
     const [other] = cluster.others(victim);
     for (const deadline = Date.now() + moveMs; ; ) {
       await until("the node to be ready or to exit", async () => !victim.alive || (await victim.isReady()));
-      if (!victim.alive) return (await victim.prints(/follow the steps of 'caucus admin status'/)) && "the node has exited";
+      if (!victim.alive)
+        return (await victim.prints(/follow the steps of 'caucus admin status'/)) && "the node has exited";
       await readsAll(victim);
       const { code, text } = await adminAt(other, "scrub");
       if (code === 0) return undefined;

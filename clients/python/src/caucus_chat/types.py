@@ -2820,7 +2820,8 @@ NodePurge = TypedDict("NodePurge", {
 })
 """The progress of a purge on one node.
 
-`problem`: Why the purge failed on this node."""
+`problem`: Why the purge failed on this node. If the node is `done`: why a bucket
+keeps expired backups."""
 
 Purge = TypedDict("Purge", {
     "nodes": list[NodePurge],
