@@ -281,7 +281,7 @@ private:
     const auto result = AWAIT(ask_router(
       make_proposal(shard_of(row.user), note_watcher{row.user, watcher})));
     if (!watcher.gone && result.error == errc::none)
-      AWAIT(send_presence(watcher.watcher, row.user, false));
+      AWAIT(ask_router(show_presence{row.user, watcher.watcher}));
   }
 
   /// Adds a new user to the default groups. Skips full or deleted groups, so
@@ -311,14 +311,14 @@ private:
   task<> put(shard_epoch, outbox_row row, block_change change) {
     AWAIT(copy_block(self_, services_->actors.router,
                      {row.user, change.blocked, change.on, row.row}));
-    AWAIT(show_if_co_member(change.blocked, row.user, change.on));
-    AWAIT(show_if_co_member(row.user, change.blocked, change.on));
+    AWAIT(show_if_co_member(change.blocked, row.user));
+    AWAIT(show_if_co_member(row.user, change.blocked));
   }
 
   /// A viewer without permission to search for users (`find`) gets the presence
   /// event only if the two share a conversation, because the event would reveal
   /// that the other user exists.
-  task<> show_if_co_member(user_id viewer, user_id user, bool is_blocked) {
+  task<> show_if_co_member(user_id viewer, user_id user) {
     const auto account = AWAIT_RESULT(
       ask_router(user_call{viewer, {}, frame::user_info{viewer}}));
     if (code_of(account) == errc::user_not_found)
@@ -333,21 +333,7 @@ private:
       if (get<frame::profile_page>(co_members).profiles.empty())
         co_return;
     }
-    AWAIT(send_presence(viewer, user, is_blocked));
-  }
-
-  /// Sends the current presence of `user` to `viewer`.
-  task<> send_presence(user_id viewer, user_id user, bool is_blocked) {
-    if (services_->settings.cluster_version() >= show_presence::added_in) {
-      AWAIT(ask_router(show_presence{user, viewer}));
-      co_return;
-    }
-    const auto reply = AWAIT(ask_router(presence_seen_by(viewer, {user})));
-    for (const auto& row : presence_in(reply))
-      send_to_users(
-        self_, services_->actors,
-        presence_for(viewer, row,
-                     is_blocked && row.status == presence_status::offline));
+    AWAIT(ask_router(show_presence{user, viewer}));
   }
 
   void row_done(shard_epoch at, std::uint64_t row, bool ok) {

@@ -312,8 +312,6 @@ namespace {
 
 struct contacts : fixture {
   contacts() {
-    // Later versions leave the event to the presence actor.
-    services->settings.directory_version = show_presence::added_in - 1;
     for (const auto& user : {ann, bob})
       CHECK(
         ask<apply_result>(replicas->at(shard_of(user)),
@@ -321,6 +319,13 @@ struct contacts : fixture {
     outbox_worker = start_outbox_worker();
     tell(outbox_worker, leadership{shard_of(ann), true, true, log_term{1}});
     run();
+  }
+
+  /// The requests for Bob's presence actor to send his status.
+  const std::vector<show_presence>& shown() {
+    return dynamic_cast<test::propose_router&>(
+             *caf::actor_cast<caf::abstract_actor*>(services->actors.router))
+      .state.shown;
   }
 
   void set(bool on) {
@@ -358,15 +363,14 @@ TEST_CASE_FIXTURE(
   work();
   CHECK(watchers() == std::vector{ann});
   CHECK(rows() == 0);
-  REQUIRE(frames->size() == 1);
-  CHECK(*frames->at(0).users == std::vector{ann});
-  const auto& text = *frames->at(0).content.outgoing.frame;
-  CHECK(text.find(R"("user":"bob","status":"online")") != std::string::npos);
+  REQUIRE(shown().size() == 1);
+  CHECK(shown()[0].user == bob);
+  CHECK(shown()[0].viewer == ann);
   set(false);
   work();
   CHECK(watchers().empty());
   CHECK(rows() == 0);
-  CHECK(frames->size() == 1);
+  CHECK(shown().size() == 1);
 }
 
 TEST_CASE_FIXTURE(contacts,
@@ -398,12 +402,12 @@ TEST_CASE_FIXTURE(
   set(true);
   work();
   CHECK(rows() == 1);
-  CHECK(frames->empty());
+  CHECK(shown().empty());
   (*replicas)[shard_of(bob)] = away;
   advance(limits::outbox_worker_retry_max);
   CHECK(watchers() == std::vector{ann});
   CHECK(rows() == 0);
-  CHECK(frames->size() == 1);
+  CHECK(shown().size() == 1);
 }
 
 TEST_CASE(
