@@ -48,7 +48,7 @@ struct node_notices {
   std::vector<node_problem> problems{};
   std::int64_t round_trip_us = 0; // see `node_status`
   std::int64_t sync_us = 0;
-  backup_place backups = backup_place::none;
+  backup_place backups{};
 
   static constexpr std::tuple added_fields{
     added_field{&node_notices::problems, 4},

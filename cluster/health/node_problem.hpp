@@ -12,9 +12,9 @@ namespace caucus {
 
 /// Where a node's `--backup-to` is. The values are sent between nodes.
 enum class backup_place : std::uint8_t {
-  none,
-  own_disk, // the disk of its data directory
-  elsewhere,
+  none = 0,
+  own_disk = 1, // the disk of its data directory
+  elsewhere = 2,
   last = elsewhere,
 };
 
