@@ -170,7 +170,11 @@ std::pair<io_status, io_status> file_guard::rewrite_affected() {
   if (!affected.empty() && is_moved()) {
     note(describe_loss(path_.string() + " was moved or replaced",
                        "stop the node, and move the directory back"));
-    return {first_error, {}};
+    // A directory that was replaced by deleting it cannot be moved back.
+    struct stat ours {};
+    const bool is_deleted
+      = ::fstat(directory_.raw(), &ours) == 0 && ours.st_nlink == 0;
+    return {first_error, is_deleted ? first_error : io_status{}};
   }
   const auto has = [&affected](std::string_view part) {
     return std::ranges::any_of(affected, [part](const auto& file) {
@@ -188,8 +192,11 @@ std::pair<io_status, io_status> file_guard::rewrite_affected() {
   const auto logs = has(".log") ? flush_memtables() : io_status{};
   if (note(logs) && has(".log"))
     on_rewritten_("the write-ahead log");
-  if ((has("MANIFEST") || has("CURRENT")) && note(rewrite_manifest()))
+  if (has("MANIFEST") || has("CURRENT")) {
+    if (!note(rewrite_manifest()))
+      return {first_error, first_error}; // nothing could read the log back
     on_rewritten_("MANIFEST or CURRENT");
+  }
   return {first_error, logs};
 }
 

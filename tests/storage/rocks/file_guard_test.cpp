@@ -166,6 +166,14 @@ TEST_CASE_FIXTURE(guarded_store, "a moved directory is only reported") {
   check_after_restart();
 }
 
+TEST_CASE_FIXTURE(guarded_store,
+                  "nothing is synced into a replaced directory") {
+  fs::remove_all(data / "db");
+  fs::create_directory(data / "db");
+  CHECK_FALSE(guard().check());
+  CHECK_FALSE(db->log().sync());
+}
+
 TEST_CASE_FIXTURE(guarded_store, "an emptied SST file is reported as lost") {
   change(".*\\.sst", truncate_file);
   CHECK_FALSE(guard().check());
