@@ -14,6 +14,7 @@
 #include "auth/password.hpp"
 #include "model/limits.hpp"
 #include "model/limits/health.hpp"
+#include "storage/backup/destination.hpp"
 
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
@@ -186,6 +187,19 @@ int open_and_run(const storage::database_options& options,
   return run_node(self, settings);
 }
 
+/// Where this node's backups are, or an empty string if it has none.
+std::string find_backups(const config& options) {
+  if (const auto& to = options.backup.to;
+      !to.empty() && to != backups::option_none)
+    return to;
+  std::error_code error;
+  if (!std::filesystem::exists(options.data, error))
+    return {};
+  const auto directory = backups::find_default_directory(options.data);
+  const bool is_empty = std::filesystem::is_empty(directory, error);
+  return is_empty || error ? "" : directory.string();
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
@@ -198,7 +212,7 @@ int run(int argc, const char* const* argv) {
   start_logging(settings->check_config ? "off" : settings->log_level);
   if (settings->repair)
     return repair_directory(
-      {settings->data, settings->backup.to, settings->accepts_loss});
+      {settings->data, find_backups(*settings), settings->accepts_loss});
   const auto files = settings->allowed.files;
   if (files < limits::files_min)
     return fail_startup("the open file limit (ulimit -n) is "

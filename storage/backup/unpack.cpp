@@ -19,6 +19,7 @@
 #include "support/utc_time.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <filesystem>
 #include <fstream>
 #include <future>
@@ -158,11 +159,23 @@ private:
       } const guard{lock_};
       return read(place, path);
     } catch (const damage& found) {
-      damaged_.emplace(&place, path);
-      if (&place == run_.places.front())
-        run_.on_damage.object(found);
-      return std::nullopt;
+      note_damage(place, path, found);
+    } catch (const std::runtime_error& why) {
+      // A bad sector is damage too. Other errors say nothing about the object.
+      if (std::strstr(why.what(), std::strerror(EIO)) == nullptr)
+        throw;
+      note_damage(
+        place, path,
+        damage{path, false, place.store()->url() + ": " + place.root()});
     }
+    return std::nullopt;
+  }
+
+  void note_damage(repository& place, const std::string& path,
+                   const damage& found) {
+    damaged_.emplace(&place, path);
+    if (&place == run_.places.front())
+      run_.on_damage.object(found);
   }
 
   const std::vector<std::string>& list_names(repository& place) {

@@ -11,6 +11,7 @@
 #include "auth/key_ring.hpp"
 #include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
+#include "storage/backup/writer.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
@@ -325,6 +326,14 @@ fetched_backup::fetched_backup(const admin_options& options,
     else
       directories.emplace_back(url);
   }
+  for (const auto& id : options.erasures_of)
+    if (std::ranges::none_of(locations, [&id](const auto& location) {
+          return std::ranges::count(location.clusters, id,
+                                    backups::cluster_text)
+                 > 0;
+        }))
+      throw std::runtime_error{"--erasures-of " + id
+                               + ": no --from has backups of that cluster"};
   if (locations.empty())
     return;
   const auto cluster = choose_cluster(locations, options, wanted);
@@ -337,18 +346,49 @@ fetched_backup::fetched_backup(const admin_options& options,
       throw std::runtime_error{url + " has no backup of cluster "
                                + backups::cluster_text(cluster)
                                + " or of a successor"};
-    if (purpose != fetch_purpose::verify)
-      fetch_later_erasures(options, store, cluster);
   }
+  std::string newest;
+  for (auto& place : places)
+    if (const auto names = place.list_manifests(); !names.empty())
+      newest = std::max(newest, names.back());
+  if (purpose != fetch_purpose::verify)
+    for (const auto& location : locations)
+      fetch_later_erasures(options, location.store, cluster, newest);
   if (!places.empty())
     download(options, places, purpose);
 }
 
+namespace {
+
+/// The clusters in `store` whose erasures may apply to `former`. `newest` names
+/// its newest backup in any location, which this store may lack.
+std::vector<backups::successor>
+find_erasing_clusters(const admin_options& options,
+                      const files::object_store_ptr& store, cluster_id former,
+                      const std::string& newest) {
+  auto found = backups::find_successors(store, former);
+  for (auto& [cluster, kind] : found)
+    if (const auto origin = backups::load_lineage({store, cluster, {}}))
+      for (const auto& link : origin->formers)
+        if (link.cluster == former && !newest.empty()
+            && !backups::began_before(newest, link.restored_ms + 1))
+          kind = backups::succession::ran_alongside;
+  for (const auto id : backups::repository::find_clusters(store))
+    if (std::ranges::count(options.erasures_of, backups::cluster_text(id)) > 0
+        && std::ranges::count(found, id, &backups::successor::cluster) == 0)
+      found.push_back({id, backups::succession::unknown});
+  return found;
+}
+
+} // namespace
+
 void fetched_backup::fetch_later_erasures(const admin_options& options,
                                           const files::object_store_ptr& store,
-                                          cluster_id former) {
+                                          cluster_id former,
+                                          const std::string& newest) {
   const auto key = backups::cipher::from_file(options.backup_key_file);
-  for (const auto& [cluster, kind] : backups::find_successors(store, former)) {
+  for (const auto& [cluster, kind] :
+       find_erasing_clusters(options, store, former, newest)) {
     const auto id = backups::cluster_text(cluster);
     if (std::ranges::count(options.ignored_erasures_of, id) > 0)
       continue;

@@ -47,7 +47,7 @@ public:
 private:
   void fetch_later_erasures(const admin_options& options,
                             const files::object_store_ptr& store,
-                            cluster_id former);
+                            cluster_id former, const std::string& newest);
   void download(const admin_options& options,
                 std::vector<backups::repository>& places,
                 fetch_purpose purpose);

@@ -116,6 +116,7 @@ test("the operator decides about the erasures of a copy that ran alongside", asy
   assert.equal(asked.code, 1, asked.text);
   const [, id] =
     /has deleted these accounts:\n {2}ann\n.*--erasures-of (\w+)/.exec(asked.text) ?? assert.fail(asked.text);
+  assert.match((await restore("misspelt", ...args, "--erasures-of", "abc")).text, /no --from has backups of that/);
   for (const [flag, status] of [
     ["erasures-of", 401],
     ["ignore-erasures-of", 200],
