@@ -292,6 +292,10 @@ bool store_manager::inherit_local_store(const cluster_facts& facts,
   if (!local_id_) {
     marker found;
     const auto read = read_marker(*open_directory(options_.local_path), found);
+    if (read.code == outcome::failed) {
+      note(read);
+      return false;
+    }
     local_id_ = read.ok() ? found.id : "";
   }
   const auto row = std::ranges::find(layout, *local_id_, &store_row::id);
