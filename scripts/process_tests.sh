@@ -14,7 +14,7 @@ root="$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)"
 
 # Tests that start first. The contract test fills the schema cache for all others. The rest are the
 # slowest tests, which would otherwise leave cores idle at the end.
-first=(process/protocol/contract process/conformance/conformance
+first=(process/protocol/contract process/releases/released_data process/conformance/conformance
   browser/page/{chat,groups,changes} process/'*'/{partition,healing,grow,snapshot_transfer}
   process/'*'/{failover,drain,backup,purge,stuck_readers,feed_cluster,presence}
   process/'*'/{push,clients,bystander,reconnect,entry_points,settings}

@@ -71,12 +71,13 @@ async function startBucket(t, dir) {
     };
     if (searchParams.has("prefix")) {
       const keys = [...objects.keys()].filter(one => one.startsWith(searchParams.get("prefix")));
-      return respond(200, `${keys.map(one => `<Key>${one}</Key>`).join("")}<IsTruncated>false</IsTruncated>`);
+      const contents = keys.map(one => `<Contents><Key>${one}</Key></Contents>`).join("");
+      return respond(200, `<ListBucketResult>${contents}<IsTruncated>false</IsTruncated></ListBucketResult>`);
     }
     if (method === "PUT") objects.set(name, await buffer(stream));
     if (method === "DELETE") objects.delete(name);
     if (method !== "GET") return respond(200);
-    return objects.has(name) ? respond(200, objects.get(name)) : respond(404, "<Code>NoSuchKey</Code>");
+    return objects.has(name) ? respond(200, objects.get(name)) : respond(404, "<Error><Code>NoSuchKey</Code></Error>");
   });
   await once(server, "listening");
   t.after(() => server.close());
