@@ -229,26 +229,18 @@ private:
       services_.status.problems.set("backup_destination", problem);
   }
 
-  [[nodiscard]] files::object_store_ptr
-  open_requested(const std::string& directory) const {
-    std::error_code error;
-    return directory.empty()
-               || (deps_.target
-                   && std::filesystem::equivalent(directory,
-                                                  deps_.target->url(), error))
-             ? deps_.target
-             : files::open_directory(directory);
-  }
-
   /// Thread safe.
   [[nodiscard]] backups::repository
   open_repository(const files::object_store_ptr& store) const {
     backups::repository target{store, deps_.cluster, deps_.key};
     const bool is_regular = store == deps_.target;
-    target.may_hold_signing_key = is_regular && deps_.destination.is_default();
+    const bool is_on_data_disk
+      = backups::is_on_same_disk(store->url(), deps_.token_key.parent_path());
+    target.may_hold_signing_key
+      = is_regular && is_on_data_disk && deps_.destination.is_default();
     const auto reserve = deps_.min_free_bytes
                          * (is_regular ? limits::backup_min_free_factor : 1);
-    if (backups::is_on_same_disk(store->url(), deps_.token_key.parent_path()))
+    if (is_on_data_disk)
       target.before_write = [this, reserve](std::size_t bytes) {
         if (deps_.free_bytes().value_or(UINT64_MAX) < reserve + bytes)
           throw backups::no_space{};
@@ -257,7 +249,14 @@ private:
   }
 
   caf::result<backup_report> run_now(const back_up& request) {
-    const auto store = open_requested(request.dir);
+    if (std::error_code error;
+        deps_.target
+        && std::filesystem::equivalent(request.dir, deps_.target->url(), error))
+      return error_with(errc::conflict,
+                        "that directory holds the scheduled backups, which "
+                        "expire: choose another one, or omit --dir");
+    const auto store
+      = request.dir.empty() ? deps_.target : files::open_directory(request.dir);
     if (!store)
       return error_with(errc::conflict,
                         "this node has no backup destination: set --backup-to, "

@@ -258,6 +258,15 @@ std::string node::load_secret() {
       && !std::filesystem::exists(file))
     stop_with("signing key file " + file.string()
               + " is missing; copy it from another node of the cluster");
+  // A new key would lock out 2FA, and replace the old one in the backups. Only
+  // a restore that has given up the key leaves a new cluster without one.
+  if (identity_.map.version != 0 && !std::filesystem::exists(file))
+    stop_with("signing key file " + file.string()
+              + " is missing. Put a copy there: default and encrypted backups "
+                "have one, which `caucus admin restore` writes to its --data. "
+                "If there is no copy, write 32 random bytes to it, with mode "
+                "0600. That ends all sessions, and 2FA users then need their "
+                "recovery codes");
   return auth::load_or_create_secret(file).value();
 }
 

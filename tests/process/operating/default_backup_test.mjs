@@ -10,7 +10,7 @@ import { call } from "../lib/back_end.mjs";
 import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { WrongClocks } from "../lib/faults/wrong_clocks.mjs";
-import { Node, password, tempDir } from "../lib/node.mjs";
+import { Node, password, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -47,6 +47,19 @@ test("a default backup restores everything on a new machine, 2FA included", asyn
   await restored.login("ann");
   const login = await call(restored, "", "POST", "login", { user: "hal", password, otp: codeOf(secret, 1) });
   assert.equal(login.status, 200, JSON.stringify(login.body));
+});
+
+test("a node does not replace a lost signing key, and keeps one-off backups apart", async t => {
+  const node = await start(t);
+  await untilBackup(node);
+  const oneOff = await adminAt(node, "backup", "--dir", `${node.data}-backups`);
+  assert.match(oneOff.text, /holds the scheduled backups, which expire/);
+  await node.accounts("ann");
+  await node.stop();
+  rmSync(join(node.data, "token.key"));
+  const started = await run(["--data", node.data, "--listen", `127.0.0.1:${node.port}`]);
+  assert.match(started.stderr, /token.key is missing. Put a copy there/);
+  assert(!existsSync(join(node.data, "token.key")));
 });
 
 test("`none` turns the default backups off", async t => {
