@@ -11,7 +11,6 @@
 #include "auth/key_ring.hpp"
 #include "storage/backup/lineage.hpp"
 #include "storage/backup/pruning.hpp"
-#include "storage/backup/writer.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/memory_guard.hpp"
 #include "support/stop_with.hpp"
@@ -371,7 +370,7 @@ find_erasing_clusters(const admin_options& options,
     if (const auto origin = backups::load_lineage({store, cluster, {}}))
       for (const auto& link : origin->formers)
         if (link.cluster == former && !newest.empty()
-            && !backups::began_before(newest, link.restored_ms + 1))
+            && backups::time_in_name(newest) > link.restored_ms)
           kind = backups::succession::ran_alongside;
   for (const auto id : backups::repository::find_clusters(store))
     if (std::ranges::count(options.erasures_of, backups::cluster_text(id)) > 0
