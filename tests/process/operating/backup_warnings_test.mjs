@@ -124,8 +124,7 @@ test("a failed HTTP/2 connection to the bucket is not used again", async t => {
   await succeeds(adminAt(node, "backup")); // waits for the requests that follow the first backup
 
   for (const connection of connections) dead.add(connection);
-  assert.equal((await adminAt(node, "backup")).code, 1);
-  await until("the warning", warns);
-  await succeeds(adminAt(node, "backup"));
-  await until("the warning to end", async () => !(await warns()));
+  await succeeds(adminAt(node, "backup")); // a retry needs a new connection
+  assert(connections.size > dead.size);
+  assert(!(await warns()));
 });

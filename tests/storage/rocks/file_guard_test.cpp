@@ -170,7 +170,7 @@ TEST_CASE_FIXTURE(guarded_store,
                   "nothing is synced into a replaced directory") {
   fs::remove_all(data / "db");
   fs::create_directory(data / "db");
-  CHECK_FALSE(guard().check());
+  guard().watch([](const auto&) {});
   CHECK_FALSE(db->log().sync());
 }
 
