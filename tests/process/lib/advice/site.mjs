@@ -240,6 +240,10 @@ export class Site {
 
   async checkScrub() {
     const { code, text } = await scrub(this.cluster.alive[0]);
-    assert.equal(code, 0, text);
+    if (code === 0 || !this.hasLostUploads) return assert.equal(code, 0, text);
+    // No disk or backup holds those uploads, so the scrub must name them, and nothing else.
+    const findings = text.split("\n").filter(line => /^node \d+: (DAMAGED|NOT)/.test(line));
+    assert(findings.length > 0, text);
+    for (const line of findings) assert.match(line, /: DAMAGED: the upload \S+ is missing/);
   }
 }
