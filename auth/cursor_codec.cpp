@@ -15,8 +15,6 @@ namespace caucus::auth {
 
 namespace {
 
-/// No unencrypted cursor begins with "A" in base64url, because its first byte
-/// is a length above 64.
 constexpr std::string_view encrypted_cursor_prefix = "A";
 constexpr std::size_t cursor_checksum_bytes = 4;
 constexpr std::size_t cursor_nonce_bytes
@@ -92,10 +90,6 @@ std::optional<std::string> decrypt_cursor(const cursor_codec& codec,
 
 } // namespace
 
-bool cursor_codec::is_encrypted(std::string_view text) {
-  return text.starts_with(encrypted_cursor_prefix);
-}
-
 std::string cursor_codec::to_text(const sync_cursor& cursor) const {
   if (cursor.empty())
     return {};
@@ -106,11 +100,8 @@ std::string cursor_codec::to_text(const sync_cursor& cursor) const {
 
 errc cursor_codec::parse(std::string_view text, sync_cursor& out,
                          std::string* stamp_out) const {
-  if (!is_encrypted(text)) {
-    const auto error = out.parse(text, user, cluster);
-    const bool has_expired = now >= plain_end_ms;
-    return error == errc::none && has_expired ? errc::cursor_expired : error;
-  }
+  if (!text.starts_with(encrypted_cursor_prefix))
+    return errc::bad_request;
   const auto bytes
     = from_base64url(text.substr(encrypted_cursor_prefix.size())).value_or("");
   if (bytes.size()

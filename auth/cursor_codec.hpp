@@ -4,16 +4,15 @@
 
 #include "auth/key_ring.hpp"
 #include "model/conversations/sync_cursor.hpp"
+#include "model/error.hpp"
 
 namespace caucus::auth {
 
 /// Encrypts and decrypts one user's `sync` cursors with XChaCha20-Poly1305.
-/// It also reads the unencrypted cursors that clients got from 1.0.0.
 struct cursor_codec {
   const key_ring& keys;
   user_id user;
   cluster_id cluster;
-  unix_ms plain_end_ms = 0; // see `setting_plain_cursors_end`
   unix_ms now = 0;
   std::string stamp{}; // for `to_text`; see cluster/rollback/disk_stamp.hpp
 
@@ -22,15 +21,11 @@ struct cursor_codec {
   [[nodiscard]] std::string to_text(const sync_cursor& cursor) const;
 
   /// Decodes a client's cursor. `stamp_out` receives the embedded disk write
-  /// position (for rollback detection) if the cursor is encrypted. Errors:
+  /// position (for rollback detection). Errors:
   /// - errc::bad_request: the cursor is corrupt or belongs to another user.
-  /// - errc::cursor_expired: another cluster issued it, or it is unencrypted
-  ///   and `plain_end_ms` has passed.
+  /// - errc::cursor_expired: another cluster issued it.
   [[nodiscard]] errc parse(std::string_view text, sync_cursor& out,
                            std::string* stamp_out = nullptr) const;
-
-  /// Only encrypted cursors are authenticated; a client can forge the others.
-  [[nodiscard]] static bool is_encrypted(std::string_view text);
 };
 
 } // namespace caucus::auth

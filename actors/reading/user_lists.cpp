@@ -38,10 +38,8 @@ cluster_id cluster_of(const list_owner& owner) {
 
 auth::cursor_codec cursor_codec_of(const list_owner& owner) {
   const auto& services = *owner.services;
-  const auto map = services.settings.map.get();
-  return {*services.token_keys, owner.user,
-          cluster_of(owner),    map ? map->plain_cursors_end_ms : 0,
-          services.now(),       cursor_stamp(services)};
+  return {*services.token_keys, owner.user, cluster_of(owner), services.now(),
+          cursor_stamp(services)};
 }
 
 /// Starts a `sync` pass, which may span several pages. Call this before reading
@@ -409,12 +407,6 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       co_return expired_cursor();
   }
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
-  // Reject an unverified cursor in the old, unencrypted format, because it may
-  // be forged. Otherwise the client would get its forged positions back in an
-  // encrypted cursor, and could use that to probe the Raft log's length even
-  // after the old format is disabled.
-  if (!is_confirmed && !auth::cursor_codec::is_encrypted(request.cursor))
-    co_return error_with(errc::unavailable);
   if (request.after.empty())
     begin_round(owner, cursor);
   sync_progress progress{owner.user, std::move(request), std::move(cursor)};

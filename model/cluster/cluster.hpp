@@ -110,7 +110,7 @@ struct cluster_map {
   std::string setup{}; // the value of `setting_setup`
   store_layout files{};
   std::string settings{};             // the value of `setting_server`
-  unix_ms plain_cursors_end_ms = 0;   // see `setting_plain_cursors_end`
+  unix_ms plain_cursors_end_ms = 0;   // unused; the format is frozen
   unix_ms device_leases_start_ms = 0; // see `setting_device_leases`
 
   static constexpr std::tuple added_fields{
@@ -127,11 +127,6 @@ inline constexpr std::string_view setting_cluster_id = "cluster_id";
 /// in decimal. Only the Raft command `raise_version` writes them.
 inline constexpr std::string_view setting_cluster_version = "cluster_version";
 inline constexpr std::string_view setting_shards = "shards";
-/// The setting that holds a deadline, as a decimal timestamp. Until then,
-/// `sync` accepts the unencrypted cursors of 1.0.0. Set by `upgrade finish` in
-/// release 1.1. Absent if the cluster never issued such cursors.
-inline constexpr std::string_view setting_plain_cursors_end
-  = "plain_cursors_end";
 /// The setting that holds when the cluster rose to version 5, in decimal. The
 /// lease of older push devices of unknown origin starts then.
 inline constexpr std::string_view setting_device_leases = "device_leases";

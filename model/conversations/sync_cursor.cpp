@@ -1,47 +1,12 @@
-// Advances, serialises and parses `sync` cursors.
+// Advances and serialises `sync` cursors.
 #include "model/conversations/sync_cursor.hpp"
 
 #include "support/codec.hpp"
-#include "support/encoding/base64.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <utility>
 
 namespace caucus {
-
-namespace {
-
-constexpr std::uint8_t sync_cursor_format = 1;
-
-std::string plain_cursor_header(cluster_id cluster) {
-  std::string header;
-  encoder to{header};
-  to.put(sync_cursor_format);
-  to.put(cluster);
-  return header;
-}
-
-/// Detects accidental corruption. No MAC is needed, because a cursor only
-/// filters rows that the user may read anyway.
-std::uint32_t cursor_checksum(const std::string& fields, const user_id& user) {
-  return static_cast<std::uint32_t>(stable_hash(fields + user.value()));
-}
-
-} // namespace
-
-errc sync_cursor::parse(std::string_view text, const user_id& user,
-                        cluster_id cluster) {
-  std::pair<std::string, std::uint32_t> sealed;
-  if (!from_bytes(from_base64url(text).value_or(""), sealed)
-      || sealed.second != cursor_checksum(sealed.first, user))
-    return errc::bad_request;
-  const auto header = plain_cursor_header(cluster);
-  if (!sealed.first.starts_with(header))
-    return errc::cursor_expired;
-  return decode(sealed.first.substr(header.size())) ? errc::none
-                                                    : errc::bad_request;
-}
 
 std::string sync_cursor::encode() const {
   std::string fields;

@@ -26,15 +26,7 @@ public:
   static constexpr std::size_t list_slot = limits::shard_count;
   static constexpr std::size_t slot_count = list_slot + 1;
 
-  /// Parses the unencrypted format of 1.0.0; auth/cursor_codec.hpp selects the
-  /// format. Returns `bad_request` if the cursor is corrupt or belongs to
-  /// another user, and `cursor_expired` if the cluster id differs, as after a
-  /// restore.
-  [[nodiscard]] errc parse(std::string_view text, const user_id& user,
-                           cluster_id cluster);
-
-  /// Serialises only the Raft log positions, which are the payload of both
-  /// encrypted and unencrypted cursors.
+  /// Serialises the Raft log positions, which auth/cursor_codec.hpp encrypts.
   [[nodiscard]] std::string encode() const;
   /// Returns false and leaves the cursor unchanged if `fields` is malformed.
   [[nodiscard]] bool decode(std::string_view fields);

@@ -737,7 +737,6 @@ cluster_map state_store::cluster() {
       map.format.shards = std::uint16_t(number(setting_shards));
       map.setup = setting(setting_setup).value_or("");
       map.settings = setting(setting_server).value_or("");
-      map.plain_cursors_end_ms = unix_ms(number(setting_plain_cursors_end));
       map.device_leases_start_ms = unix_ms(number(setting_device_leases));
       map.files = decode_layout(setting(setting_files).value_or(""));
       map.nodes = read_page<node_record>(

@@ -2,7 +2,6 @@
 #include "auth/cursor_codec.hpp"
 #include "support/bytes.hpp"
 #include "support/encoding/base64.hpp"
-#include "tests/fixtures/plain_cursor.hpp"
 
 #include <doctest/doctest.h>
 
@@ -82,14 +81,6 @@ TEST_CASE_FIXTURE(node, "cursors survive key rotations") {
   REQUIRE(keys.merge(keys.with_new_key(2, std::chrono::seconds{0}).value()));
   CHECK(parse(text) == errc::none);
   CHECK(with_first_key.parse(codec.to_text(cursor)) == errc::cursor_expired);
-}
-
-TEST_CASE_FIXTURE(node, "plain cursors work until the upgrade's deadline") {
-  const auto plain = test::make_plain_cursor(cursor, codec.user, codec.cluster);
-  codec.plain_end_ms = 1;
-  CHECK(parse(plain) == errc::none);
-  codec.now = 1;
-  CHECK(parse(plain) == errc::cursor_expired);
 }
 
 } // namespace cursor_codec_test

@@ -101,7 +101,6 @@ TEST_CASE("a cluster of any earlier version rises to the lowest served one") {
     map = node.written();
     CHECK(map.format.version == newer.lowest);
     CHECK(map.device_leases_start_ms == 1000);
-    CHECK(map.plain_cursors_end_ms == 0);
     CHECK(cluster::plan_migration(map, newer, 2000).empty());
   }
 }
