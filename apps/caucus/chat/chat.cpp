@@ -294,9 +294,9 @@ public:
       problems.push_back("! not sent: " + safe_text(one.text));
     if (screen_ == nullptr && lines_.next() && !presenter_.quits())
       problems.emplace_back("! some input was not processed");
-    if (const auto count = presenter_.rejected_messages();
+    if (const auto count = presenter_.failed_lines();
         screen_ == nullptr && count > 0)
-      problems.push_back("! rejected messages and unknown commands: "
+      problems.push_back("! failed messages and commands: "
                          + std::to_string(count));
     if (!failure_.empty())
       problems.push_back("caucus chat: " + safe_text(failure_));

@@ -166,10 +166,6 @@ line_command read_line(std::string_view line) {
   return made;
 }
 
-bool is_unknown_command(std::string_view line) {
-  return is_command(line) && find_command(line) == std::end(commands);
-}
-
 bool may_open_conversation(std::string_view line) {
   if (!is_command(line))
     return false;

@@ -54,9 +54,6 @@ struct line_command {
 /// arguments, or an unknown command, which may be a typo for one.
 [[nodiscard]] bool may_open_conversation(std::string_view line);
 
-/// Whether the line begins with a single slash, but names no command.
-[[nodiscard]] bool is_unknown_command(std::string_view line);
-
 /// The help: one line for each command.
 [[nodiscard]] std::vector<std::string> help_lines();
 

@@ -94,8 +94,6 @@ void presenter::take_script_line(std::string_view line) {
   const auto text = typed_text(line);
   if (may_open_conversation(text))
     current_.clear();
-  if (is_unknown_command(text)) // probably a message that begins with a slash
-    ++rejected_messages_;
   if (const auto command = read_line(text); command.action == verb::open)
     open_named(command.text, /*may_be_prefix=*/false);
   else
@@ -105,7 +103,7 @@ void presenter::take_script_line(std::string_view line) {
 void presenter::run(const line_command& line) {
   switch (line.action) {
     case verb::nothing: return;
-    case verb::wrong: return problem(line.text);
+    case verb::wrong: return fail(line.text);
     case verb::help:
       for (const auto& help : help_lines())
         view_.notice(help);
@@ -128,32 +126,27 @@ void presenter::run(const line_command& line) {
   }
   if (auto* conversation = current())
     return run_here(line, *conversation);
-  if (line.action == verb::send || line.action == verb::reply)
-    ++rejected_messages_;
-  view_.problem("no conversation is open: /list, /open NAME, /dm USER, "
-                "/new group TITLE USER...");
+  fail("no conversation is open: /list, /open NAME, /dm USER, "
+       "/new group TITLE USER...");
 }
 
 /// Runs an input line that applies to the open conversation.
 void presenter::run_here(const line_command& line, conversation& conversation) {
   auto command = command_of(line);
   const bool has_target = command.contains("seq");
-  if (shows_stale_seqs_ && (has_target || line.action == verb::reply)) {
-    rejected_messages_ += line.action == verb::reply ? 1 : 0;
-    return problem(
+  if (shows_stale_seqs_ && (has_target || line.action == verb::reply))
+    return fail(
       "message numbers may have changed: /open the conversation again");
-  }
   // Until it has caught up, the client cannot rule out that the server was
   // restored and has reused message numbers.
   if (has_target && client_.state() == client_state::catching_up)
-    return problem("still connecting: try again in a moment");
+    return fail("still connecting: try again in a moment");
   switch (line.action) {
     case verb::send:
     case verb::reply:
       if (client_.send(conversation.conv(), line.text, line.number))
         return;
-      ++rejected_messages_;
-      return view_.problem("not sent: the send queue is full, try again later");
+      return fail("not sent: the send queue is full, try again later");
     case verb::history:
       return show_older(line.number == 0 ? opening_lines : line.number);
     case verb::who: return show_members(conversation);
@@ -174,7 +167,7 @@ void presenter::ask(const json& command,
     --in_flight_;
     if (!response.rejected)
       return next(response);
-    problem(response.rejected->text + " (" + response.rejected->code + ')');
+    fail(response.rejected->text + " (" + response.rejected->code + ')');
   });
 }
 
@@ -189,7 +182,7 @@ void presenter::list() {
 void presenter::open_named(const std::string& name, bool may_be_prefix) {
   const auto found = client_.registry().find(name, may_be_prefix);
   if (!found)
-    return problem(found.error());
+    return fail(found.error());
   open(*found.value());
 }
 
@@ -291,14 +284,14 @@ void presenter::load_details() {
 
 void presenter::load_page(std::function<void()> next) {
   ++in_flight_;
-  client_.load_older(
-    current_, [this, next = std::move(next)](const failure* why) {
-      --in_flight_;
-      load_details();
-      next();
-      if (why != nullptr)
-        view_.problem("cannot load older messages: " + safe_text(why->code));
-    });
+  client_.load_older(current_,
+                     [this, next = std::move(next)](const failure* why) {
+                       --in_flight_;
+                       load_details();
+                       next();
+                       if (why != nullptr)
+                         fail("cannot load older messages: " + why->code);
+                     });
 }
 
 void presenter::typing(bool on) {
@@ -354,9 +347,12 @@ void presenter::presence_changed(const std::string& user) {
 }
 
 void presenter::not_sent(const outgoing_message& outgoing, const failure& why) {
-  ++rejected_messages_;
-  view_.problem("not sent: " + safe_text(outgoing.text) + " ("
-                + safe_text(why.code) + ')');
+  fail("not sent: " + outgoing.text + " (" + why.code + ')');
+}
+
+void presenter::fail(const std::string& why) {
+  ++failed_lines_;
+  problem(why);
 }
 
 void presenter::problem(const std::string& text) {

@@ -33,10 +33,9 @@ public:
   /// Whether no request or message is pending.
   [[nodiscard]] bool idle() const;
   [[nodiscard]] bool quits() const noexcept { return quits_; }
-  /// How many messages this client or the node has rejected, including unknown
-  /// commands in a script.
-  [[nodiscard]] std::size_t rejected_messages() const noexcept {
-    return rejected_messages_;
+  /// How many messages and commands this client or the node has rejected.
+  [[nodiscard]] std::size_t failed_lines() const noexcept {
+    return failed_lines_;
   }
 
   /// Loads a page of older lines of the open conversation, then calls `next`.
@@ -58,6 +57,8 @@ public:
   void not_sent(const outgoing_message& outgoing, const failure& why) override;
   void rolled_back() override;
   void problem(const std::string& text) override;
+  /// Reports that an input line has failed.
+  void fail(const std::string& why);
 
 private:
   void run(const line_command& line);
@@ -88,7 +89,7 @@ private:
   std::uint64_t shown_from_ = 0;            // seq of the oldest line shown
   std::map<std::string, std::string> told_; // last presence shown, by user
   std::size_t in_flight_ = 0;
-  std::size_t rejected_messages_ = 0;
+  std::size_t failed_lines_ = 0;
   /// The server has lost data, so the message numbers on screen may be wrong.
   /// Reset by the next `/open`.
   bool shows_stale_seqs_ = false;

@@ -119,7 +119,7 @@ test("a group can be created, renamed and left; its messages edited and deleted"
   await a.says(/dan left$/m);
   for (const one of [a, b, later]) {
     one.signal("SIGTERM");
-    assert.equal(await one.ends(), 0, one.errors);
+    assert.equal(await one.ends(), one === b ? 1 : 0, one.errors); // b's `/title` was rejected
   }
 });
 
@@ -170,7 +170,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/open nothing\na secret\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! rejected messages and unknown commands: 1$/m);
+    assert.match(chat.errors, /^! failed messages and commands: 2$/m);
     assert.doesNotMatch(chat.text, /a secret/);
   });
 
@@ -179,7 +179,7 @@ describe("a script", () => {
     chat.write("/dm fay\n/var/log is full\n");
     chat.endInput();
     assert.equal(await chat.ends(), 1);
-    assert.match(chat.errors, /^! rejected messages and unknown commands: 1$/m);
+    assert.match(chat.errors, /^! failed messages and commands: 1$/m);
   });
 
   test("does not run the end of an overlong line", async () => {

@@ -85,23 +85,23 @@ TEST_CASE("a script that fails to open a conversation sends nothing") {
     rig.user.take_script_line("/open a");
     rig.user.take_script_line(line);
     rig.sent.clear();
-    const auto rejected = rig.user.rejected_messages();
+    const auto rejected = rig.user.failed_lines();
     rig.user.take_script_line("a secret");
     CHECK(rig.sent.empty());
-    CHECK(rig.user.rejected_messages() == rejected + 1);
+    CHECK(rig.user.failed_lines() == rejected + 1);
   }
 }
 
-TEST_CASE("an unknown command in a script counts as a refused message") {
-  chat_rig rig;
-  rig.begin(json::array({chat_rig::row("a", 0)}));
-  rig.user.take_script_line("/open nothing");
-  CHECK(rig.user.rejected_messages() == 0);
-  rig.user.take_script_line("/var/log is full");
-  CHECK(rig.user.rejected_messages() == 1);
-  rig.user.take_script_line("/ quit");
-  CHECK(rig.user.rejected_messages() == 2);
-  CHECK(!rig.user.quits());
+TEST_CASE("each line of a script that fails is counted once") {
+  for (const auto* line : {"/open nothing", "/var/log is full", "/ quit",
+                           "/delete", "/delete 1", "/who", "hello"}) {
+    CAPTURE(line);
+    chat_rig rig;
+    rig.begin(json::array({chat_rig::row("a", 0)}));
+    rig.user.take_script_line(line);
+    CHECK(rig.user.failed_lines() == 1);
+    CHECK(!rig.user.quits());
+  }
 }
 
 TEST_CASE("a script cannot open a conversation by the beginning of its name") {
