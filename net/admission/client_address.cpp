@@ -95,7 +95,11 @@ std::string address_text(address_key key) {
 
 bool address_rules::is_proxy(std::string_view peer) const {
   const auto address = parse_address(peer);
-  return address && has(proxies, *address);
+  // A proxy on this machine would otherwise pass its exemption on to every
+  // client. An exempt process gains nothing by forging an address.
+  return address
+         && (has(proxies, *address)
+             || (has(free, *address) && is_loopback(std::string{peer})));
 }
 
 address_key address_rules::key_of(std::string_view peer) const {

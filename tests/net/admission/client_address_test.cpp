@@ -41,6 +41,14 @@ TEST_CASE("only a trusted proxy can name the client's address") {
   CHECK(rules.key_of("192.0.2.1", "127.0.0.1") == one);
 }
 
+TEST_CASE("a proxy on this machine does not pass its exemption on") {
+  const auto one = rules.key_of("192.0.2.1");
+  for (const auto* local : {"127.0.0.1", "127.9.9.9", "::1"})
+    CHECK(rules.key_of(local, "192.0.2.9, 192.0.2.1") == one);
+  // Without the exemption, a local client could forge its way out of a limit.
+  CHECK(address_rules{}.key_of("127.0.0.1", "192.0.2.1") != one);
+}
+
 TEST_CASE("a proxy may include the port") {
   CHECK(rules.key_of("10.0.0.1", "192.0.2.1:4711")
         == rules.key_of("192.0.2.1"));

@@ -148,7 +148,7 @@ async function connectWith(node, headers) {
 }
 
 test("X-Forwarded-For from a proxy that is not trusted", async t => {
-  const node = await startNode(t);
+  const node = await startNode(t, ["--unlimited-address", "10.0.0.0/8"]);
   for (const client of ["192.0.2.1", "192.0.2.2"]) await connectWith(node, { "x-forwarded-for": client });
   await assertLoggedOnce(node, "proxy_not_trusted", "X-Forwarded-For from 127.0.0.1.*--trusted-proxy");
 });
