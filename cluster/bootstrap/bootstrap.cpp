@@ -98,7 +98,7 @@ bootstrap_step bootstrap::end_round(greeting& self,
                     + " more of " + std::to_string(expected) + " empty nodes");
   }
   if (!missing.empty())
-    return wait_for(missing + " to respond again");
+    return {.awaited = "a node to respond again", .missing = missing};
   if (has_silent_node || now < listen_until_)
     return wait_for("an existing cluster to respond");
   return cast_vote(self.vote, voters, now);

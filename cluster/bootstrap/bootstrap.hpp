@@ -23,6 +23,7 @@ struct bootstrap_step {
   kind action = kind::wait;
   /// Status text that completes the phrase "waiting for ...".
   std::string awaited{};
+  std::string missing{}; // the address of the awaited node, if it is known
 };
 
 /// Returns the initial member whose data directory has the id `directory_id`,

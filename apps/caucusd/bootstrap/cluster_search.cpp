@@ -90,7 +90,7 @@ public:
       if (step.action == join)
         if (auto joined = ask_members(round))
           return joined;
-      report("waiting for " + step.awaited + "; " + describe_round(round));
+      report(step, round);
       if (deps_.others.own_greeting().vote == before)
         pause_between_rounds();
     }
@@ -148,8 +148,16 @@ private:
     return std::nullopt;
   }
 
-  void report(const std::string& status) {
-    deps_.on_status(status);
+  void report(const cluster::bootstrap_step& step,
+              const greeting_round& round) {
+    const auto awaited = "waiting for " + step.awaited;
+    // Anyone can read the status, so only the log names addresses.
+    deps_.on_status(fmt::format("{}; other nodes found: {}; this node's log "
+                                "has the details",
+                                awaited, round.responses.size()));
+    const auto status
+      = awaited + (step.missing.empty() ? "" : " (" + step.missing + ")") + "; "
+        + describe_round(round);
     const auto now = steady_ms();
     const auto pause = status == logged_ ? limits::discovery_say_interval
                                          : limits::discovery_ask_interval;

@@ -44,8 +44,10 @@ describe("bootstrap", { concurrency: true }, () => {
     // The node would close a kept-alive connection when it joins, which could fail the next probe.
     const probe = await fetch(`${first.http}/healthz`);
     assert.deepEqual([probe.status, probe.headers.get("connection")], [200, "close"]);
-    assert.match(await first.readiness(), waits);
-    assert.match((await status(first)).text, waits);
+    const shown = /waiting for a cluster, or 1 more of 3 empty nodes; other nodes found: 1; this node's log/;
+    assert.match(await first.readiness(), shown);
+    assert.doesNotMatch(await first.readiness(), /127\.0\.0\.1/);
+    assert.match((await status(first)).text, shown);
 
     await launch(2);
     await says(first, /msg=founded/);
