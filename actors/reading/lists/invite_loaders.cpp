@@ -4,9 +4,24 @@
 
 namespace caucus {
 
-list_ranges ranges_of(const invites_query& query) {
-  const auto& owner
-    = query.conv.value().empty() ? query.creator.value() : query.conv.value();
+namespace {
+
+bool lists_whole_group(storage::state_store& store,
+                       const invites_query& query) {
+  if (query.conv.value().empty())
+    return false;
+  const auto viewer = store.member(query.conv, query.viewer);
+  return query.creator.value().empty()
+         || (viewer && viewer->role != member_role::member);
+}
+
+} // namespace
+
+/// The range holds only links that the viewer may see, because a page's cursor
+/// can name any position that was scanned.
+list_ranges ranges_of(storage::state_store& store, const invites_query& query) {
+  const auto& owner = lists_whole_group(store, query) ? query.conv.value()
+                                                      : query.creator.value();
   if (owner.empty())
     return {{storage::data_table::invite, {}, invite_id(query.code)}};
   return {{storage::data_table::invite_index, owner + '\0'}};
@@ -17,7 +32,7 @@ std::optional<frame::invite_info> load_row(list_source source,
                                            const std::string& position) {
   auto& store = source.store;
   auto invite = store.invite(position);
-  if (!invite
+  if (!invite || (!query.conv.value().empty() && invite->conv != query.conv)
       || (query.code.size() > invite_id_size
           && !auth::matches_secret(query.code, invite->secret, invite->code)))
     return std::nullopt;

@@ -52,6 +52,8 @@ public:
     const auto after = start_position(request).value_or("");
     if constexpr (requires { ranges_of(query); })
       ranges_ = ranges_of(query);
+    if constexpr (requires { ranges_of(store, query); })
+      ranges_ = ranges_of(store, query);
     if constexpr (std::is_same_v<Query, profiles_query>)
       for (const auto& user : query.users)
         if (const auto shard = shard_of(user);

@@ -58,7 +58,7 @@ std::optional<frame::group_brief> load_row(list_source source,
 
 // -- invite links: invite_loaders.cpp -----------------------------------------
 
-list_ranges ranges_of(const invites_query& query);
+list_ranges ranges_of(storage::state_store& store, const invites_query& query);
 std::optional<frame::invite_info> load_row(list_source source,
                                            const invites_query& query,
                                            const std::string& position);

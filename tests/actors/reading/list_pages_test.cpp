@@ -131,4 +131,29 @@ TEST_CASE_FIXTURE(fixture,
   }
 }
 
+TEST_CASE_FIXTURE(fixture, "a cursor names no invite link of other users") {
+  const conv_id group{"g:1"};
+  std::vector<user_id> members;
+  for (std::size_t i = 0; i < 8; ++i)
+    members.push_back(numbered(i));
+  std::vector<command> commands{create_conversation{
+    group, conv_kind::group, members[0], "", members, 1, true}};
+  for (std::size_t i = 10'000'000; commands.size() < limits::list_keys_max + 9;
+       ++i)
+    if (const auto code = std::to_string(i) + "abcdefghjkmn";
+        shard_of_invite(code) == shard_of(group))
+      commands.emplace_back(
+        create_invite{{code, group, members[commands.size() % 7], 1, 0, 1}});
+  test::applier{*db}(shard_of(group), commands);
+  const auto list = [&](const user_id& viewer) {
+    return read(
+      invites_query{.creator = viewer, .conv = group, .viewer = viewer}, 10);
+  };
+  CHECK(list(members[0]).invites.size() == 10);
+  for (const auto& viewer : {members[7], user_id{"outsider"}}) {
+    CHECK(list(viewer).invites.empty());
+    CHECK(list(viewer).next.empty());
+  }
+}
+
 } // namespace list_pages_test
