@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <variant>
 
@@ -128,9 +129,9 @@ public:
   void reconcile_kind(const newcomer&) {}
 
   /// Reserves the usernames of accounts that a restore or repair has lost,
-  /// because anyone who registered one would inherit its conversations and
-  /// contacts. A repair can lose the profile row or the credentials row
-  /// independently.
+  /// because anyone who registered one would inherit its conversations,
+  /// contacts and messages. A repair can lose the profile row or the
+  /// credentials row independently.
   void reserve_lost_names() {
     const auto check_first = [this](const names& key, const auto&) {
       reserve_if_lost(user_id{key.first});
@@ -143,6 +144,15 @@ public:
     store_.scan<data_table::member>(check_second);
     store_.scan<data_table::contact>(check_first);
     store_.scan<data_table::contact>(check_second);
+    std::set<user_id> authors;
+    store_.scan<data_table::message>(
+      [&](const names&, const conv_entry& entry) {
+        if (!valid_user_id(entry.from.value())
+            || !authors.insert(entry.from).second)
+          return;
+        check_growth(authors);
+        reserve_if_lost(entry.from);
+      });
   }
 
   /// Deletes credentials whose profile row is lost, because the account's

@@ -89,6 +89,13 @@ TEST_CASE_FIXTURE(uneven_shards, "a remnant of a lost account keeps its name") {
   SUBCASE("its password") {
     store.erase(keys.user(bob));
   }
+  SUBCASE("a message in a group that it has left") {
+    create_group({ann, bob});
+    commit(group, append_message{group, bob, "c", "{}", {}, message_id{1}});
+    commit(group, remove_group_members{group, bob, {bob}, message_id{2}});
+    store.erase(keys.credentials(bob));
+    store.erase(keys.user(bob));
+  }
   SUBCASE("somebody's contact") {
     commit(ann, add_contact{ann, bob});
     store.erase(keys.credentials(bob));
