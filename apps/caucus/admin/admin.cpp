@@ -401,6 +401,24 @@ std::string path_of_webhook(const admin_options& options) {
   return std::string{webhooks_path} + '/' + options.name;
 }
 
+/// `webhook.put` replaces everything, but an operator who changes a URL must
+/// not widen what the endpoint receives by accident.
+void keep_stored_scope(const admin_options& options, json& definition) {
+  if (options.all_events || options.is_check)
+    return;
+  const bool has_filter = !options.types.empty() || !options.convs.empty();
+  const auto listed = json::parse(ask(options, "GET", webhooks_path));
+  for (const auto& stored : listed.at("webhooks")) {
+    if (stored.at("name") != options.name)
+      continue;
+    for (const auto* filter : {"types", "conversations"})
+      if (definition[filter].empty() && stored.contains(filter))
+        definition[filter] = stored[filter];
+    if (!has_filter && stored.contains("check"))
+      definition["check"] = stored["check"];
+  }
+}
+
 int add_webhook(const admin_options& options) {
   json definition{{"url", options.receiver},
                   {"types", options.types},
@@ -409,6 +427,7 @@ int add_webhook(const admin_options& options) {
     definition["check"]["on_failure"] = options.on_failure;
   if (options.timeout_ms != 0)
     definition["check"]["timeout_ms"] = options.timeout_ms;
+  keep_stored_scope(options, definition);
   const auto response
     = json::parse(ask(options, "PUT", path_of_webhook(options), definition));
   std::cerr << "  webhook " << options.name << " is set up\n";
@@ -920,6 +939,9 @@ void add_webhooks(CLI::App& admin, admin_options& into) {
     .add_option("--conversations", into.convs,
                 "Conversations whose events are sent (default: all)")
     ->delimiter(',');
+  fresh.add_flag("--all-events", into.all_events,
+                 "Drop the filters that this command does not name. By "
+                 "default, an existing webhook keeps them");
   add_check_options(fresh, into);
   add("rotate", rotate_webhook,
       "Create a new signing secret. Requests are also signed with the old one "

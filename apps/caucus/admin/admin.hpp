@@ -59,6 +59,7 @@ struct admin_options {
   std::vector<std::string> types{}; // events; empty: all
   std::vector<std::string> convs{}; // conversations; empty: all
   std::string since{};
+  bool all_events = false;
   bool is_check = false;
   int timeout_ms = 0; // 0: the node's default
   std::string on_failure = "refuse";

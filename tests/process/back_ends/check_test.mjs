@@ -37,6 +37,23 @@ after(async () => {
   await node?.remove();
 });
 
+test("`webhook add` changes the URL of a webhook without widening what it receives", async () => {
+  const add = async (...args) => {
+    assert.equal((await adminAt(node, "webhook", "add", "scoped", receiver.url, ...args)).code, 0);
+    const { webhooks } = JSON.parse((await adminAt(node, "webhook", "list", "--json")).text);
+    const { types = [], conversations = [], check } = webhooks.find(({ name }) => name === "scoped");
+    return [types.join(), conversations.join(), check?.timeout_ms];
+  };
+  await add("--types", "conv.added", "--conversations", "a:none");
+  assert.deepEqual(await add(), ["conv.added", "a:none", undefined]);
+  assert.deepEqual(await add("--types", "message"), ["message", "a:none", undefined]);
+  assert.deepEqual(await add("--all-events"), ["", "", undefined]);
+  await adminAt(node, "webhook", "remove", "scoped");
+  await add("--check", "--timeout-ms", "700");
+  assert.deepEqual(await add(), ["", "", 700]);
+  await adminAt(node, "webhook", "remove", "scoped");
+});
+
 async function makeGroup(title, check = "rules") {
   const conv = `a:${title}`;
   await shop.ask("conv.put", { conv, title, members: ["ann", "bob"], check });
