@@ -8,7 +8,7 @@ namespace caucus {
 
 namespace {
 
-class session_expiry : public shard_task {
+class session_pruner : public shard_task {
 public:
   using shard_task::shard_task;
 
@@ -46,7 +46,7 @@ private:
 } // namespace
 
 std::unique_ptr<shard_task> make_session_expiry(task_context& context) {
-  return std::make_unique<session_expiry>(context);
+  return std::make_unique<session_pruner>(context);
 }
 
 } // namespace caucus
