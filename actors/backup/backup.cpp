@@ -3,6 +3,7 @@
 #include "actors/backup/backup.hpp"
 
 #include "actors/backup/backup_source.hpp"
+#include "actors/backup/destination_probe.hpp"
 #include "actors/backup/full_backup_thread.hpp"
 #include "actors/backup/other_backups.hpp"
 #include "actors/runtime/actor_clock.hpp"
@@ -19,7 +20,6 @@
 #include "storage/backup/expiry.hpp"
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/writer.hpp"
-#include "storage/files/store_url.hpp"
 #include "support/codec.hpp"
 #include "support/file.hpp"
 #include "support/text.hpp"
@@ -188,7 +188,7 @@ public:
       = parse_number<unix_ms>(deps_.facts->get(last_backup_fact).value_or(""))
           .value_or(0);
     publish_status();
-    if (lacks_key())
+    if (deps_.lacks_key())
       report_missing_key();
   }
 
@@ -199,13 +199,6 @@ public:
   }
 
 private:
-  /// Whether backups go to a bucket, and the operator has neither given a key
-  /// nor declined one.
-  [[nodiscard]] bool lacks_key() const {
-    return files::is_bucket(deps_.destination.url) && !deps_.key.has_key()
-           && !deps_.allows_plaintext;
-  }
-
   void report_missing_key() {
     const auto problem = make_problem("backup_unencrypted");
     services_.status.problems.set("backup_unencrypted", problem);
@@ -261,10 +254,13 @@ private:
       return error_with(errc::conflict,
                         "this node has no backup destination: set --backup-to, "
                         "or specify a directory with --dir");
-    const auto report = run(store, limits::backup_full_time_manual);
+    auto report = run(store, limits::backup_full_time_manual);
+    // Lost uploads do not make the schedule retry, but they were acknowledged.
+    report.is_complete = report.is_complete && !lacks_uploads_;
     if (report.name.empty())
       return error_with(errc::conflict, report.problem);
     if (store == deps_.target) {
+      probe();
       report_other_backups(deps_);
       if (std::exchange(has_wasted_writes_, false)) {
         retry_at_ = check_at_ = 0;
@@ -293,7 +289,7 @@ private:
     }
     if (deps_.target) {
       schedule();
-    } else if (!deps_.destination.default_directory.empty()) {
+    } else if (!deps_.destination.left_directories.empty()) {
       report_other_backups(deps_);
       timer_.arm(self_, mono_now(self_) + in_ms(deps_.rules.interval));
     }
@@ -318,7 +314,16 @@ private:
         = is_starting ? in_ms(limits::control_tick) : run_if_due();
       check_at_ = mono_now(self_) + wait;
     }
-    timer_.arm(self_, check_at_);
+    if (mono_now(self_) >= probe_at_)
+      probe();
+    timer_.arm(self_, std::min(check_at_, probe_at_));
+  }
+
+  void probe() {
+    const bool responds = probe_destination(deps_);
+    probe_at_ = mono_now(self_)
+                + in_ms(responds ? limits::backup_probe_interval
+                                 : limits::backup_retry);
   }
 
   /// Runs a backup if one is due. Returns the milliseconds until this function
@@ -404,6 +409,7 @@ private:
           = backup.gaps > 0 && backup.gaps == backup.written.behind.size();
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
+      lacks_uploads_ = backup.written.missing_files > 0;
       report.problem = describe_gaps(backup);
       if (const auto failure
           = background ? fulls_.start_pending(backup, *background) : "";
@@ -443,7 +449,7 @@ private:
   backups::written_backup
   write_regular(backups::repository& target,
                 const backups::background_fulls& background) {
-    if (lacks_key())
+    if (deps_.lacks_key())
       backups::require_existing_plaintext(target);
     try {
       return write(target, deps_.target, background);
@@ -626,6 +632,8 @@ private:
   mono_ms retry_at_ = 0;
   mono_ms check_at_ = 0;           // when `run_if_due` runs next
   bool has_wasted_writes_ = false; // the last backup ran out of space midway
+  bool lacks_uploads_ = false;     // the last backup does
+  mono_ms probe_at_ = 0;
   std::uint64_t needed_after_ = 0; // see `back_up_early`
   tick_timer timer_;
   std::atomic<std::uint64_t> background_bytes_{0}; // not yet in `status_`

@@ -6,6 +6,7 @@
 #include "storage/backup/destination.hpp"
 #include "storage/backup/policy.hpp"
 #include "storage/files/object_store.hpp"
+#include "storage/files/store_url.hpp"
 #include "storage/rocks/database.hpp"
 
 #include <filesystem>
@@ -33,6 +34,13 @@ struct backup_deps {
   /// Measures the data directory's disk. Thread safe.
   std::function<std::optional<std::uint64_t>()> free_bytes;
   std::uint64_t min_free_bytes = 0;
+
+  /// Whether backups go to a bucket, and the operator has neither given a key
+  /// nor declined one.
+  [[nodiscard]] bool lacks_key() const {
+    return files::is_bucket(destination.url) && !key.has_key()
+           && !allows_plaintext;
+  }
 };
 
 /// Runs for the node's lifetime on a dedicated thread, because backups block.

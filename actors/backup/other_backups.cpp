@@ -2,9 +2,12 @@
 #include "actors/backup/other_backups.hpp"
 
 #include "cluster/health/checks.hpp"
+#include "model/limits/backups.hpp"
 #include "storage/backup/expiry.hpp"
 #include "storage/backup/lineage.hpp"
 #include "storage/backup/writer.hpp"
+#include "storage/files/data_directory_search.hpp"
+#include "support/codec.hpp"
 #include "support/text.hpp"
 
 namespace caucus {
@@ -14,13 +17,7 @@ namespace {
 using backups::expiry;
 using backups::repository;
 
-/// The default directory, if this node backs up elsewhere or not at all.
-files::object_store_ptr open_left_directory(const backup_deps& deps) {
-  if (deps.destination.is_default()
-      || deps.destination.default_directory.empty())
-    return nullptr;
-  return files::open_directory(deps.destination.default_directory);
-}
+constexpr std::string_view data_paths_fact = "data_paths";
 
 expiry judge_backups(const backup_deps& deps, repository& other) {
   const auto now = deps.services->now();
@@ -89,8 +86,9 @@ void expire_other_backups(const backup_deps& deps, bool is_writer,
                   : std::nullopt)
     for (const auto& former : origin->formers)
       others.emplace_back(deps.target, former.cluster, backups::cipher{});
-  if (const auto left = open_left_directory(deps))
-    others.emplace_back(left, deps.cluster, backups::cipher{});
+  for (const auto& left : deps.destination.left_directories)
+    others.emplace_back(files::open_directory(left), deps.cluster,
+                        backups::cipher{});
   for (auto& other : others) {
     bool is_due = false;
     try {
@@ -106,9 +104,34 @@ void expire_other_backups(const backup_deps& deps, bool is_writer,
 }
 
 void report_other_backups(const backup_deps& deps) {
-  for (const auto& store : {deps.target, open_left_directory(deps)})
-    if (store)
-      report_stale_directories(deps, store);
+  if (deps.target)
+    report_stale_directories(deps, deps.target);
+  for (const auto& left : deps.destination.left_directories)
+    report_stale_directories(deps, files::open_directory(left));
+}
+
+std::vector<std::string> remember_data_path(storage::node_store& facts,
+                                            const std::filesystem::path& data) {
+  std::vector<std::string> paths;
+  if (!from_bytes(facts.get(data_paths_fact).value_or(""), paths))
+    paths.clear();
+  const auto current = std::filesystem::canonical(data).string();
+  if (!paths.empty() && paths.back() == current)
+    return paths;
+  // A copy forgets its original, so that it never adopts the original's
+  // backups.
+  std::erase_if(paths, [&current](const std::string& path) {
+    std::error_code error;
+    return path == current
+           || (files::is_data_directory(path)
+               && !std::filesystem::equivalent(path, current, error));
+  });
+  paths.push_back(current);
+  if (paths.size() > limits::data_paths_max)
+    paths.erase(paths.begin());
+  // If this write fails, the next start repeats it.
+  (void)facts.put(data_paths_fact, to_bytes(paths));
+  return paths;
 }
 
 } // namespace caucus

@@ -1,6 +1,6 @@
 // Looks after the backups that this cluster's pruning does not reach: those of
-// other clusters in its destination, and its own in the default directory after
-// the destination has changed.
+// other clusters in its destination, and its own in default directories that
+// the node no longer uses.
 #pragma once
 
 #include "actors/backup/backup.hpp"
@@ -20,5 +20,10 @@ void expire_other_backups(const backup_deps& deps, bool is_writer,
 /// and will not expire. A cluster that started empty may have done so by
 /// accident, so it first warns about earlier clusters for that period. Blocks.
 void report_other_backups(const backup_deps& deps);
+
+/// Stores the data directory's path, and returns the paths that it has had.
+[[nodiscard]] std::vector<std::string>
+remember_data_path(storage::node_store& facts,
+                   const std::filesystem::path& data);
 
 } // namespace caucus

@@ -7,8 +7,10 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
+#include "cluster/health/checks.hpp"
 #include "model/limits.hpp"
 #include "model/limits/file_store.hpp"
+#include "storage/files/data_directory_search.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/rocks/database.hpp"
@@ -97,7 +99,9 @@ private:
     const auto map = services_->settings.map.get();
     const auto before = store_->view();
     const auto begun = mono_now(self_);
-    const auto wanted = manager_.step(facts_of(*map, nodes));
+    const auto facts = facts_of(*map, nodes);
+    const auto wanted = manager_.step(facts);
+    report_misplaced_stores(!facts.others.empty());
     if (std::exchange(map_version_, map->version) != 0)
       check_at_ = begun
                   + (manager_.is_settled() ? in_ms(limits::store_check_interval)
@@ -114,6 +118,23 @@ private:
     if (wanted != map->files)
       ask_controller(layout_change(map->files, wanted),
                      [](const admin_response*) {});
+  }
+
+  /// `files move` rejects such a location, but a directory can be moved later.
+  /// A single node keeps its uploads in its data directory anyway.
+  void report_misplaced_stores(bool has_peers) {
+    std::vector<node_problem> problems;
+    for (const auto view = store_->view();
+         const auto& [row, objects] : view->stores) {
+      if (!has_peers || !objects || row.is_local())
+        continue;
+      if (const auto data
+          = files::find_enclosing_data_directory(objects->url()))
+        problems.push_back(make_problem(
+          "files_in_data_directory",
+          {{"store", objects->url()}, {"directory", data->string()}}));
+    }
+    services_->status.problems.set_all("misplaced_files", std::move(problems));
   }
 
   /// Scans the old cluster's file store once, after a restore has made this

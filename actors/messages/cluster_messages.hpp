@@ -498,6 +498,15 @@ struct back_up_early {
   std::uint64_t after = 0;
 };
 
+/// Announces an account deletion to a node's `erasure_recorder_actor`.
+struct record_erasure {
+  static constexpr version_number added_in = 6;
+
+  user_id user{};
+  removal_mode mode = removal_mode::keep;
+  unix_ms at_ms = 0;
+};
+
 /// Announces that a shard's Raft log will be truncated up to `through`. Never
 /// sent to another node.
 struct truncation_notice {

@@ -47,6 +47,7 @@ struct actor_handles {
   rebalancer_actor rebalancer;
   backup_actor backup;
   backup_source_actor backup_source;
+  erasure_recorder_actor erasure_recorder;
   transfers_actor transfers;
   maintenance_actor maintenance;
   purger_actor purger;

@@ -163,6 +163,8 @@ struct node_status {
   /// Set during shutdown. Cluster links stop dialling, because an attempt can
   /// block for seconds, and a running purge aborts its compaction.
   std::atomic<bool> stopping{false};
+  /// Set later, when not even the list of deleted accounts may delay the exit.
+  std::atomic<bool> has_stopped{false};
 
   [[nodiscard]] node_notices notices() const {
     const auto backup = backups.get();

@@ -7,8 +7,10 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/search/message_search.hpp"
 #include "actors/services/blocks.hpp"
+#include "actors/services/erasure_notice.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/requests.hpp"
+#include "model/limits/backups.hpp"
 #include "model/limits/removals.hpp"
 #include "net/outbound/sender.hpp"
 #include "support/time_zone.hpp"
@@ -332,6 +334,10 @@ task<frame::reply> user_commands::delete_account(caller call,
                                                  remove_user removal) {
   removal.now_ms = services_->now();
   const auto result = AWAIT(commit(call, removal));
+  // The user's own connection must get the response before it is closed.
+  auto recording = announce_erasure(
+    self_, *services_, {call.user, removal.mode, removal.now_ms},
+    removal.by_self ? limits::removal_grace / 2 : limits::erasure_record_wait);
   const auto end_all = [this, user = call.user] {
     close_revoked_connections(
       self_, services_->actors,
@@ -342,8 +348,12 @@ task<frame::reply> user_commands::delete_account(caller call,
   else
     end_all();
   const auto profile = AWAIT_RESULT(announce_profile(call.user));
-  co_return AWAIT(
+  const auto reply = AWAIT_RESULT(
     read_row(call.user, result.units + (profile ? profile->units : 0)));
+  [[maybe_unused]] const auto recorded = AWAIT_RESULT(std::move(recording));
+  if (!reply)
+    co_return reply.error();
+  co_return *reply;
 }
 
 // -- user management (already authorised by the connection actor) -------------

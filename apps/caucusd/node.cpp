@@ -7,6 +7,7 @@
 // 4. Destroy the actor system, and finally the resources that it used.
 #include "apps/caucusd/node.hpp"
 
+#include "actors/backup/erasure_recorder.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/scheduler.hpp"
 #include "apps/caucusd/clock.hpp"
@@ -300,6 +301,7 @@ expected<void> node::stop() {
     discovery_->stop_announcing(); // stop advertising this node
   transfer_leaderships();
   drain_clients();
+  finish_recording_erasures(*system_, *services_);
   end_actors();
   server_->stop(0ms);
   return drop_damage_flag(db_->handles().guard->check());

@@ -6,6 +6,8 @@
 #include "actors/accounts/sso/relying_party.hpp"
 #include "actors/backup/backup.hpp"
 #include "actors/backup/backup_source.hpp"
+#include "actors/backup/erasure_recorder.hpp"
+#include "actors/backup/other_backups.hpp"
 #include "actors/cluster/control/controller.hpp"
 #include "actors/cluster/control/rebalancer.hpp"
 #include "actors/cluster/link/link_manager.hpp"
@@ -298,21 +300,33 @@ void node_core::start_backups() {
   const auto& given = options_.backup;
   backups::destination to;
   if (outside_.has_data_directory)
-    to
-      = backups::choose_destination({given.to, options_.data, identity_.cluster,
-                                     options_.cluster.listen.has_value(),
-                                     options_.cluster.bootstrap_expect == 1});
+    to = backups::choose_destination(
+      {given.to, options_.data, identity_.cluster,
+       options_.cluster.listen.has_value(),
+       options_.cluster.bootstrap_expect == 1,
+       remember_data_path(db_->node(), options_.data)});
   services_->actors.backup_source = keep(spawn_backup_source(
     *system_, services_, db_, options_.sizes.cache_percent));
-  services_->actors.backup = keep(spawn_backup(
-    *system_,
-    {services_, identity_.cluster, to,
-     to.url.empty()
-       ? nullptr
-       : files::open_store(to.url, services_->status.stopping, options_.proxy),
-     given.key, given.allows_plaintext, given.rules,
-     token_key_file(options_.data), &db_->node(), outside_.free_disk_bytes,
-     outside_.min_free_bytes}));
+  const auto make_deps = [&](const std::atomic<bool>& aborts) {
+    return backup_deps{services_,
+                       identity_.cluster,
+                       to,
+                       to.url.empty()
+                         ? nullptr
+                         : files::open_store(to.url, aborts, options_.proxy),
+                       given.key,
+                       given.allows_plaintext,
+                       given.rules,
+                       token_key_file(options_.data),
+                       &db_->node(),
+                       outside_.free_disk_bytes,
+                       outside_.min_free_bytes};
+  };
+  auto& status = services_->status;
+  services_->actors.backup
+    = keep(spawn_backup(*system_, make_deps(status.stopping)));
+  services_->actors.erasure_recorder = keep(spawn_erasure_recorder(
+    *system_, make_deps(status.has_stopped), &db_->state()));
 }
 
 void node_core::start_search() {

@@ -203,6 +203,14 @@ inline constexpr health_check rows[]{
    "check the backup destination, then run `caucus admin backup`"},
   {"backup_overdue", warning, "no backup has completed for over a day",
    "run `caucus admin backup` to see the cause", 1h},
+  {"backup_hanging", warning, "a backup destination has not responded for 30 s, so neither backups nor account deletions reach it",
+   "check the disk, network share or bucket in --backup-to, or in `caucus admin backup --dir`"},
+  {"backup_unreachable", warning, "the backup destination is unreachable: {cause}",
+   "check the disk, network share or bucket in --backup-to"},
+  {"erasures_not_backed_up", warning, "a restore would bring back deleted accounts, because their list cannot be written: {cause}",
+   "repair that backup destination; the node keeps retrying. If the list is missing or damaged, run `caucus admin backup`. If the node no longer backs up there, delete those backups"},
+  {"backups_in_data_directory", warning, "the backups in {destination} would be deleted with another node's data directory, {directory}",
+   "set --backup-to to a bucket, or to a directory outside all data directories"},
   {"backups_on_same_disk", ok, "a single node has no backups on another disk",
    "to survive a disk failure, set --backup-to to a bucket or another disk"},
   {"backup_destination_missing", warning, "the cluster has no backup destination",
@@ -211,7 +219,7 @@ inline constexpr health_check rows[]{
    "backups are not encrypted, so anyone who can read the bucket can read all messages: set --backup-key-file, with a new prefix in --backup-to, or set --backup-key-file to `none` to accept that"},
   {"backup_not_restored", warning,
    "this cluster started with no data, but {destination} holds the backups of an earlier cluster:{directories}",
-   "if the data directory is missing, stop the node, and mount the directory or restore those backups with `caucus admin restore --cluster ID` (docs/guides/backup.md#restore)\n"
+   "if the data directory is missing, stop the node, and mount the directory or restore those backups with `caucus admin restore --cluster ID` (docs/guides/restore.md)\n"
    "if you meant to start afresh, move those backups elsewhere, and run `caucus admin backup`"},
   {"backup_abandoned", ok, "expired backups are left that may be the last copy of some data",
    "expired backups still hold deleted data, but Caucus cannot tell that they are obsolete. If you no longer need them, delete these directories in {destination}:{directories}"},
@@ -224,6 +232,8 @@ inline constexpr health_check rows[]{
    "expired backups, and the deleted data in them, stay in the bucket until their locks expire: {cause}"},
   {"files_not_shared", warning, "uploads fail, because the files are in one node's data directory",
    "file uploads need a bucket or a shared directory: run `caucus admin files move URL`, or disable uploads with `caucus admin settings max-file 0`"},
+  {"files_in_data_directory", warning, "the uploads in {store} would be deleted with a node's data directory, {directory}",
+   "before you remove or replace a node, run `caucus admin files move URL` with a bucket, or a shared directory outside all data directories"},
   {"no_file_store", ok, "the cluster has never had a file store",
    "file uploads need a bucket or a shared directory: run `caucus admin files move URL`"},
 

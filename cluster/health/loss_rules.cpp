@@ -44,6 +44,18 @@ bool holds_only_backups(const health_facts& facts, const node_condition& node) {
             });
 }
 
+/// Nodes cannot tell whose data directory holds such a location, so any node
+/// may be the one.
+void add_misplaced_locations(const health_facts& facts, check_ref check,
+                             std::vector<std::string>& losses) {
+  for (const auto& node : facts.nodes)
+    for (const auto& problem : node.problems)
+      if (problem.check == check->name) {
+        losses.push_back(problem.text + ": " + problem.advice);
+        return;
+      }
+}
+
 std::string describe_upload_loss(const node_condition& node) {
   const std::string step
     = node.is_up ? "run `caucus admin files move URL` with a bucket or a "
@@ -65,6 +77,9 @@ std::vector<std::string> find_losses(const health_facts& facts, admin_op op,
   const auto name = node_label(node);
   if (leaving->holds_uploads || leaving->sees_store_alone)
     losses.push_back(describe_upload_loss(*leaving));
+  add_misplaced_locations(facts, "files_in_data_directory", losses);
+  if (op == admin_op::remove)
+    add_misplaced_locations(facts, "backups_in_data_directory", losses);
   if (leaves_only_damaged_replicas(facts, node))
     losses.push_back("without " + name
                      + ", some shards have no intact replica: first follow "

@@ -2,6 +2,7 @@
 #include "cluster/health/node_checker.hpp"
 
 #include "cluster/health/activities.hpp"
+#include "model/cluster/backup_status.hpp"
 #include "model/limits/health.hpp"
 #include "support/utc_time.hpp"
 
@@ -95,6 +96,8 @@ node_checker::update(const node_measurements& measured, mono_ms now,
 void node_checker::check_hangs(std::set<std::string> hanging) {
   if (hanging.erase(std::string{activities::client_reads}) > 0)
     found_.push_back(make_problem("reads_hanging"));
+  if (hanging.erase(std::string{backup_activity}) > 0)
+    found_.push_back(make_problem("backup_hanging"));
   std::string names;
   for (const auto& activity : hanging)
     names += (names.empty() ? "" : ", ") + activity;

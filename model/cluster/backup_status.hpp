@@ -5,8 +5,12 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 namespace caucus {
+
+/// The name of calls to a backup destination, for the `watchdog`.
+inline constexpr std::string_view backup_activity = "the backup destination";
 
 struct backup_status {
   bool is_on = false;            // the node makes scheduled backups

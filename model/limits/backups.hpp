@@ -100,6 +100,30 @@ inline constexpr std::chrono::hours backup_space_retry{1};
 /// How often a node without `--backup-to` checks whether another node of its
 /// cluster makes scheduled backups.
 inline constexpr std::chrono::seconds backup_destination_poll{5};
+/// How often a node checks that its backup destination responds. After a
+/// failure, it checks every `backup_retry`.
+inline constexpr std::chrono::seconds backup_probe_interval{20};
+/// Maximum earlier paths of its data directory beside which a node looks for
+/// default backups. It forgets the oldest.
+inline constexpr std::size_t data_paths_max = 16;
+
+/// How long the response to an account deletion waits for the nodes to add it
+/// to their backup destinations' lists. They continue after the response.
+inline constexpr std::chrono::milliseconds erasure_record_wait{2000};
+/// The delay before a node reads the account deletions of a shard that has a
+/// new leader, or tries that again.
+inline constexpr std::chrono::seconds erasure_poll{1};
+/// The retry delay after a list of deleted accounts could not be written.
+inline constexpr std::chrono::seconds erasure_retry{2};
+/// A stopping node waits this long for the list to be written, of which it
+/// spends at most `erasure_stop_read` on reading shards. Its next start writes
+/// what is left.
+inline constexpr std::chrono::seconds erasure_stop_wait{10};
+inline constexpr std::chrono::seconds erasure_stop_read{2};
+inline constexpr std::chrono::milliseconds erasure_stop_poll{10};
+/// How often a reader starts again if another writer replaces the list of
+/// deleted accounts meanwhile. The list then counts as missing.
+inline constexpr unsigned erasure_read_attempts = 16;
 
 /// Timeout for a request to another node. On timeout, the node is treated as
 /// absent, or the backup fails.

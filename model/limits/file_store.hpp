@@ -38,4 +38,8 @@ inline constexpr std::size_t stores_max = 4;
 /// are rejected.
 inline constexpr std::size_t store_url_bytes_max = 1024;
 
+/// A directory store copies and syncs large files in steps of this size, so
+/// that slow progress does not look like a hang.
+inline constexpr std::size_t directory_step_bytes = 4 * 1024 * 1024;
+
 } // namespace caucus::limits

@@ -2,11 +2,13 @@
 #include "storage/backup/destination.hpp"
 
 #include "storage/backup/disk_reserve.hpp"
+#include "storage/files/data_directory_search.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <unistd.h>
 
 namespace caucus::backups {
@@ -35,7 +37,58 @@ bool is_same_directory(const std::string& url, const std::string& directory) {
   std::error_code error;
   return !files::is_bucket(url)
          && std::filesystem::weakly_canonical(url + '/', error) / ""
-              == std::filesystem::path{directory} / "";
+              == std::filesystem::weakly_canonical(directory, error) / "";
+}
+
+std::filesystem::path name_directory_beside(const std::filesystem::path& data) {
+  const auto parent = data.parent_path();
+  return parent.string().ends_with("/var/lib/caucus")
+           ? parent / "backups"
+           : parent / (data.filename().string() + "-backups");
+}
+
+/// Like `can_own_directory`, but an operator may have taken over the directory.
+bool may_hold_own_backups(const std::filesystem::path& directory) {
+  struct stat found {};
+  return ::lstat(directory.c_str(), &found) == 0 && S_ISDIR(found.st_mode)
+         && (found.st_uid == ::geteuid() || found.st_uid == 0)
+         && ::access(directory.c_str(), R_OK | X_OK) == 0;
+}
+
+/// The default depends on permissions, mounts and the data directory's path,
+/// and each of them can change.
+std::vector<std::string>
+list_default_directories(const destination_options& given) {
+  const auto real = std::filesystem::canonical(given.data);
+  std::set<std::string> found{real / "backups", name_directory_beside(real)};
+  // If a node still lives at an earlier path, this directory is a copy, and
+  // must leave the original's backups alone.
+  for (const auto& earlier : given.earlier_data)
+    if (std::error_code error;
+        !files::is_data_directory(earlier)
+        || std::filesystem::equivalent(earlier, real, error))
+      found.insert(name_directory_beside(earlier));
+  std::erase_if(found, std::not_fn(may_hold_own_backups));
+  return {found.begin(), found.end()};
+}
+
+std::string choose_url(const destination_options& given,
+                       const std::vector<std::string>& defaults) {
+  if (given.backup_to == option_none)
+    return {};
+  if (!given.backup_to.empty()) {
+    const auto url = files::complete_url(given.backup_to).value();
+    const auto current = find_default_directory(given.data).string();
+    return is_same_directory(url, current) ? current : url;
+  }
+  const auto has_own_backups = [&given](const std::filesystem::path& place) {
+    std::error_code error;
+    return exists(place / repository{nullptr, given.cluster, {}}.root(), error);
+  };
+  return !given.has_cluster_port || given.bootstraps_alone
+             || std::ranges::any_of(defaults, has_own_backups)
+           ? create_default_directory(given.data)
+           : "";
 }
 
 } // namespace
@@ -43,10 +96,7 @@ bool is_same_directory(const std::string& url, const std::string& directory) {
 std::filesystem::path
 find_default_directory(const std::filesystem::path& data) {
   const auto real = std::filesystem::canonical(data);
-  const auto parent = real.parent_path();
-  auto beside = parent.string().ends_with("/var/lib/caucus")
-                  ? parent / "backups"
-                  : parent / (real.filename().string() + "-backups");
+  auto beside = name_directory_beside(real);
   if (beside != real && is_on_same_disk(beside.string(), real)
       && can_own_directory(beside))
     return beside;
@@ -54,28 +104,17 @@ find_default_directory(const std::filesystem::path& data) {
 }
 
 destination choose_destination(const destination_options& given) {
-  destination chosen{
-    .default_directory = find_default_directory(given.data).string(),
-    .is_unset_in_cluster = given.has_cluster_port && given.backup_to.empty(),
-    .is_only_writer = !given.has_cluster_port};
-  if (given.backup_to == option_none)
-    return chosen;
-  if (!given.backup_to.empty()) {
-    const auto url = files::complete_url(given.backup_to).value();
-    chosen.url = is_same_directory(url, chosen.default_directory)
-                   ? chosen.default_directory
-                   : url;
-    return chosen;
-  }
-  const repository earlier{nullptr, given.cluster, {}};
-  if (std::error_code error;
-      !given.has_cluster_port || given.bootstraps_alone
-      || std::filesystem::exists(std::filesystem::path{chosen.default_directory}
-                                   / earlier.root(),
-                                 error))
-    chosen.url = chosen.default_directory
-      = create_default_directory(given.data);
-  return chosen;
+  auto defaults = list_default_directories(given);
+  const auto url = choose_url(given, defaults);
+  std::erase_if(defaults, [&url](const std::string& directory) {
+    return !url.empty() && is_same_directory(url, directory);
+  });
+  return {.url = url,
+          .default_directory = find_default_directory(given.data).string(),
+          .is_unset_in_cluster
+          = given.has_cluster_port && given.backup_to.empty(),
+          .is_only_writer = !given.has_cluster_port,
+          .left_directories = std::move(defaults)};
 }
 
 void require_existing_plaintext(repository& target) {

@@ -18,6 +18,9 @@ struct destination {
   /// Whether the node may have peers, and has no `--backup-to`.
   bool is_unset_in_cluster = false;
   bool is_only_writer = false; // the node has no cluster port
+  /// The existing directories besides `url` that are or were the node's
+  /// default.
+  std::vector<std::string> left_directories{};
 
   /// Such backups lie beside the signing key anyway, so they contain it.
   [[nodiscard]] bool is_default() const {
@@ -32,6 +35,8 @@ struct destination_options {
   cluster_id cluster{};
   bool has_cluster_port = false;
   bool bootstraps_alone = false;
+  /// Where the data directory has been before, without symbolic links.
+  std::vector<std::string> earlier_data{};
 };
 
 /// Without `--backup-to`, a single node backs up to its default directory, and

@@ -72,11 +72,16 @@ std::vector<successor> find_successors(const files::object_store_ptr& store,
   repository own{store, former, {}};
   const auto last_ms = find_last_backup_ms(own);
   std::vector<successor> found;
-  for (const auto id : repository::find_clusters(store)) {
+  for (const auto id : repository::list_clusters(store)) {
     if (id == former)
       continue;
     repository other{store, id, {}};
-    if (const auto kind = find_succession(other, former, last_ms))
+    const auto kind = find_succession(other, former, last_ms);
+    // A successor lists its deletions even before its first backup.
+    if (kind
+        && (!other.list_manifests().empty()
+            || (kind == succession::replaced
+                && !other.list(erasures_directory).empty())))
       found.push_back({id, *kind});
   }
   return found;

@@ -77,8 +77,9 @@ struct successor {
   bool operator==(const successor&) const = default;
 };
 
-/// Lists the clusters with a backup in `store` that descend from `former`,
-/// directly or not, or that may do so. Needs no encryption key.
+/// Lists the clusters with a backup or account deletions in `store` that
+/// descend from `former`, directly or not, or that may do so. Needs no
+/// encryption key.
 [[nodiscard]] std::vector<successor>
 find_successors(const files::object_store_ptr& store, cluster_id former);
 

@@ -4,6 +4,7 @@
 #include "model/limits/backups.hpp"
 #include "storage/backup/compression.hpp"
 #include "storage/backup/lineage.hpp"
+#include "storage/backup/watched_call.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/version_sweep.hpp"
@@ -38,6 +39,10 @@ std::string damage_record_of(std::string path) {
 void throw_if_failed(const files::result& step) {
   if (!step.ok())
     throw std::runtime_error{step.problem};
+}
+
+void call_or_throw(const auto& call) {
+  throw_if_failed(call_destination(call));
 }
 
 /// Keeps one account deletion per user, preferring one that also erases the
@@ -126,16 +131,26 @@ repository::repository(files::object_store_ptr store, cluster_id cluster,
     key_(std::move(key)) {}
 
 std::vector<cluster_id>
-repository::find_clusters(const files::object_store_ptr& store) {
+repository::list_clusters(const files::object_store_ptr& store) {
   std::vector<std::string> names;
-  throw_if_failed(store->list({}, std::string{cluster_prefix}, names));
+  call_or_throw(
+    [&] { return store->list({}, std::string{cluster_prefix}, names); });
   std::vector<cluster_id> found;
   for (const auto& name : names) {
     const auto id
       = parse_number<std::uint64_t>(name.substr(cluster_prefix.size()), 16);
-    if (id && !repository{store, cluster_id{*id}, {}}.list_manifests().empty())
+    if (id)
       found.emplace_back(*id);
   }
+  return found;
+}
+
+std::vector<cluster_id>
+repository::find_clusters(const files::object_store_ptr& store) {
+  auto found = list_clusters(store);
+  std::erase_if(found, [&store](cluster_id id) {
+    return repository{store, id, {}}.list_manifests().empty();
+  });
   return found;
 }
 
@@ -164,25 +179,26 @@ void repository::check_size(const std::string& path, std::size_t bytes) const {
 void repository::upload(const std::string& path, const std::string& box) {
   check_size(path, box.size());
   before_write(box.size());
-  throw_if_failed(store_->write(root_ + path, box));
+  call_or_throw([&] { return store_->write(root_ + path, box); });
   sent_ += box.size();
 }
 
 void repository::remove(const std::string& path) {
-  throw_if_failed(store_->remove(root_ + path));
+  call_or_throw([&] { return store_->remove(root_ + path); });
 }
 
 void repository::sweep_versions(const std::string& directory,
                                 const files::object_filter& is_unused) {
-  throw_if_failed(
-    files::version_sweep{store_, root_ + directory}.run(is_unused));
+  call_or_throw([&] {
+    return files::version_sweep{store_, root_ + directory}.run(is_unused);
+  });
 }
 
 void repository::sweep_all_versions(const std::function<void()>& sweep_rest) {
   const auto refusals = store_->kept().get().refusals;
   sweep_rest();
   for (const auto* path : {latest_path, claim_path, lineage_path})
-    throw_if_failed(store_->remove_old_versions(root_ + path));
+    call_or_throw([&] { return store_->remove_old_versions(root_ + path); });
   if (has_erasures())
     sweep_versions(erasures_directory, [](const std::string&) { return true; });
   files::finish_sweep(*store_, refusals);
@@ -191,7 +207,7 @@ void repository::sweep_all_versions(const std::function<void()>& sweep_rest) {
 std::vector<std::string> repository::list(const std::string& directory,
                                           const std::string& prefix) {
   std::vector<std::string> names;
-  throw_if_failed(store_->list(root_ + directory, prefix, names));
+  call_or_throw([&] { return store_->list(root_ + directory, prefix, names); });
   std::erase(names, files::unfinished_directory);
   std::ranges::sort(names);
   return names;
@@ -199,17 +215,20 @@ std::vector<std::string> repository::list(const std::string& directory,
 
 std::string repository::download(const std::string& path) {
   const auto name = root_ + path;
-  auto found = store_->read(name, 0, memory_check_bytes);
+  const auto read_part = [&](std::uint64_t offset, std::size_t length) {
+    return call_destination([&] { return store_->read(name, offset, length); });
+  };
+  auto found = read_part(0, memory_check_bytes);
   if (found.bytes.size() == memory_check_bytes) {
     // Probe the size, and then read the object in one request, because a
     // concurrent backup may replace it with a different ciphertext.
     auto size = 2 * memory_check_bytes;
     while (size < limits::backup_object_bytes_max
-           && store_->read(name, size, 1).bytes.size() == 1)
+           && read_part(size, 1).bytes.size() == 1)
       size += memory_check_bytes;
     std::string{}.swap(found.bytes);
     require_memory(2 * size); // ciphertext and plaintext
-    found = store_->read(name, 0, limits::backup_object_bytes_max);
+    found = read_part(0, limits::backup_object_bytes_max);
   }
   if (found.code == files::outcome::missing)
     throw damage{path, true, describe({})};
@@ -299,26 +318,36 @@ repository::load_newest(const std::vector<std::string>& names) {
                            + ", or is damaged"};
 }
 
+void repository::for_each_erasure(
+  const std::function<void(remove_user)>& on_erasure) {
+  for (unsigned attempt = 1;; ++attempt) {
+    const auto names = list(erasures_directory);
+    if (names.empty())
+      throw damage{erasures_directory, true, describe({})};
+    try {
+      for (const auto& name : names)
+        decode_each<remove_user>(describe(erasures_directory + name),
+                                 read(erasures_directory + name), on_erasure);
+      return;
+    } catch (const damage& found) {
+      // A writer has merged a missing list into a new one.
+      if (!found.is_missing || attempt == limits::erasure_read_attempts)
+        throw;
+    }
+  }
+}
+
 erasure_list repository::load_erasures() {
-  const auto names = list(erasures_directory);
-  if (names.empty())
-    throw damage{erasures_directory, true, describe({})};
   erasure_list all;
-  for (const auto& name : names)
-    decode_each<remove_user>(
-      describe(erasures_directory + name), read(erasures_directory + name),
-      [&all](remove_user one) { push_checked(all, std::move(one)); });
+  for_each_erasure(
+    [&all](remove_user one) { push_checked(all, std::move(one)); });
   return without_repeats(std::move(all));
 }
 
 bool repository::has_erasures() {
   try {
-    const auto names = list(erasures_directory);
-    for (const auto& name : names)
-      decode_each<remove_user>(describe(erasures_directory + name),
-                               read(erasures_directory + name),
-                               [](const remove_user&) {});
-    return !names.empty();
+    for_each_erasure([](const remove_user&) {});
+    return true;
   } catch (const damage&) {
     return false;
   }

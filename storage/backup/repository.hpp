@@ -60,6 +60,9 @@ class repository {
 public:
   repository(files::object_store_ptr store, cluster_id cluster, cipher key);
 
+  /// The clusters that have a directory in `store`.
+  [[nodiscard]] static std::vector<cluster_id>
+  list_clusters(const files::object_store_ptr& store);
   /// The clusters that have a backup in `store`.
   [[nodiscard]] static std::vector<cluster_id>
   find_clusters(const files::object_store_ptr& store);
@@ -117,8 +120,8 @@ public:
   [[nodiscard]] std::optional<manifest>
   load_newest(const std::vector<std::string>& names);
 
-  /// Returns the account deletions that any backup has recorded. Throws
-  /// `damage` if there is no such list.
+  /// Returns the account deletions that have been recorded. Throws `damage`
+  /// if there is no such list.
   [[nodiscard]] erasure_list load_erasures();
   [[nodiscard]] bool has_erasures();
   /// Merges `found` and the stored lists of deleted accounts into one new list.
@@ -141,6 +144,8 @@ public:
   bool may_hold_signing_key = false;
 
 private:
+  /// May pass a deletion more than once.
+  void for_each_erasure(const std::function<void(remove_user)>& on_erasure);
   [[nodiscard]] std::string download(const std::string& path);
   [[nodiscard]] std::string describe(const std::string& path) const;
   void check_size(const std::string& path, std::size_t bytes) const;

@@ -2,10 +2,14 @@
 // in the subdirectory `unfinished`, and then renamed into place.
 #include "storage/files/directory_store.hpp"
 
+#include "model/limits/file_store.hpp"
 #include "storage/files/digest.hpp"
 #include "storage/files/object_store.hpp"
 #include "support/file.hpp"
 #include "support/memory_guard.hpp"
+#include "support/watchdog.hpp"
+
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <fcntl.h>
@@ -45,9 +49,41 @@ void create_private_directory(const fs::path& directory) {
   sync_path(directory / "..");
 }
 
+void write_in_steps(const fd& file, std::string_view bytes) {
+  for (std::size_t at = 0; at < bytes.size();
+       at += limits::directory_step_bytes) {
+    write_all(file, bytes.substr(at, limits::directory_step_bytes));
+    watched_thread::note_progress();
+  }
+}
+
 void link_or_copy(const fs::path& from, const fs::path& to) {
-  if (::link(from.c_str(), to.c_str()) != 0)
-    fs::copy_file(from, to);
+  if (::link(from.c_str(), to.c_str()) == 0)
+    return;
+  const auto source = open_path(from);
+  const auto copy = open_path(to, O_WRONLY | O_CREAT | O_EXCL);
+  std::string step(limits::directory_step_bytes, '\0');
+  while (const auto count
+         = checked(::read(source.raw(), step.data(), step.size()), "read"))
+    write_in_steps(copy, {step.data(), static_cast<std::size_t>(count)});
+}
+
+/// Writes out a large file piece by piece, so that the final fsync is short.
+void write_back_in_steps(const fd& file) {
+  constexpr auto step = static_cast<off_t>(limits::directory_step_bytes);
+  struct stat about {};
+  checked(::fstat(file.raw(), &about), "fstat");
+  for (off_t at = 0; S_ISREG(about.st_mode) && at + step < about.st_size;
+       at += step) {
+    const auto written
+      = ::sync_file_range(file.raw(), at, step,
+                          SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WRITE
+                            | SYNC_FILE_RANGE_WAIT_AFTER);
+    if (written != 0 && errno == ENOSYS)
+      return;
+    checked(written, "sync_file_range"); // fsync would not repeat the error
+    watched_thread::note_progress();
+  }
 }
 
 bool is_object_name(std::string_view name) {
@@ -78,7 +114,7 @@ public:
       return made;
     return install(name, [&](const fs::path& temp_file) {
       const auto file = open_path(temp_file, O_WRONLY | O_CREAT | O_EXCL);
-      write_all(file, text);
+      write_in_steps(file, text);
     });
   }
 
@@ -92,10 +128,13 @@ public:
       std::string bytes(length, '\0');
       std::size_t filled = 0;
       for (long count = 1; count > 0 && filled < length;) {
-        count = checked(::pread(file.raw(), &bytes[filled], length - filled,
-                                static_cast<off_t>(offset + filled)),
-                        "pread");
+        count = checked(
+          ::pread(file.raw(), &bytes[filled],
+                  std::min(length - filled, limits::directory_step_bytes),
+                  static_cast<off_t>(offset + filled)),
+          "pread");
         filled += static_cast<std::size_t>(count);
+        watched_thread::note_progress();
       }
       bytes.resize(filled);
       return {.bytes = std::move(bytes)};
@@ -123,10 +162,12 @@ public:
     return catch_errors(url(), [&] {
       if (!fs::exists(root_ / directory))
         return;
-      for (const auto& entry : fs::directory_iterator{root_ / directory})
+      for (const auto& entry : fs::directory_iterator{root_ / directory}) {
+        watched_thread::note_progress();
         if (auto name = entry.path().filename().string();
             name.starts_with(prefix))
           push_checked(names, std::move(name));
+      }
     });
   }
 
@@ -172,7 +213,10 @@ result list_objects(const std::string& directory, std::size_t limit,
 }
 
 void sync_path(const fs::path& path) {
-  checked(::fsync(open_path(path).raw()), "fsync");
+  const auto file = open_path(path);
+  write_back_in_steps(file);
+  checked(::fsync(file.raw()), "fsync");
+  watched_thread::note_progress();
 }
 
 result copy_objects(const std::string& from, const std::string& to,

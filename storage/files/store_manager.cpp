@@ -4,6 +4,7 @@
 
 #include "model/limits/file_store.hpp"
 #include "storage/files/checksums.hpp"
+#include "storage/files/data_directory_search.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/expected.hpp"
@@ -66,6 +67,13 @@ expected<void> validate_move(const move_files& request,
       url
       + " is the current file store under another URL, or a copy of it. "
         "If it contains all files, add --take-over"};
+  // A store that is already in use stays usable, so that it can be migrated.
+  if (const auto data = find_enclosing_data_directory(url);
+      data && (!is_last || known->access.url != url))
+    return unexpected{url + " would be deleted with the data directory "
+                      + data->string()
+                      + ": choose a bucket, or a shared directory outside all "
+                        "data directories"};
   if (is_last || layout.empty())
     return {};
   if (is_bucket(layout.back().access.url))

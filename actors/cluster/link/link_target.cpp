@@ -80,6 +80,7 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<log_hold>:
     case caf::type_id_v<read_frozen>: return to(actors.backup_source);
     case caf::type_id_v<back_up_early>: return to(actors.backup);
+    case caf::type_id_v<record_erasure>: return to(actors.erasure_recorder);
     case caf::type_id_v<offer_pushes>:
       return pusher(shard_of_first(as<offer_pushes>(message).offers));
     case caf::type_id_v<read_receipts>:

@@ -83,4 +83,16 @@ using backup_actor = caf::typed_actor<
   // failure, returns errc::conflict with a human-readable message.
   caf::result<backup_report>(back_up)>;
 
+/// ERASURE RECORDER: one per node: adds account deletions to the list in the
+/// node's backup destinations.
+using erasure_recorder_actor = caf::typed_actor<
+  // Responds once the write has succeeded or failed. A failed write is retried.
+  caf::result<void>(record_erasure),
+  // From the router: a leader has started or resumed serving a shard.
+  caf::result<void>(leader_change),
+  // Writes what is left, before the node stops.
+  caf::result<void>(caf::close_atom),
+  // INTERNAL: the timer for reads and retries, and the end of a batch.
+  caf::result<void>(caf::tick_atom), caf::result<void>(caf::flush_atom)>;
+
 } // namespace caucus

@@ -51,6 +51,8 @@ using link_actor = caf::typed_actor<
   caf::result<storage::frozen_page>(read_frozen), caf::result<void>(log_hold),
   // Forwarded to the actor that writes backups on the peer node.
   caf::result<void>(back_up_early),
+  // Forwarded to the actor that lists deleted accounts on the peer node.
+  caf::result<void>(record_erasure),
   // Forwarded to the peer node's push notification actor.
   caf::result<receipt_page>(read_receipts),
   caf::result<recipient_list>(read_recipients),

@@ -272,6 +272,7 @@ private:
       return;
     if (services_->actors.broker)
       self_->send(services_->actors.broker, change);
+    self_->send(services_->actors.erasure_recorder, change);
     request_connections(change.shard, change.term);
     feed_.note_event(); // we may have missed the old leader's last frames
     if (before && *before != change.node)

@@ -54,7 +54,9 @@ backup_listing describe_backups(const files::object_store_ptr& store,
         out
           += "\n  " + name + "  " + std::to_string(backup.bytes)
              + " bytes excluding uploaded files"
-             + (backup.is_complete() ? "" : ", incomplete")
+             + (backup.behind.empty() && backup.missing_files == 0
+                  ? ""
+                  : ", incomplete")
              + (listed.precedes_rollback ? ", the last before a rollback" : "");
       }
       // `load_newest` skips a damaged manifest.

@@ -5,6 +5,7 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_directory/address_file.hpp"
 #include "apps/caucusd/data_directory/identity.hpp"
+#include "apps/caucusd/health/stopped_node.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -81,9 +82,8 @@ target node_to_ask(const admin_options& options) {
     const auto found = node::find_address(options.data);
     auto where = found ? parse_target(*found) : std::nullopt;
     if (!where)
-      throw no_response_error{
-        found.error_or("the node's URL is malformed")
-        + ": start it, or pass the URL of another node with --url"};
+      throw no_response_error{found.error_or("the node's URL is malformed")
+                              + node::advise_on_stopped_node(options.data)};
     where->own = true;
     return *where;
   }

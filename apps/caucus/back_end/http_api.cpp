@@ -30,6 +30,9 @@ constexpr seconds api_download_timeout{120};
 /// How often to request a chunk while the node responds to commands. The
 /// download then fails, because the file itself is probably at fault.
 constexpr int download_tries_max = 5;
+/// How often to send a command that fails with `internal`. Waiting helps only
+/// until a node with a damaged database has given up its shards.
+constexpr int internal_error_tries_max = 6;
 /// The chunk size for file transfers. It fits nginx's default request body
 /// limit.
 constexpr std::size_t file_chunk_bytes = 1 << 20;
@@ -76,6 +79,10 @@ http_reply require_success(http_reply reply) {
   throw node_rejection{reply.problem()};
 }
 
+bool is_internal_error(json_view response) {
+  return response["err"]["code"].text() == "internal";
+}
+
 class http_api {
 public:
   http_api(const target& where, const service_options& options)
@@ -86,9 +93,27 @@ public:
     http_.set_deadline(steady_clock::now() + api_response_timeout);
     auto reply = require_success(http_.post("/api/v1/commands", commands));
     for (const auto response : json_view::parse(reply.body))
-      if (response["err"]["retry"].is_true())
+      if (response["err"]["retry"].is_true() && !is_internal_error(response))
         throw std::runtime_error{response["err"]["text"].text()};
     return std::move(reply.body);
+  }
+
+  /// Waits through an outage. Returns an `internal` error after a few seconds,
+  /// or at once if such a wait has been in vain before.
+  std::string run_with_retries(const std::string& commands) {
+    for (int tries = 1;; ++tries) {
+      auto body = retry_through_outage([&] { return run(commands); });
+      std::optional<std::string> cause;
+      for (const auto response : json_view::parse(body))
+        if (is_internal_error(response))
+          cause = response["err"]["text"].text();
+      if (!cause || has_lasting_error_)
+        return body;
+      if (tries == 1)
+        std::cerr << "  " << *cause << "; retrying for a few seconds\n";
+      has_lasting_error_ = tries + 1 == internal_error_tries_max;
+      std::this_thread::sleep_for(pause_between_tries);
+    }
   }
 
   /// A retry restarts the upload, because the node with the partial upload may
@@ -206,6 +231,7 @@ private:
 
   http_client http_;
   bool has_failed_download_ = false; // the last one
+  bool has_lasting_error_ = false;
 };
 
 } // namespace
@@ -239,7 +265,7 @@ node_api open_http_api(const service_options& options) {
                         "use https://, or allow it with --allow-remote"};
   const auto api = std::make_shared<http_api>(*where, options);
   return {[api](const std::string& commands) {
-            return retry_through_outage([&] { return api->run(commands); });
+            return api->run_with_retries(commands);
           },
           [api](const upload_details& details, std::istream& content) {
             return retry_through_outage(

@@ -18,6 +18,11 @@ struct bad_record : node_rejection {
   using node_rejection::node_rejection;
 };
 
+/// The server keeps failing, for example on a damaged block of its database.
+struct server_failure : node_rejection {
+  using node_rejection::node_rejection;
+};
+
 struct upload_details {
   std::string name{};
   std::string type{}; // such as image/png

@@ -29,8 +29,11 @@ node_response call_node(const node_api& node, const json_object& command,
     throw std::runtime_error{"the node did not respond to a command"};
   const auto response = *responses.begin();
   if (const auto error = response["err"];
-      !error.is_null() && error["code"].text() != allowed_error)
+      !error.is_null() && error["code"].text() != allowed_error) {
+    if (error["code"].text() == "internal")
+      throw server_failure{error["text"].text()};
     throw node_rejection{error["text"].text()};
+  }
   return {std::string{response.raw()}};
 }
 

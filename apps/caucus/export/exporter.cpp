@@ -4,6 +4,7 @@
 #include "apps/caucus/export/exporter.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
+#include "apps/caucus/export/readable_history.hpp"
 #include "apps/caucus/load/progress.hpp"
 #include "model/ids.hpp"
 #include "storage/files/digest.hpp"
@@ -70,11 +71,13 @@ public:
 
   export_summary work() {
     if (!user_.empty())
-      read_own_state();
+      read_or_report("drafts and folders", [this] { read_own_state(); });
     std::vector<std::string> convs;
-    read_all_rows(node_, make_op("group.list").set("with_direct", true),
-                  "groups",
-                  [&](json_view row) { convs.push_back(row["conv"].text()); });
+    read_or_report("the rest of the list of conversations", [&] {
+      read_all_rows(
+        node_, make_op("group.list").set("with_direct", true), "groups",
+        [&](json_view row) { convs.push_back(row["conv"].text()); });
+    });
     if (::mkdir(directory_.c_str(), S_IRWXU) != 0)
       throw std::system_error{errno, std::generic_category(),
                               "cannot create the directory "
@@ -102,6 +105,16 @@ public:
 private:
   [[nodiscard]] bool is_wanted(const std::string& user) const {
     return user_.empty() || user == user_;
+  }
+
+  /// A damaged block of the server's database must not stop the export.
+  void read_or_report(const std::string& subject,
+                      const std::function<void()>& read) {
+    try {
+      read();
+    } catch (const server_failure& reason) {
+      summary_.lost.add(subject + ": " + reason.what());
+    }
   }
 
   // -- the state of a single user ---------------------------------------------
@@ -175,11 +188,13 @@ private:
         row = export_conversation(conv, path);
       } catch (const node_rejection& reason) {
         // Not an error if the conversation was deleted during the export.
-        if (!call_node(node_, make_op("conv.info").set("conv", conv),
-                       "conv_not_found")
-               .ok()
-               .is_null())
-          summary_.lost.add(conv + ": " + reason.what());
+        read_or_report(conv, [&] {
+          if (!call_node(node_, make_op("conv.info").set("conv", conv),
+                         "conv_not_found")
+                 .ok()
+                 .is_null())
+            summary_.lost.add(conv + ": " + reason.what());
+        });
       }
       if (row) {
         file.add(row->set("messages", path));
@@ -272,7 +287,7 @@ private:
                       std::vector<std::string>& votes) {
     json_lines_file file{directory_ / path};
     std::unordered_set<std::uint64_t> cids;
-    read_all_messages(node_, conv, 0, [&](json_view message) {
+    const auto take = [&](json_view message) {
       seqs.push_back(message["seq"].number().value_or(0));
       if (!user_.empty())
         add_own_vote(conv, message, seqs.size(), votes);
@@ -300,6 +315,9 @@ private:
           .copy(message, {"thread_only"});
       add_attachments(row, message, conv);
       file.add(row);
+    };
+    read_readable_messages(node_, conv, take, [this](const std::string& loss) {
+      summary_.lost.add(loss);
     });
     file.close();
     summary_.messages += cids.size();
@@ -317,10 +335,12 @@ private:
     if (!user_.empty())
       add(call_node(node_, make_op("user.info").set("user", user_)).ok());
     else
-      read_all_rows(node_, make_op("user.list"), "users", [&](json_view row) {
-        if (row["role"].text() != "service"
-            || members_.contains(row["user"].text()))
-          add(row);
+      read_or_report("the rest of the list of users", [&] {
+        read_all_rows(node_, make_op("user.list"), "users", [&](json_view row) {
+          if (row["role"].text() != "service"
+              || members_.contains(row["user"].text()))
+            add(row);
+        });
       });
     file.close();
   }

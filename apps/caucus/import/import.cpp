@@ -89,6 +89,18 @@ void require_service(const node_api& node) {
         "importing requires an API key with the role service"};
 }
 
+/// Fails before the import has created any account. The probe names a group
+/// that `conv.put` cannot create, so it changes nothing.
+void require_finished_upgrade(const node_api& node) {
+  const auto probe = node.run(
+    R"([{"op":"conv.put","conv":"g:import-check","unless_deleted":true}])");
+  for (const auto response : json_view::parse(probe))
+    if (response["err"]["code"].text() == "upgrade_pending")
+      throw std::runtime_error{
+        "nothing was imported, because the server's upgrade is not finished.\n"
+        "Run `caucus admin upgrade finish` first, which is irreversible."};
+}
+
 /// Call this after `require_service`, so that a bad API key is reported first.
 void reject_open_registration(const node_api& node,
                               const import_options& options) {
@@ -122,12 +134,14 @@ import_summary import_source(const import_options& options) {
   const auto rules = read_rules(options);
   if (options.source == "caucus") {
     require_service(node);
+    require_finished_upgrade(node);
     reject_open_registration(node, options);
     return import_caucus_export(open_directory(options.file), rules, node);
   }
   std::ifstream file;
   const auto from = open_export(options, file);
   require_service(node);
+  require_finished_upgrade(node);
   from->adds_authors = options.adds_authors;
   apply_team_channels(*from, options.team_channels);
   if (std::ranges::count(from->rooms, room_kind::public_channel,

@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { adminAt } from "../lib/caucus.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { flipBit } from "../lib/damage.mjs";
-import { Node } from "../lib/node.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
 import { addressOf } from "../lib/uploads.mjs";
 import { until } from "../lib/wait.mjs";
 import { Album, objectsIn, statusSays, succeeds } from "./album.mjs";
@@ -98,7 +98,9 @@ test("a scrub verifies a shared directory, and a migration reports a damaged fil
   for (const name of [flipped, missing]) assert.equal(scrub.text.split(name).length, 2, scrub.text);
 
   flipBit(join(cluster.filesDir, moved), 0);
-  await succeeds(adminAt(second, "files", "move", join(first.data, "target")));
+  const target = tempDir();
+  t.after(() => rmSync(target, { recursive: true }));
+  await succeeds(adminAt(second, "files", "move", target));
   await statusSays(second, new RegExp(moved));
   for (const node of cluster.nodes)
     for (const { id } of [album.files[0], album.files[2]])

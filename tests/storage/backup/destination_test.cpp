@@ -75,6 +75,26 @@ TEST_CASE_FIXTURE(machine, "a cluster only continues default backups") {
   CHECK(!choose_destination(node).is_unset_in_cluster);
 }
 
+TEST_CASE_FIXTURE(machine, "every former default directory is looked after") {
+  using paths = std::vector<std::string>;
+  const auto inside = make("chat/backups/cluster-1").parent_path();
+  node.has_cluster_port = true;
+  CHECK(choose_destination(node).url == (root / "chat-backups").string());
+  CHECK(choose_destination(node).left_directories == paths{inside});
+  node.backup_to = inside;
+  CHECK(choose_destination(node).left_directories
+        == paths{root / "chat-backups"});
+  node.backup_to = "none";
+  node.earlier_data = {root / "old", root / "chat"};
+  (void)make("old-backups");
+  CHECK(choose_destination(node).left_directories
+        == paths{root / "chat-backups", inside, root / "old-backups"});
+  std::ofstream{make("old/db") / "CURRENT"} << "MANIFEST-1";
+  std::ofstream{root / "old/token.key"} << "the original of a copy";
+  CHECK(choose_destination(node).left_directories
+        == paths{root / "chat-backups", inside});
+}
+
 TEST_CASE_FIXTURE(shared_store, "only a used destination needs no key") {
   auto target = of(1);
   CHECK_THROWS(require_existing_plaintext(target));

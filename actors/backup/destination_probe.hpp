@@ -1,0 +1,14 @@
+// Checks the node's backup destination between backups.
+#pragma once
+
+#include "actors/backup/backup.hpp"
+
+namespace caucus {
+
+/// Reads one small object from `deps.target`, so that an outage or a hang shows
+/// in the status long before the next backup. Also warns if the destination is
+/// inside another node's data directory. Blocks, and returns whether the
+/// destination has responded.
+bool probe_destination(const backup_deps& deps);
+
+} // namespace caucus

@@ -1,0 +1,170 @@
+// Tests that an account deletion reaches the backup destinations without a backup.
+import assert from "node:assert/strict";
+import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { makeBackupKey, statusSays, succeeds } from "../files/album.mjs";
+import { addKey, backEnd } from "../lib/back_end.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
+import { parallel, until } from "../lib/wait.mjs";
+
+/// Returns a function that runs one backend command on `node`.
+async function connect(node) {
+  const ask = backEnd(node, await addKey(node, "eraser"));
+  return async (op, fields) => {
+    let reply;
+    return until(
+      () => JSON.stringify(reply),
+      async () => ([reply] = await ask("POST", "commands", [{ op, ...fields }])) && reply.ok,
+    );
+  };
+}
+
+const erase = (run, user) => run("user.remove", { user, messages: "erase" });
+const listIn = (dir, part) =>
+  readdirSync(join(dir, readdirSync(dir)[0], part)).filter(name => /^[\da-f]{8}/.test(name));
+const backUp = node => until("a complete backup", async () => (await adminAt(node, "backup")).code === 0);
+
+/// Restores the newest backup, and returns the sorted ids of its deleted accounts.
+async function findErased(...options) {
+  const place = tempDir();
+  const data = join(place, "data");
+  await succeeds(caucus("admin", "restore", "--data", data, "--give-up-signing-key", ...options));
+  const node = await Node.start({ data });
+  try {
+    const text = await succeeds(adminAt(node, "erasures"));
+    return [...text.matchAll(/"user":"(.*?)"/g)].map(match => match[1]).sort();
+  } finally {
+    await node.remove();
+    rmSync(place, { recursive: true });
+  }
+}
+
+/// Makes the list unwritable, even for root, until the returned function is called.
+function blockList(dir) {
+  const unfinished = join(dir, readdirSync(dir)[0], "erasures", "unfinished");
+  rmSync(unfinished, { recursive: true });
+  writeFileSync(unfinished, "");
+  return () => rmSync(unfinished);
+}
+
+async function begin(t, users, options = {}) {
+  const node = await Node.start({ defaultBackups: true, ...options });
+  t.after(() => node.remove());
+  const run = await connect(node);
+  await parallel(users, 16, user => run("user.put", { user }));
+  await backUp(node);
+  return { node, run, dir: `${node.data}-backups` };
+}
+
+test("deletions survive the loss of the node, and rotate no backup out", async t => {
+  const users = Array.from({ length: 30 }, (_, i) => `user${i}`);
+  const { node, run, dir } = await begin(t, [...users, "bob"]);
+  const [ann] = await node.accounts("ann");
+  await backUp(node);
+  const manifests = listIn(dir, "backups");
+  await parallel(users, 16, user => erase(run, user));
+  const own = await Client.open(node, ann);
+  await own.ask("account.remove", { messages: "keep" });
+  own.terminate();
+  await node.stop();
+  await node.up();
+  await erase(run, "bob");
+  await node.kill();
+  assert.deepEqual(listIn(dir, "backups"), manifests);
+  assert.equal(listIn(dir, "erasures").length, 1);
+  assert.deepEqual(await findErased("--from", dir), [...users, "ann", "bob"].sort());
+});
+
+test("status warns until the list is written: by a retry, at a stop, or after a crash", async t => {
+  const { node, run, dir } = await begin(t, ["ann", "bob", "cat"]);
+  async function eraseWhileBlocked(user) {
+    const unblock = blockList(dir);
+    await erase(run, user);
+    await statusSays(node, /^WARNING[^]*a restore would bring back deleted accounts/);
+    return unblock;
+  }
+  (await eraseWhileBlocked("ann"))();
+  await statusSays(node, /^OK/);
+
+  (await eraseWhileBlocked("bob"))();
+  await node.stop();
+  assert.deepEqual(await findErased("--from", dir), ["ann", "bob"]);
+
+  await node.up();
+  const unblock = await eraseWhileBlocked("cat");
+  await node.kill();
+  unblock();
+  await node.up();
+  await node.stop();
+  assert.deepEqual(await findErased("--from", dir), ["ann", "bob", "cat"]);
+});
+
+test("default backups learn of deletions after the destination has changed", async t => {
+  const { node, run, dir } = await begin(t, ["ann"]);
+  const [other, key] = [tempDir(), makeBackupKey(t)];
+  t.after(() => rmSync(other, { recursive: true }));
+  await node.stop();
+  node.args = ["--backup-to", other, ...key];
+  await node.up();
+  await backUp(node);
+  await erase(run, "ann");
+  await node.stop();
+  assert.deepEqual(await findErased("--from", dir), ["ann"]);
+  assert.deepEqual(await findErased("--from", other, ...key), ["ann"]);
+});
+
+test("a successor's deletion counts before its first backup", async t => {
+  const { node, run, dir } = await begin(t, ["ann"]);
+  await node.stop();
+  const [former] = readdirSync(dir);
+  rmSync(node.data, { recursive: true });
+  await succeeds(caucus("admin", "restore", "--from", dir, "--data", node.data));
+  const disks = new SlowDisks();
+  t.after(() => disks.remove());
+  disks.hang("node", "/shard-");
+  node.wrap = disks.wrap("node");
+  await node.up();
+  await erase(run, "ann");
+  await node.kill();
+  const successor = readdirSync(dir).find(name => name !== former);
+  assert(!existsSync(join(dir, successor, "backups")));
+  assert.deepEqual(await findErased("--from", dir), ["ann"]);
+});
+
+test("the only node with a destination learns of all deletions, also of those during its absence", async t => {
+  const [cluster, dir] = [new Cluster(), tempDir()];
+  t.after(() => cluster.remove().finally(() => rmSync(dir, { recursive: true })));
+  const first = await cluster.launch({ begins: true });
+  await cluster.launch();
+  const writer = await cluster.launch({ args: ["--backup-to", dir] });
+  await cluster.ready();
+  await cluster.balanced();
+  const run = await connect(first);
+  const users = Array.from({ length: 12 }, (_, i) => `user${i}`).sort();
+  await parallel([...users, "yan", "zoe"], 16, user => run("user.put", { user }));
+  await backUp(writer);
+  const manifests = listIn(dir, "backups");
+  await parallel(users, 16, user => erase(run, user));
+  await writer.stop();
+  assert.deepEqual(await findErased("--from", dir), users);
+
+  async function eraseWhileAway(user, comeBack) {
+    const [list] = listIn(dir, "erasures");
+    await until("the writer to be down", async () => (await cluster.status(first)).nodes.some(one => !one.up));
+    await erase(run, user);
+    await comeBack();
+    await until("a new list", () => !listIn(dir, "erasures").includes(list));
+  }
+  await eraseWhileAway("yan", () => writer.up());
+  await cluster.settled();
+  process.kill(writer.pid, "SIGSTOP");
+  await eraseWhileAway("zoe", () => process.kill(writer.pid, "SIGCONT"));
+  await writer.stop();
+  assert.deepEqual(listIn(dir, "backups"), manifests);
+  assert.deepEqual(await findErased("--from", dir), [...users, "yan", "zoe"]);
+});
