@@ -212,8 +212,15 @@ private:
       const auto names = AWAIT(ask(
         self_, reader, read_online{shard_, after, limits::online_page_max}));
       std::vector<user_row> rows;
-      if (!names.empty())
+      // A corrupt account row must not keep the whole shard down. Once it has
+      // raised the alarm, the users of its page count as offline.
+      if (services_->status.is_corrupt) {
+        auto read = AWAIT_RESULT(ask(self_, reader, read_users{names}));
+        if (read)
+          rows = std::move(*read);
+      } else if (!names.empty()) {
         rows = AWAIT(ask(self_, reader, read_users{names}));
+      }
       if (era != era_)
         co_return;
       for (const auto& row : rows) {

@@ -51,7 +51,7 @@ SUBDIRECTORIES = {
     "storage": {
         "apply": {"format"},
         "rocks": {"apply", "format"},
-        "repair": {"rocks", "format"},
+        "repair": {"rocks", "apply", "format"},
         "restore": {"repair", "rocks", "format"},
         "convert": {"restore", "rocks", "format"},
     },

@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
+#include "storage/backup/chunk_search.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/restore/shard_patch.hpp"
@@ -16,6 +17,7 @@
 #include "support/encoding/base64.hpp"
 #include "support/resources.hpp"
 #include "support/stop_with.hpp"
+#include "support/text.hpp"
 #include "support/utc_time.hpp"
 
 #include <algorithm>
@@ -114,9 +116,29 @@ public:
   }
 
   std::optional<std::string> read(repository& in, const object_ref& object) {
-    return find(in, object, [](repository& place, const std::string& path) {
-      return place.read(path);
-    });
+    return find(in, object, read_bytes);
+  }
+
+  /// Reads every object that may be a chunk of the full backup in `index`.
+  std::vector<found_chunk> find_chunks(repository& in,
+                                       const shard_index& index) {
+    path_set uploads;
+    auto files = load_files(in, index.files);
+    files.insert(files.end(), index.new_files.begin(), index.new_files.end());
+    for (const auto& file : files)
+      for (const auto& piece : file.pieces)
+        uploads.insert(path_of(shard_, piece));
+    std::vector<found_chunk> chunks;
+    for (const auto& name : list_names(in)) {
+      const auto path = directory_of(shard_) + name;
+      const auto number = leading_number(name);
+      if (number == 0 || number > index.rows.number || uploads.contains(path))
+        continue;
+      if (const auto bytes = try_path(in, path, read_bytes))
+        if (auto chunk = inspect_chunk({number, in.key().hash(*bytes)}, *bytes))
+          chunks.push_back(std::move(*chunk));
+    }
+    return chunks;
   }
 
   /// For an object that has a valid checksum, but unusable content.
@@ -126,6 +148,17 @@ public:
   }
 
 private:
+  static std::string read_bytes(repository& place, const std::string& path) {
+    return place.read(path);
+  }
+
+  file_list load_files(repository& in, const object_ref& list) {
+    file_list files;
+    if (list.number == 0 || !from_bytes(read(in, list).value_or(""), files))
+      files.clear();
+    return files;
+  }
+
   template <class Read>
   using found_by
     = std::optional<std::invoke_result_t<Read, repository&, std::string>>;
@@ -224,7 +257,10 @@ public:
   void restore_with_gaps(const located_indexes& sources, log_index goal) {
     for (const auto* source : sort_bases(sources, goal))
       if (source->index.base.index > applied() && install_part(*source, goal))
-        return replay_logs(sources, goal);
+        return patch_->apply([&, hash = last_hash_](const auto& take) {
+          last_hash_ = hash;
+          read_logs(sources, goal, take);
+        });
   }
 
 private:
@@ -262,11 +298,26 @@ private:
     last_hash_ = index.applied == index.base.index ? index.applied_hash : 0;
   }
 
+  /// Loads the list of chunks. The index has its hash, so a damaged list can be
+  /// rebuilt with certainty.
+  const std::optional<object_list>& load_chunks(const located_index& source) {
+    const auto& list = source.index.rows;
+    const auto [known, is_new] = chunk_lists_.try_emplace(list.hash);
+    auto& chunks = known->second;
+    if (is_new)
+      chunks = objects_.load<object_list>(*source.in, list);
+    if (is_new && !chunks)
+      chunks = search_chunk_list(
+        objects_.find_chunks(*source.in, source.index), [&](const auto& tried) {
+          return source.in->key().hash(encode_list(tried)) == list.hash;
+        });
+    return chunks;
+  }
+
   bool install_whole(const located_index& source) {
     if (!tried_bases_.insert(source.index.rows.hash).second)
       return false;
-    const auto chunks
-      = objects_.load<object_list>(*source.in, source.index.rows);
+    const auto& chunks = load_chunks(source);
     if (!chunks)
       return false;
     db_.snapshots().begin(shard_, source.index.base);
@@ -327,8 +378,7 @@ private:
   }
 
   bool install_part(const located_index& source, log_index goal) {
-    const auto chunks
-      = objects_.load<object_list>(*source.in, source.index.rows);
+    const auto& chunks = load_chunks(source);
     if (!chunks)
       return false;
     db_.snapshots().begin(shard_, source.index.base);
@@ -353,11 +403,23 @@ private:
     return true;
   }
 
-  /// Applies log segments until no source has the next entry.
+  /// Does not store the entries, because a restore copies only the tables.
   void replay_logs(const located_indexes& sources, log_index goal) {
-    for (log_index before; std::exchange(before, applied()) != applied();)
+    read_logs(sources, goal, [this](const std::vector<log_entry>& entries) {
+      const storage::apply_request request{shard_, entries};
+      std::vector<std::vector<storage::applied_entry>> results;
+      stop_on_error(db_.writer().apply({&request, 1}, results));
+    });
+  }
+
+  /// Reads the entries after the applied one, until no source has the next.
+  void read_logs(const located_indexes& sources, log_index goal,
+                 const storage::log_sink& take) {
+    take_ = take;
+    reached_ = applied();
+    for (log_index before; std::exchange(before, reached_) != reached_;)
       for (const auto& source : sources)
-        if (applied() < std::min(goal, source.index.applied))
+        if (reached_ < std::min(goal, source.index.applied))
           replay_log(source, goal);
   }
 
@@ -377,7 +439,7 @@ private:
   bool replay_segments(repository& in, const object_list& segments,
                        log_index goal) {
     for (const auto& object : segments) {
-      const log_index next{applied().value() + 1};
+      const log_index next{reached_.value() + 1};
       const auto known = ranges_.find(object.hash);
       if (next > goal || (known != ranges_.end() && known->second.first > next))
         return false;
@@ -397,9 +459,8 @@ private:
     return true;
   }
 
-  /// Does not store the entries, because a restore copies only the tables.
   bool apply_segment(std::vector<log_entry> entries, log_index goal) {
-    const auto last = applied();
+    const auto last = reached_;
     const auto same = std::ranges::find(entries, last, &log_entry::index);
     // After a rollback, two locations may hold different histories.
     if (entries.front().index.value() > last.value() + 1
@@ -412,13 +473,8 @@ private:
     if (entries.empty())
       return true;
     last_hash_ = stable_hash(to_bytes(entries.back()));
-    if (patch_) {
-      patch_->apply(entries);
-      return true;
-    }
-    const storage::apply_request request{shard_, std::move(entries)};
-    std::vector<std::vector<storage::applied_entry>> results;
-    stop_on_error(db_.writer().apply({&request, 1}, results));
+    reached_ = entries.back().index;
+    take_(entries);
     return true;
   }
 
@@ -427,9 +483,12 @@ private:
   shard_id shard_;
   object_finder& objects_;
   std::optional<storage::shard_patch> patch_;
-  std::uint64_t last_hash_ = 0; // of the last applied entry; 0 if unknown
+  storage::log_sink take_;
+  log_index reached_;           // the last entry that `take_` has received
+  std::uint64_t last_hash_ = 0; // of that entry; 0 if unknown
   // The following are keyed by content hash.
   std::set<std::string> tried_bases_;
+  std::map<std::string, std::optional<object_list>> chunk_lists_;
   std::map<std::string, object_list> lists_;
   std::map<std::string, std::pair<log_index, log_index>> ranges_; // of segments
 };

@@ -106,7 +106,7 @@ public:
   void ColumnFamilyLogNumberMap(
     const std::map<std::uint32_t, std::uint64_t>& found,
     const std::map<std::string, std::uint32_t>&) override {
-    first = found;
+    first.insert(found.begin(), found.end());
   }
 
   WalProcessingOption LogRecordFound(unsigned long long, const std::string&,
@@ -188,9 +188,11 @@ public:
     // Read the WAL first, because opening the database deletes it.
     const auto logged = read_rocks_logs(copy_);
     stop_on_error(status_of(open_damaged(report)));
-    find_lost_end(std::max(logged.empty() ? 0 : logged.back().end,
-                           old_.db->GetLatestSequenceNumber() + 1),
-                  report);
+    auto end = logged.empty() ? 0 : logged.back().end;
+    for (const auto* source : {&old_, &whole_raft_, &whole_data_, &whole_node_})
+      if (source->db != nullptr)
+        end = std::max(end, source->db->GetLatestSequenceNumber() + 1);
+    find_lost_end(end, report);
     const auto opened = database::open({.dir = to_}).value();
     const auto& fresh = opened->handles();
     copy_rows(fresh, report);
@@ -199,9 +201,11 @@ public:
     replay_rocks_logs(fresh, logged, filter_.first, report);
     repair_schema(fresh);
     rebuild(fresh, report);
+    report_lost_file(report);
     repair_logs(fresh, report);
     locate_gaps(fresh, report);
     repair_tables(fresh, report, gaps);
+    apply_broken_logs(fresh, report);
     if (gaps == gap_handling::close)
       trace_lost_rows(fresh, report);
     rocksdb::WriteBatch batch;
@@ -249,9 +253,34 @@ private:
       }
     }
     lost_file_ = "a database file: " + first_try.ToString();
+    if (manifest) {
+      open_family(options, "raft", family, whole_raft_);
+      open_family(options, "data", family, whole_data_);
+      open_family(options, "node", family, whole_node_);
+    }
     const auto status = list_tables(options, family);
     options.wal_filter = nullptr; // its WAL numbers are invalid after RepairDB
     return status.ok() ? open() : status;
+  }
+
+  /// Opens one column family of the original database read-only, as
+  /// `into.data`. That succeeds if the lost file belongs to another family.
+  void open_family(const rocksdb::DBOptions& options, const char* name,
+                   const rocksdb::ColumnFamilyOptions& family,
+                   rocks_handles& into) const {
+    std::vector<rocksdb::ColumnFamilyHandle*> opened;
+    if (!rocksdb::DB::OpenForReadOnly(
+           options, from_.string(),
+           {{rocksdb::kDefaultColumnFamilyName, family}, {name, family}},
+           &opened, &into.db)
+           .ok())
+      return;
+    into.node = opened[0]; // so that `close` releases it
+    into.data = opened[1];
+  }
+
+  [[nodiscard]] bool lacks_file(const rocks_handles& whole) const {
+    return !lost_file_.empty() && whole.db == nullptr;
   }
 
   /// Rebuilds the MANIFEST from the existing SST files.
@@ -292,15 +321,15 @@ private:
   }
 
   void copy_rows(const rocks_handles& fresh, repair_report& report) {
-    copy_family(old_.raft, fresh, fresh.raft,
+    copy_family(whole_raft_, old_.raft, fresh, fresh.raft,
                 [&](const std::string& after, const std::string& before) {
                   note_lost_entries(range_between(after, before), report);
                 });
-    copy_family(old_.node, fresh, fresh.node,
+    copy_family(whole_node_, old_.node, fresh, fresh.node,
                 [&](const std::string&, const std::string&) {
                   add_once(report.recovered, "the node's metadata");
                 });
-    copy_family(old_.data, fresh, fresh.data,
+    copy_family(whole_data_, old_.data, fresh, fresh.data,
                 [&](const std::string& after, const std::string& before) {
                   if (auto range = range_between(after, before);
                       losses_.empty() || losses_.back() != range)
@@ -308,7 +337,8 @@ private:
                 });
   }
 
-  void copy_family(rocksdb::ColumnFamilyHandle* from,
+  void copy_family(const rocks_handles& whole,
+                   rocksdb::ColumnFamilyHandle* from,
                    const rocks_handles& fresh, rocksdb::ColumnFamilyHandle* to,
                    salvage::loss_taker lose) {
     rocksdb::WriteOptions unlogged;
@@ -320,8 +350,10 @@ private:
           else
             stop_on_error(status_of(fresh.db->Put(unlogged, to, key, value)));
         };
-    salvage{*old_.db, from, take, std::move(lose)}.read(
-      "", std::string(8, '\xff'), halvings_max);
+    const bool is_whole = whole.db != nullptr;
+    salvage{is_whole ? *whole.db : *old_.db, is_whole ? whole.data : from, take,
+            std::move(lose)}
+      .read("", std::string(8, '\xff'), halvings_max);
   }
 
   /// Rebuilds corrupt shards from their Raft logs, where those are complete.
@@ -330,20 +362,29 @@ private:
       const auto is_affected = [i](const lost_range& range) {
         return range.first_shard() <= i && i <= range.last_shard();
       };
-      if (lost_file_.empty() && std::ranges::none_of(losses_, is_affected))
+      if (!lacks_file(whole_data_)
+          && std::ranges::none_of(losses_, is_affected))
         continue;
       if (build_tables(fresh, shard_id{i}))
         rebuilt_.insert(i);
-      else if (!lost_file_.empty())
+      else if (lacks_file(whole_data_))
         report.shards[shard_id{i}].is_unreliable = true;
     }
     if (!rebuilt_.empty())
       report.recovered.push_back("the tables of "
                                  + std::to_string(rebuilt_.size())
                                  + " shards, from their Raft logs");
-    if (!lost_file_.empty() && rebuilt_.size() < limits::raft_group_count)
+  }
+
+  void report_lost_file(repair_report& report) const {
+    const bool is_rebuilt = rebuilt_.size() == limits::raft_group_count;
+    report.may_lack_writes |= lacks_file(whole_raft_);
+    if (lacks_file(whole_raft_) && !is_rebuilt)
       report.lose_writes(lost_file_);
-    report.may_lack_writes |= !lost_file_.empty();
+    else if (lacks_file(whole_data_) && !is_rebuilt)
+      report.gone.push_back(lost_file_);
+    else if (lacks_file(whole_node_))
+      report.recovered.emplace_back("the node's metadata");
   }
 
   void locate_gaps(const rocks_handles& fresh, repair_report& report) const {
@@ -377,6 +418,10 @@ private:
   fs::path copy_;
   log_ignorer filter_;
   rocks_handles old_;
+  // If a file is lost, the column families that have all of theirs.
+  rocks_handles whole_raft_;
+  rocks_handles whole_data_;
+  rocks_handles whole_node_;
   std::vector<lost_range> losses_;  // in the column family `data`
   std::string lost_file_;           // for the report; empty if none is lost
   std::set<std::uint16_t> rebuilt_; // shards

@@ -20,6 +20,8 @@ struct shard_damage {
   std::vector<std::string> losses{}; // its lines of `repair_report::gone`
   /// Up to this index, no-ops may stand in for lost Raft log entries.
   log_index last_lost_entry{};
+  /// The first of those no-ops after the applied index. 0 if there is none.
+  log_index first_skipped_entry{};
   /// Any of its rows may be missing or outdated.
   bool is_unreliable = false;
   bool may_lack_entries = false; // the end of its Raft log is unreadable

@@ -3,6 +3,7 @@
 #include "storage/format/checksum.hpp"
 #include "storage/format/keys.hpp"
 #include "storage/format/records.hpp"
+#include "storage/repair/lossy_replay.hpp"
 #include "storage/repair/repair_steps.hpp"
 #include "storage/rocks/log_store.hpp"
 #include "storage/rocks/rocks_handles.hpp"
@@ -174,7 +175,8 @@ private:
 /// is the shard state in the next intact WAL batch. Stops before the entry
 /// `next.applied`, whose writes are in that batch.
 void apply_again(const rocks_handles& handles, shard_id shard,
-                 const shard_state& next, repair_report& report) {
+                 const shard_state& next, bool has_lost_writes,
+                 repair_report& report) {
   std::string value;
   shard_state now;
   const auto stored
@@ -187,19 +189,16 @@ void apply_again(const rocks_handles& handles, shard_id shard,
   apply_request work{.shard = shard};
   const auto snapshot = find_snapshot(handles, shard);
   const auto deleted = snapshot ? snapshot->index : log_index{};
-  std::uint64_t first_lost = 0;
-  std::uint64_t last_lost = 0;
+  // Stop at a lost entry. Later messages would get other seqs than they had.
   for (auto i = now.applied.value() + 1; i < next.applied.value(); ++i) {
     auto entry = read_entry(handles, shard, log_index{i});
-    if (!entry && i > deleted.value()) {
-      first_lost = first_lost == 0 ? i : first_lost;
-      last_lost = i;
+    if (!entry) {
+      if (i > deleted.value() || has_lost_writes)
+        report_entries(report, shard, i, next.applied.value() - 1);
+      break;
     }
-    work.entries.push_back(
-      std::move(entry).value_or(make_barrier(log_index{i}, {})));
+    work.entries.push_back(std::move(*entry));
   }
-  if (first_lost != 0)
-    report_entries(report, shard, first_lost, last_lost);
   shard_table table;
   table.set(shard, now);
   std::vector<std::vector<applied_entry>> done;
@@ -210,7 +209,58 @@ void apply_again(const rocks_handles& handles, shard_id shard,
                    "cannot be replayed: " + status.error().message);
 }
 
+/// Passes the log's entries in [first, end) to `take`, up to the first gap.
+void read_entries(const rocks_handles& handles, shard_id shard, log_index first,
+                  log_index end, const log_sink& take) {
+  for (auto i = first; i < end; i = log_index{i.value() + 1}) {
+    auto entry = read_entry(handles, shard, i);
+    if (!entry)
+      return;
+    take({std::move(*entry)});
+  }
+}
+
+void apply_broken_log(const rocks_handles& handles, shard_id shard,
+                      repair_report& report) {
+  const auto first_lost = report.shards[shard].first_skipped_entry;
+  const log_index resumed{report.shards[shard].last_lost_entry.value() + 1};
+  shard_table table;
+  table.set(shard, read_shard_state(handles, shard, nullptr));
+  state_writer writer{handles, table};
+  const auto apply = [&](const std::vector<log_entry>& entries) {
+    const apply_request work{shard, entries};
+    std::vector<std::vector<applied_entry>> done;
+    stop_on_error(writer.apply({&work, 1}, done));
+  };
+  read_entries(handles, shard, log_index{table.applied(shard).value() + 1},
+               first_lost, apply);
+  // Between two gaps, not even the seqs' offsets are known.
+  std::size_t skipped = 0;
+  read_entries(handles, shard, first_lost, resumed, [&](const auto& entries) {
+    const auto& entry = entries.front();
+    skipped += entry.kind == entry_kind::command ? 1 : 0;
+    apply({entry.kind == entry_kind::command
+             ? make_barrier(entry.index, entry.term)
+             : entry});
+  });
+  if (skipped > 0)
+    report_entries(report, shard, first_lost.value(), resumed.value() - 1,
+                   "cannot be replayed");
+  apply(replay_despite_gaps(
+    handles, shard, {row_gap{}},
+    [&](const log_sink& take) {
+      read_entries(handles, shard, resumed, log_index{UINT64_MAX}, take);
+    },
+    report));
+}
+
 } // namespace
+
+void apply_broken_logs(const rocks_handles& handles, repair_report& report) {
+  for (const auto& [shard, damage] : report.shards)
+    if (damage.first_skipped_entry != log_index{} && shard != control_shard)
+      apply_broken_log(handles, shard, report);
+}
 
 std::vector<logged_batch> read_rocks_logs(const std::filesystem::path& dir) {
   std::vector<std::pair<std::uint64_t, std::filesystem::path>> files;
@@ -251,7 +301,7 @@ void replay_rocks_logs(const rocks_handles& handles,
     for (const auto& [shard, state] : due.moved)
       if (suspect.test(shard.value())) {
         suspect.reset(shard.value());
-        apply_again(handles, shard, state, report);
+        apply_again(handles, shard, state, missing > 0, report);
       }
     stop_on_error(status_of(handles.db->Write({}, &due.changes)));
   }

@@ -139,8 +139,11 @@ void repair_log(const rocks_handles& handles, shard_id shard,
     entry_view entry;
     if (!decode(value, entry))
       return; // treat it as missing
-    if (next < index)
+    if (next < index) {
       report_entries(report, shard, next, index - 1);
+      auto& first = report.shards[shard].first_skipped_entry;
+      first = first == log_index{} ? log_index{next} : first;
+    }
     for (; next < index; ++next)
       changes.Put(handles.raft, keys.entry(log_index{next}), barrier(term));
     next = index + 1;
@@ -254,17 +257,91 @@ private:
               });
   }
 
-  /// Updates a conversation row that is older than the conversation's entries.
-  /// Otherwise new messages would overwrite those entries.
+  [[nodiscard]] bool has_gap_in(const std::string& prefix) const {
+    const auto damage = report_.shards.find(shard_);
+    return damage != report_.shards.end()
+           && has_gap(damage->second.gaps, rest_of(prefix, keys_.begin()));
+  }
+
+  /// Updates a conversation row that is older than the conversation's entries
+  /// or members. Otherwise new messages would reuse seqs.
   void catch_up(conversation_row& conv) {
+    const auto stored = encode(conv);
     conversation_row later{.conv = conv.conv, .first_seq = next_seq(conv.head)};
     later.head = message_seq{UINT64_MAX - 1};
     visit_entries(later, [&conv](const conv_entry& entry) {
       replay_entry(conv, entry);
       conv.head = entry.seq;
     });
-    if (conv.head >= later.first_seq)
+    repeat_removals(conv);
+    conversation_row seen{.conv = conv.conv};
+    count_members(seen);
+    conv.head = std::max(conv.head, seen.head);
+    conv.ordinal = std::max(conv.ordinal, seen.ordinal);
+    conv.last_message = std::max(conv.last_message, message_seq{conv.ordinal});
+    conv.unannounced &= conv.last_message == message_seq{};
+    if (conv.kind == conv_kind::group) {
+      conv.member_count = std::max(conv.member_count, seen.member_count);
+      conv.owner_count = std::max(conv.owner_count, seen.owner_count);
+    }
+    if (encode(conv) != stored)
       changes_.Put(handles_.data, keys_.conversation(conv.conv), encode(conv));
+  }
+
+  /// Removes the messages and members that a later entry has removed. Their
+  /// rows are outdated: the newer version is lost, or they are from a backup.
+  void repeat_removals(const conversation_row& conv) {
+    std::map<user_id, message_seq> removed;
+    visit_entries(conv, [&](const conv_entry& entry) {
+      if (const auto* deletion = entry.as<deletion_entry>())
+        repeat_deletion(conv.conv, deletion->target, entry);
+      if (const auto* removal = entry.as<members_removed_entry>())
+        for (const auto& user : removal->users)
+          removed[user] = entry.seq;
+      if (const auto* addition = entry.as<members_added_entry>())
+        for (const auto& user : addition->users)
+          removed.erase(user);
+    });
+    for (const auto& [user, seq] : removed) {
+      const auto key = keys_.member(conv.conv, user);
+      // Whoever rejoins a large group starts at its latest seq, with no entry.
+      if (const auto member = find<member_row>(handles_, handles_.data, key);
+          member && member->delivered < seq)
+        changes_.Delete(handles_.data, key);
+    }
+    write();
+  }
+
+  void repeat_deletion(const conv_id& conv, message_seq seq,
+                       const conv_entry& deletion) {
+    const auto key = keys_.message(conv, seq);
+    auto entry = find<conv_entry>(handles_, handles_.data, key);
+    const auto* message = entry ? entry->as<message_entry>() : nullptr;
+    if (message == nullptr)
+      return;
+    entry->content = tombstone_entry{
+      message->cid, message->imported,
+      snowflake::display_time(deletion.id, deletion.ts), message->thread};
+    changes_.Put(handles_.data, key, encode(*entry));
+  }
+
+  /// Rebuilds a message's lost idempotency key, or a retry would store the
+  /// message again, even after its deletion.
+  void rebuild_dedupe(const conv_id& conv, const conv_entry& entry) {
+    const auto* message = entry.as<message_entry>();
+    const auto key = keys_.dedupe(
+      conv, entry.from,
+      message != nullptr ? message->cid : entry.as<tombstone_entry>()->cid);
+    // A lost clock counts every message as new.
+    const auto clock
+      = find<log_clock>(handles_, handles_.data, keys_.log_clock())
+          .value_or(log_clock{});
+    if (clock.wall_ms - snowflake::time_of(entry.id)
+          <= in_ms(limits::dedupe_age_max)
+        && !find<dedupe_row>(handles_, handles_.data, key))
+      changes_.Put(
+        handles_.data, key,
+        encode(dedupe_row{entry.seq, entry.id, 0, clock.seconds, entry.ts}));
   }
 
   /// Rebuilds a lost conversation row from the conversation's other rows. If no
@@ -281,6 +358,7 @@ private:
                    "conversation " + id.value() + ", messages "
                      + span_text(first.value(), conv.first_seq.value() - 1)
                      + ", unless they had expired");
+    repeat_removals(conv);
     count_members(conv);
     if (is_direct(id))
       rebuild_direct(conv);
@@ -379,6 +457,9 @@ private:
     if (entry.is_open() && conv.streams.size() < limits::open_streams_max)
       conv.streams.push_back(entry.seq);
     if (const auto* settings = entry.as<settings_entry>()) {
+      conv.open = conv.listed = conv.open && settings->open;
+      if (settings->keep_messages_s != conv.keep_messages_s)
+        conv.keep_messages_s = 0;
       conv.title = settings->title;
       conv.data = settings->data;
       conv.policy = settings->policy;
@@ -469,11 +550,14 @@ private:
                      encode(before));
       }
     };
+    const bool lacks_keys = has_gap_in(keys_.dedupe(conv.conv));
     visit_entries(conv, [&](conv_entry entry) {
       fill_up_to(entry.seq.value(),
                  entry.ordinal - (entry.is_counted() ? 1 : 0));
       if (entry.is_message())
         target = entry.seq;
+      if (entry.is_message() && lacks_keys)
+        rebuild_dedupe(conv.conv, entry);
       if (const auto* message = entry.as<message_entry>())
         for (const auto& file : message->files)
           rebuild_file(conv.conv, entry, file);
@@ -579,7 +663,8 @@ void repair_tables(const rocks_handles& handles, repair_report& report,
   for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
     if (const auto damage = report.shards.find(shard_id{i});
         gaps == gap_handling::close || damage == report.shards.end()
-        || damage->second.gaps.empty())
+        || damage->second.gaps.empty()
+        || damage->second.first_skipped_entry != log_index{})
       repair_shard_tables(handles, shard_id{i}, report);
 }
 

@@ -48,6 +48,11 @@ void repair_logs(const rocks_handles& handles, repair_report& report);
 void repair_tables(const rocks_handles& handles, repair_report& report,
                    gap_handling gaps = gap_handling::close);
 
+/// Applies the rest of each Raft log that lacks unapplied entries. A node would
+/// give the later messages other seqs, so that edits and deletions would hit
+/// the wrong ones. Call this after `repair_tables`.
+void apply_broken_logs(const rocks_handles& handles, repair_report& report);
+
 /// The newest copy (generation) of a shard's tables that has rows.
 std::optional<data_generation> newest_generation(const rocks_handles& handles,
                                                  shard_id shard);

@@ -37,8 +37,7 @@ constexpr std::pair<data_table, const char*> untraced_records[]{
 std::string describe_untraced(const row_gaps& gaps) {
   std::set<std::string> kinds;
   for (const auto& [table, kind] : untraced_records)
-    if (const std::string prefix(1, static_cast<char>(table));
-        !intersect(gaps, {row_gap::of_prefix(prefix)}).empty())
+    if (has_gap(gaps, std::string(1, static_cast<char>(table))))
       kinds.insert(kind);
   std::string text = "possibly some ";
   for (const auto& kind : kinds)
@@ -120,11 +119,15 @@ private:
     if (!is_lost(id, keys.member(id, user)))
       return;
     const auto conv = find_row(handles_, keys.conversation(id));
-    if (!conv)
+    // The user's list may not show a recent ban yet.
+    const auto sanction
+      = find_row(handles_, keys.mute(id, user)).value_or(mute_row{});
+    if (!conv || sanction.was_removed)
       return;
     member_row member{.delivered = conv->head,
                       .read = conv->head,
-                      .read_ordinal = conv->ordinal};
+                      .read_ordinal = conv->ordinal,
+                      .muted_until_ms = sanction.until_ms};
     if (policy_of(*conv).history == history_mode::joined)
       member.first_seq = std::min(joined, conv->head);
     put(keys.member(id, user), member);

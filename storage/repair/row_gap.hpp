@@ -41,6 +41,12 @@ using row_gaps = std::vector<row_gap>;
   return both;
 }
 
+/// Whether a gap has any key that starts with `prefix`.
+[[nodiscard]] inline bool has_gap(const row_gaps& gaps,
+                                  std::string_view prefix) {
+  return !intersect(gaps, {row_gap::of_prefix(prefix)}).empty();
+}
+
 [[nodiscard]] inline bool is_in_gap(const row_gaps& gaps,
                                     std::string_view key) {
   return std::ranges::any_of(gaps, [key](const row_gap& gap) {

@@ -64,8 +64,9 @@ void offline_store::copy_shard(database& from, shard_id shard) {
 void offline_store::copy_log(
   database& from, shard_id shard,
   const std::function<void(const std::vector<log_entry>&)>& take) {
-  for (apply_request request{shard};;) {
-    const log_index next{state().applied(shard).value() + 1};
+  auto last = state().applied(shard);
+  for (apply_request request{shard};; last = request.entries.back().index) {
+    const log_index next{last.value() + 1};
     stop_on_error(from.log().read(shard, next, log_index{~0ULL},
                                   limits::snapshot_chunk_bytes,
                                   request.entries));

@@ -1,7 +1,6 @@
 // Makes a shard usable again after some ranges of its rows were lost.
 #include "storage/restore/shard_patch.hpp"
 
-#include "model/snowflake.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 #include "storage/rocks/stale_list.hpp"
 #include "storage/rocks/stop_on_error.hpp"
@@ -9,36 +8,9 @@
 #include <rocksdb/db.h>
 #include <rocksdb/write_batch.h>
 
-#include <concepts>
-
 namespace caucus::storage {
 
 namespace {
-
-/// What a command does to a conversation's log.
-struct log_effect {
-  conv_id conv{};       // empty if it adds no entry
-  message_seq target{}; // the message that it changes, if any
-};
-
-log_effect find_log_effect(const command& change) {
-  return visit(
-    []<class Command>(const Command& one) {
-      log_effect effect;
-      if constexpr (requires(Command c) {
-                      { c.conv } -> std::same_as<conv_id&>;
-                      { c.id } -> std::same_as<message_id&>;
-                    }) {
-        effect.conv = one.conv;
-        if constexpr (requires(Command c) {
-                        { c.target } -> std::same_as<message_seq&>;
-                      })
-          effect.target = one.target;
-      }
-      return effect;
-    },
-    change);
-}
 
 void apply_to_shard(database& db, const apply_request& request) {
   std::vector<std::vector<applied_entry>> applied;
@@ -53,6 +25,18 @@ shard_patch::shard_patch(database& db, shard_id shard, row_gaps gaps,
     keys_(shard, read_shard_state(db.handles(), shard, nullptr).generation),
     report_(report), unfilled_(gaps), doubtful_(std::move(gaps)) {}
 
+/// Whether an older copy's row belongs to a conversation that has since been
+/// deleted, or records the deletion of one that has been created again.
+bool shard_patch::is_superseded(std::string_view key) const {
+  const auto table = table_of(key).value_or(data_table::shard_state);
+  const auto names = rest_of(key, keys_.begin_of(table));
+  const conv_id conv{std::string{names.substr(0, names.find('\0'))}};
+  if (table == data_table::former)
+    return find_row(db_.handles(), keys_.conversation(conv)).has_value();
+  return (table == data_table::conversation || table == data_table::member)
+         && find_row(db_.handles(), keys_.former(conv));
+}
+
 void shard_patch::fill(const donor& from) {
   const auto& own = db_.handles();
   const auto prefix = from.keys.begin();
@@ -60,7 +44,7 @@ void shard_patch::fill(const donor& from) {
     const auto own_key = keys_.begin().append(rest_of(key, prefix));
     std::optional<std::string> present;
     stop_on_error(read_value(own, own.data, own_key, present));
-    if (present)
+    if (present || (!from.is_current && is_superseded(own_key)))
       return true;
     has_older_rows_ |= !from.is_current;
     stop_on_error(status_of(own.db->Put({}, own.data, own_key, value)));
@@ -102,10 +86,6 @@ void shard_patch::report_outdated() {
             });
 }
 
-bool shard_patch::is_doubtful(const std::string& key) const {
-  return is_in_gap(doubtful_, rest_of(key, keys_.begin()));
-}
-
 bool shard_patch::is_affected(const conv_id& conv) const {
   row_gaps ranges;
   for (const auto& prefix :
@@ -113,97 +93,19 @@ bool shard_patch::is_affected(const conv_id& conv) const {
         keys_.reaction(conv), keys_.vote(conv), keys_.stream(conv),
         keys_.dedupe(conv), keys_.begin_of(data_table::file)})
     ranges.push_back(row_gap::of_prefix(rest_of(prefix, keys_.begin())));
-  return is_doubtful(keys_.conversation(conv))
+  return is_in_gap(doubtful_, rest_of(keys_.conversation(conv), keys_.begin()))
          || !intersect(doubtful_, ranges).empty();
 }
 
-message_seq shard_patch::find_head(const conv_id& conv) const {
-  const auto row = find_row(db_.handles(), keys_.conversation(conv));
-  return row ? row->head : message_seq{};
-}
-
-void shard_patch::distrust_seqs(const conv_id& conv, message_seq after) {
-  if (trusted_through_.try_emplace(conv, after).second)
-    report_.lose(shard_, "conversation " + conv.value()
-                           + " (possibly some changes after message "
-                           + std::to_string(after.value())
-                           + ", such as edits, deletions and reactions)");
-}
-
-/// Lets a message be stored although its conversation or its sender's
-/// membership is lost.
-void shard_patch::prepare_append(append_message& message,
-                                 std::vector<std::string>& batch) {
-  const auto& conv = message.conv;
-  const auto conv_key = keys_.conversation(conv);
-  if (is_doubtful(conv_key) && !find_row(db_.handles(), conv_key)
-      && !find_row(db_.handles(), keys_.former(conv))) {
-    create_conversation create{.conv = conv,
-                               .creator = message.from,
-                               .now_ms = snowflake::time_of(message.id)};
-    if (is_direct(conv)) {
-      create.kind = conv_kind::direct;
-      create.members = {message.from};
-    } else {
-      create.privileged = true; // its sender must not become its owner
-    }
-    batch.push_back(encode_command(create));
-    report_.lose(shard_, "conversation " + conv.value()
-                           + " (settings and all earlier messages)");
-    distrust_seqs(conv, {});
-  }
-  message.privileged
-    |= is_doubtful(conv_key) || is_doubtful(keys_.member(conv, message.from));
-  message.follows.reset();
-  if (const auto trusted = trusted_through_.find(conv);
-      trusted != trusted_through_.end() && message.reply_to > trusted->second) {
-    message.reply_to = {};
-    message.is_thread_only = false;
-  }
-}
-
-void shard_patch::apply_adapted(log_entry entry) {
-  std::map<conv_id, std::pair<message_seq, std::uint64_t>> growth; // from, by
-  std::vector<std::string> batch;
-  auto commands = decode_batch(*entry.payload);
-  if (!commands) // fails with the reason
-    return apply_to_shard(db_, {shard_, {entry}});
-  for (auto& change : *commands) {
-    if (const auto [conv, target] = find_log_effect(change);
-        !conv.value().empty() && is_affected(conv)) {
-      const auto head = find_head(conv);
-      // If the end of its log was lost with its row, its head is only a guess.
-      if (inspected_.insert(conv).second && head != message_seq{}
-          && is_doubtful(keys_.conversation(conv))
-          && (is_doubtful(keys_.message(conv, next_seq(head)))
-              || is_doubtful(keys_.change(conv, next_seq(head)))))
-        distrust_seqs(conv, head);
-      if (trusted_through_.contains(conv) && target > trusted_through_[conv])
-        continue;
-      if (auto* message = get_if<append_message>(&change))
-        prepare_append(*message, batch);
-      ++growth.try_emplace(conv, head, 0).first->second.second;
-    }
-    batch.push_back(encode_command(change));
-  }
-  entry.payload = std::make_shared<const std::string>(
-    encode_batch(batch, version_of_batch(*entry.payload)));
-  apply_to_shard(
-    db_,
-    {shard_, {batch.empty() ? make_barrier(entry.index, entry.term) : entry}});
-  for (const auto& [conv, expected] : growth)
-    if (find_head(conv).value() < expected.first.value() + expected.second)
-      distrust_seqs(conv, expected.first);
-}
-
-void shard_patch::apply(const std::vector<log_entry>& entries) {
+void shard_patch::apply(const log_reader& read_log) {
   if (doubtful_.empty())
-    return apply_to_shard(db_, {shard_, entries});
-  for (const auto& entry : entries)
-    if (entry.kind == entry_kind::command)
-      apply_adapted(entry);
-    else
-      apply_to_shard(db_, {shard_, {entry}});
+    read_log([this](const std::vector<log_entry>& entries) {
+      apply_to_shard(db_, {shard_, entries});
+    });
+  else
+    apply_to_shard(db_,
+                   {shard_, replay_despite_gaps(db_.handles(), shard_,
+                                                doubtful_, read_log, report_)});
 }
 
 } // namespace caucus::storage

@@ -2,11 +2,8 @@
 #pragma once
 
 #include "storage/format/keys.hpp"
-#include "storage/repair/repair.hpp"
+#include "storage/repair/lossy_replay.hpp"
 #include "storage/rocks/database.hpp"
-
-#include <map>
-#include <set>
 
 namespace caucus::storage {
 
@@ -37,19 +34,13 @@ public:
   /// Does nothing if current copies have filled all gaps.
   void repair();
 
-  /// Applies Raft log entries. A command that fails for lack of a lost row
-  /// gives all later messages of its conversation other seqs than they had. So
-  /// from then on, this skips the commands that refer to those messages.
-  void apply(const std::vector<log_entry>& entries);
+  /// Applies the Raft log. See `replay_despite_gaps` for what that loses.
+  void apply(const log_reader& read_log);
 
 private:
-  [[nodiscard]] bool is_doubtful(const std::string& key) const;
   [[nodiscard]] bool is_affected(const conv_id& conv) const;
-  [[nodiscard]] message_seq find_head(const conv_id& conv) const;
+  [[nodiscard]] bool is_superseded(std::string_view key) const;
   void report_outdated();
-  void distrust_seqs(const conv_id& conv, message_seq after);
-  void prepare_append(append_message& message, std::vector<std::string>& batch);
-  void apply_adapted(log_entry entry);
 
   database& db_;
   shard_id shard_;
@@ -58,9 +49,6 @@ private:
   row_gaps unfilled_;
   row_gaps doubtful_; // unfilled, or filled from an older copy
   bool has_older_rows_ = false;
-  /// Later seqs of these conversations may differ from the original ones.
-  std::map<conv_id, message_seq> trusted_through_;
-  std::set<conv_id> inspected_;
 };
 
 } // namespace caucus::storage

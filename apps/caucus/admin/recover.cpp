@@ -30,6 +30,12 @@ node::recovery make_recovery(const admin_options& options,
           .doubts = backup.doubts};
 }
 
+void print_counts(const node::restored_counts& counts) {
+  std::cout << "Users: " << counts.users
+            << ", conversations: " << counts.conversations
+            << ", messages: " << counts.messages << '\n';
+}
+
 int restore_cluster(const admin_options& options) {
   const auto directory = std::filesystem::absolute(options.data);
   if (std::filesystem::exists(directory)) // fail before a long download
@@ -38,7 +44,7 @@ int restore_cluster(const admin_options& options) {
       + ": the directory already exists; choose a new one with --data"};
   const fetched_backup fetched{options, (directory / "..").lexically_normal(),
                                fetch_purpose::restore};
-  node::recover(make_recovery(options, fetched, options.data));
+  print_counts(node::recover(make_recovery(options, fetched, options.data)));
   std::cout
     << options.data << " is ready: caucusd --data " << options.data
     << " starts a new cluster with it. To keep using the default backup "
@@ -77,7 +83,7 @@ int recover_cluster(const admin_options& options) {
     if (!options.is_confirmed)
       confirm_on_terminal();
   };
-  node::recover(request);
+  print_counts(node::recover(request));
   std::cout << options.data
             << " is ready. Start this node first, and then the others with "
                "empty data directories\n";

@@ -27,8 +27,9 @@ public:
     if (!damage.gaps.empty())
       fill_gaps(shard, source, patch);
     patch.repair();
-    store_.copy_log(open_source(*plan_.log_source_of(shard)), shard,
-                    std::bind_front(&storage::shard_patch::apply, &patch));
+    patch.apply([&](const storage::log_sink& take) {
+      store_.copy_log(open_source(*plan_.log_source_of(shard)), shard, take);
+    });
   }
 
 private:
@@ -44,19 +45,29 @@ private:
     const auto replica_in = [shard](const source_store* source) -> const auto& {
       return source->replicas[shard.value()];
     };
-    const auto own = replica_in(&damaged).last_command;
+    const auto& own = replica_in(&damaged);
     const auto is_current = [&](const source_store* other) {
       const auto& replica = replica_in(other);
-      return replica.last_command == own && replica.damage.losses.empty();
+      return replica.last_command <= own.log.applied
+             && own.last_command <= replica.log.applied
+             && replica.damage.losses.empty() && !replica.damage.is_unreliable;
+    };
+    // A doubtful row is better than none, but a placeholder is not.
+    const auto is_usable = [&](const source_store::replica& replica) {
+      return !replica.damage.is_unreliable
+             || (replica.damage.losses.empty()
+                 && replica.last_command <= own.log.applied);
     };
     std::vector<const source_store*> donors;
     for (const auto& other : plan_.sources())
       if (const auto& replica = replica_in(&other);
           &other != &damaged && replica.log.applied != log_index{}
-          && !replica.damage.is_unreliable)
+          && is_usable(replica))
         donors.push_back(&other);
     std::ranges::stable_sort(donors, std::greater{}, [&](const auto* other) {
-      return std::pair{is_current(other), replica_in(other).last_command};
+      return std::tuple{is_current(other),
+                        !replica_in(other).damage.is_unreliable,
+                        replica_in(other).last_command};
     });
     for (const auto* other : donors) {
       auto& db = open_source(*other);

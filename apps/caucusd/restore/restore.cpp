@@ -28,6 +28,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <system_error>
@@ -192,6 +193,30 @@ restore_plan plan_restore(const recovery& request, survivor_reader& survivors) {
   return plan;
 }
 
+restored_counts count_contents(storage::offline_store& store) {
+  using storage::data_table;
+  restored_counts counts;
+  store.scan<data_table::user>([&](const auto&, const user_row& user) {
+    counts.users += user.removal ? 0 : 1;
+  });
+  std::map<std::string, message_seq> first_seqs;
+  store.scan<data_table::conversation>(
+    [&](const auto& key, const conversation_row& conv) {
+      first_seqs[key.first] = conv.first_seq;
+      check_growth(first_seqs);
+    });
+  counts.conversations = first_seqs.size();
+  // A background job may still be removing a deleted conversation's messages.
+  store.scan<data_table::message>(
+    [&](const auto& key, const conv_entry& entry) {
+      if (const auto conv = first_seqs.find(key.first);
+          conv != first_seqs.end() && entry.as<message_entry>() != nullptr
+          && storage::last_number_of(key.second) >= conv->second.value())
+        ++counts.messages;
+    });
+  return counts;
+}
+
 /// Builds the restored data directory. Nothing is written until `write`.
 class directory_builder {
 public:
@@ -210,7 +235,7 @@ public:
   }
 
   /// Populates the empty directory `dir`, and syncs it to disk.
-  void write(const fs::path& dir) {
+  restored_counts write(const fs::path& dir) {
     if (plan_.source_of(control_shard) == nullptr)
       request_.progress("no restore source contains the webhooks");
     copy_shards(dir);
@@ -238,6 +263,7 @@ public:
     write_control(control_, *db);
     stop_on_error(db->log().sync());
     write_facts(db->node(), high_water_mark_ms);
+    return count_contents(store);
   }
 
 private:
@@ -368,7 +394,8 @@ private:
     std::ranges::copy(control_.losses, std::back_inserter(losses_));
     if (!plan_.is_complete())
       for (const auto& dir : survivors_.unreadable)
-        losses_.push_back("whatever only " + dir.string() + " has");
+        losses_.push_back("possibly changes that only " + dir.string()
+                          + " has");
     if (request_.origin && !request_.survivors.empty())
       for (const auto shard : request_.origin->losses.outdated)
         if (const auto* source = plan_.log_source_of(shard);
@@ -500,7 +527,7 @@ cluster_id cluster_of_survivor(const fs::path& dir) {
   return owner.cluster;
 }
 
-void recover(const recovery& request) {
+restored_counts recover(const recovery& request) {
   directory_builder builder{request};
   const auto to = target_of(request);
   const auto part = to.string() + ".part";
@@ -511,8 +538,9 @@ void recover(const recovery& request) {
   if (request.confirm)
     request.confirm(builder.describe());
   create_work_directory(part);
+  restored_counts counts;
   try {
-    builder.write(part);
+    counts = builder.write(part);
     files::sync_path(part);
     fs::rename(part, to);
     files::sync_path(to / "..");
@@ -524,8 +552,10 @@ void recover(const recovery& request) {
     "warning: access that was revoked after this copy was made works again: "
     "disabled users, revoked API keys and webhooks, old passwords, and "
     "sessions that were logged out. Before clients connect, check `caucus "
-    "admin key list`, and repeat these changes from the audit log. `caucus "
+    "admin key list`, and repeat these changes from the old cluster's audit "
+    "log. `caucus "
     "admin token-key rotate --now` logs out all users");
+  return counts;
 }
 
 expected<void> restore(const std::vector<std::filesystem::path>& from,

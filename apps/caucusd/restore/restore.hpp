@@ -61,6 +61,13 @@ struct recovery {
   std::span<const doubtful_erasures> doubts{};
 };
 
+/// What a new data directory contains, without deleted accounts and messages.
+struct restored_counts {
+  std::uint64_t users = 0;
+  std::uint64_t conversations = 0;
+  std::uint64_t messages = 0;
+};
+
 /// Creates the data directory `to` for a single-node cluster with a new cluster
 /// id and the first source's node id. Each Raft group is restored from the
 /// source with the newest log, including uncommitted entries (decision 0109).
@@ -71,7 +78,7 @@ struct recovery {
 /// Throws std::runtime_error if a shard is missing, the sources belong to
 /// different clusters, a surviving node is running, `to` exists, or data or the
 /// signing key would be lost and the request does not accept that.
-void recover(const recovery& request);
+restored_counts recover(const recovery& request);
 
 /// Reads the cluster id from a data directory. Returns 0 if the database is too
 /// damaged to tell. Throws like `recover`.

@@ -59,7 +59,9 @@ std::string describe_source(const source_store& source) {
       ? fmt::format("Surviving node {}{}", source.owner.node->value(),
                     source.is_corrupt() ? " (damaged)" : "")
       : "Backup",
-    newest == 0 ? "no messages"
+    newest == 0 ? source.is_corrupt()
+                    ? "the time of its newest message is unreadable"
+                    : "no messages"
                 : fmt::format("messages up to {:%Y-%m-%d %H:%M:%S} UTC",
                               fmt::gmtime(newest)));
 }
@@ -166,7 +168,30 @@ std::optional<restore_plan::choice> restore_plan::choose(shard_id shard) const {
   const auto usable = find_newest(shard, [](const auto& damage) {
                         return !damage.is_unreliable;
                       }).value_or(*newest);
-  return choice{usable, usable, has_same_end(usable) ? std::nullopt : newest};
+  return choice{find_most_applied(shard, usable), usable,
+                has_same_end(usable) ? std::nullopt : newest};
+}
+
+// Rows from a copy that is ahead would make the log apply some changes twice.
+std::size_t restore_plan::find_most_applied(shard_id shard,
+                                            std::size_t usable) const {
+  auto best = usable;
+  for (std::size_t i = 0; i < sources_.size(); ++i)
+    if (const auto& other = sources_[i].replicas[shard.value()];
+        !other.damage.is_unreliable && other.damage.losses.empty()
+        && other.log.applied
+             > sources_[best].replicas[shard.value()].log.applied)
+      best = i;
+  return best;
+}
+
+bool restore_plan::has_whole_log(shard_id shard) const {
+  return std::ranges::any_of(sources_, [shard](const source_store& source) {
+    const auto& replica = source.replicas[shard.value()];
+    return source.is_survivor && !source.may_lack_writes
+           && !replica.damage.may_lack_entries
+           && replica.voters.contains(replica.id);
+  });
 }
 
 bool restore_plan::has_quorum(shard_id shard,
@@ -252,7 +277,7 @@ std::vector<std::string> restore_plan::list_losses() const {
                       + source.dir.string() + " is badly damaged");
     for (const auto& other : sources_)
       if (other.replicas[i].damage.may_lack_entries
-          && loss_of(shard_id{i}) != loss::none)
+          && !has_whole_log(shard_id{i}))
         lines.push_back(shard_label(i) + "possibly the newest changes in "
                         + other.dir.string());
     if (const auto skipped = chosen_[i]->skipped)
@@ -261,10 +286,17 @@ std::vector<std::string> restore_plan::list_losses() const {
                         "badly damaged "
                       + sources_[*skipped].dir.string() + " has");
   }
-  if (!is_complete())
-    for (const auto& source : sources_)
-      for (const auto& line : source.lost_writes)
-        lines.push_back(source.dir.string() + ": " + line);
+  for (const auto& source : sources_) {
+    std::size_t exposed = 0;
+    for (std::uint16_t i = 0; i < limits::raft_group_count; ++i)
+      exposed += has_whole_log(shard_id{i}) ? 0 : 1;
+    for (const auto& line : source.lost_writes)
+      if (exposed > 0)
+        lines.push_back(fmt::format(
+          "possibly the newest changes of {} of {} Raft groups, because {} "
+          "lacks {}",
+          exposed, limits::raft_group_count, source.dir.string(), line));
+  }
   return lines;
 }
 

@@ -25,7 +25,8 @@ struct source_store {
     storage::shard_damage damage{};
     /// The stored log is complete from this entry on.
     log_index first_entry{};
-    /// Replicas with the same last applied command have the same tables.
+    /// Replicas that have applied each other's last command have the same
+    /// tables.
     log_index last_command{};
   };
 
@@ -104,6 +105,12 @@ private:
   [[nodiscard]] bool has_quorum(shard_id shard,
                                 const std::set<replica_id>& voters,
                                 bool needs_intact_tables) const;
+  /// Whether some surviving voter has lost nothing at the end of its log. Then
+  /// the damage to other logs is no worse than the absence of their nodes.
+  [[nodiscard]] bool has_whole_log(shard_id shard) const;
+  /// Returns the copy that has applied the most of the log of `usable`.
+  [[nodiscard]] std::size_t find_most_applied(shard_id shard,
+                                              std::size_t usable) const;
   void reject_diverged_survivors() const;
   [[nodiscard]] loss loss_of(shard_id shard) const;
   [[nodiscard]] std::vector<std::uint16_t> shards_with(loss wanted) const;

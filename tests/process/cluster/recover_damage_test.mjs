@@ -171,6 +171,44 @@ test("random damage to one node loses nothing", async () => {
   }
 });
 
+/// The paths of a node's database files whose names match `pattern`, the smallest first.
+const filesOf = (node, pattern) =>
+  readdirSync(join(node.data, "db"))
+    .filter(name => pattern.test(name))
+    .map(name => join(node.data, "db", name))
+    .sort((a, b) => statSync(a).size - statSync(b).size);
+
+test("damage to two nodes is no loss if the third is intact", async () => {
+  for (const pattern of [/^MANIFEST-/, /\.sst$/]) {
+    const nodes = copyNodes();
+    for (const node of nodes.slice(0, 2)) rmSync(filesOf(node, pattern).at(-1));
+    const text = await succeeds(recover(nodes));
+    assert.doesNotMatch(text, /lost:|no messages/);
+    assert.match(text, /^Users: 1, conversations: 3, messages: 96$/m);
+    assert.deepEqual(await findLost(), []);
+  }
+});
+
+test("the report is true after random damage to every node", async () => {
+  const random = new Random();
+  console.log(`seed ${random.seed}`);
+  for (let round = 1; round <= Number(process.env.CAUCUS_TEST_ROUNDS ?? 2); ++round) {
+    const nodes = copyNodes();
+    const faults = nodes.map(node => damageRandomFile(join(node.data, "db"), random).text).join("\n");
+    const text = await succeeds(recover(nodes, "--give-up-shards"));
+    const lines = text.match(/lost: .*/g) ?? [];
+    const context = `${faults}\n${text}`;
+    // Without the account or a conversation, reading fails.
+    const lost = await findLost().catch(error => (lines.length > 0 ? convs : Promise.reject(error)));
+    console.log(`round ${round}: ${lost.length} messages lost, ${lines.length} losses reported`);
+    if (lines.length > 0) console.log(context);
+    assert.doesNotMatch(text, /no messages/, context);
+    if (/64 of 64 shards: complete/.test(text) && /webhooks: complete/.test(text)) assert.deepEqual(lines, [], context);
+    if (lost.length > 0) assert(lines.length > 0, context);
+    else for (const line of lines) assert.match(line, /possibly/, context);
+  }
+});
+
 test("a single node's damaged upload comes from the backup", async t => {
   const node = await Node.start();
   t.after(() => node.remove());

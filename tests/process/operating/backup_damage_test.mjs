@@ -5,14 +5,14 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, readdirSync, rmSync, truncateSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { after, before, test } from "node:test";
 import { succeeds } from "../files/album.mjs";
-import { adminAt, caucus, signingKeyOf } from "../lib/caucus.mjs";
+import { adminAt, caucus, runCli, signingKeyOf } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
-import { damageRandomFile } from "../lib/damage.mjs";
+import { FailingRead, damageRandomFile } from "../lib/damage.mjs";
 import { makeKey } from "../lib/feed.mjs";
-import { Node, tempDir } from "../lib/node.mjs";
+import { Node, binary, tempDir } from "../lib/node.mjs";
 import { removalEnds } from "../lib/removals.mjs";
 import { shardOf } from "../lib/shards.mjs";
 import { Random } from "../lib/traffic/random.mjs";
@@ -88,8 +88,8 @@ async function checkRestored(data, { newest = lastBackup, losses = [], intactBel
         .catch(error => (error.code === "conv_not_found" ? { messages: [] } : Promise.reject(error)));
       const found = new Map(messages.filter(one => one.body?.text).map(one => [one.seq, one.body.text]));
       for (const message of sent.filter(one => one.conv === conv && one.backup <= newest)) {
-        // After a damaged full backup, later messages can have other seqs.
-        const seq = losses.some(({ what }) => what.startsWith(`conversation ${conv} (`))
+        // If a conversation's latest seq is lost, and no later command shows it, later messages get other seqs.
+        const seq = losses.some(({ what }) => what.startsWith(`conversation ${conv} (possibly the original seqs`))
           ? [...found].find(([, text]) => text === message.text)?.[0]
           : message.seq;
         if (!found.has(seq)) {
@@ -185,6 +185,21 @@ test("a second location makes up for a damaged one, in either order", async () =
     );
     await checkRestored(data, {});
   }
+});
+
+test("a bad sector in one location counts as damage, and another location makes up for it", async () => {
+  const [dir, data] = ["one", "restored"].map(name => join(place, name));
+  for (const old of [dir, data]) rmSync(old, { recursive: true, force: true });
+  execFileSync("cp", ["-r", original, dir]);
+  const disk = new FailingRead(join(place, "knob"));
+  const [object] = objectsOf(join(dir, readdirSync(dir)[0]), `shard-${shardOf(convs[0])}`, lastBackup);
+  disk.arm(object, 0);
+  const args = ["admin", "restore", "--from", dir, "--from", original, "--data", data, ...signingKeyOf(live)];
+  const [wrapper, ...rest] = disk.wrap;
+  const text = await succeeds(runCli(wrapper, ...rest, join(dirname(binary), "caucus"), ...args));
+  assert(disk.disarm());
+  assert(text.includes(`${basename(object)} is damaged`), text);
+  await checkRestored(data, {});
 });
 
 test("the uploaded files survive the loss of the control group", async () => {

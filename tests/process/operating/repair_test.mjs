@@ -133,6 +133,23 @@ test("the advised recovery takes from the backup what a repair would lose", asyn
   await album.check(recovered).finally(() => recovered.remove());
 });
 
+test("a refused repair names the default backups", async t => {
+  const node = await Node.start({ defaultBackups: true });
+  t.after(() => node.remove());
+  const album = await Album.begin(node);
+  const begin = walSize(node);
+  for (let i = 0; i < 5; ++i) await album.add(node);
+  const end = walSize(node);
+  await until("a backup", async () => (await adminAt(node, "backup")).code === 0);
+  await album.add(node);
+  await node.kill();
+  damage(node, end - begin, begin);
+
+  const refused = await run(["--repair", "--data", node.data]);
+  assert.equal(refused.code, 2, refused.stdout);
+  assert(refused.stderr.includes(` --from ${node.data}-backups\n`), refused.stderr);
+});
+
 test("a few damaged bytes lose no message", () =>
   withMessages(async (node, ann, conv, sent) => {
     // The write-ahead log has two copies of each message. Corrupt the middle of one copy, because

@@ -99,6 +99,29 @@ test("users whom a chain of successors has erased stay erased", async t => {
   }
 });
 
+test("the erasures of every backup location apply, and the result is counted", async t => {
+  const { place, dir, node, start, backUp, restore } = await begin(t);
+  const key = ["--signing-key-file", join(node.data, "token.key")];
+  const [second, third] = ["second-location", "third-location"].map(name => join(place, name));
+  await node.accounts("ann", "bob", "cat");
+  await backUp(node);
+  const older = ["--backup", readdirSync(join(dir, readdirSync(dir)[0], "backups")).find(name => /^\d/.test(name))];
+  await erase(node, "ann");
+  await succeeds(adminAt(node, "backup", "--dir", second));
+  await node.stop();
+  await succeeds(caucus("admin", "restore", "--from", second, "--data", join(place, "successor"), ...key));
+  const successor = await start("successor");
+  await erase(successor, "bob");
+  await succeeds(adminAt(successor, "backup", "--dir", third));
+  await successor.stop();
+
+  assert.match(await succeeds(restore("alone", ...older, ...key)), /^Users: 3, conversations: 0, messages: 0$/m);
+  const text = await succeeds(restore("restored", "--from", second, "--from", third, ...older, ...key));
+  assert.match(text, /^Users: \d, /m);
+  const restored = await start("restored");
+  assert.deepEqual(await Promise.all(["ann", "bob", "cat"].map(user => logIn(restored, user))), [401, 401, 200]);
+});
+
 test("the operator decides about the erasures of a copy that ran alongside", async t => {
   const { dir, node, start, backUp, restore } = await begin(t);
   await node.accounts("ann");

@@ -4,7 +4,7 @@
 #include "storage/backup/writer.hpp"
 #include "storage/files/directory_store.hpp"
 #include "tests/fixtures/temp_dir.hpp"
-#include "tests/storage/store_fixture.hpp"
+#include "tests/storage/restore/random_chat.hpp"
 
 #include <doctest/doctest.h>
 
@@ -28,8 +28,10 @@ struct no_uploads final : files::file_store {
 
 /// One shard with four groups, whose full backup has several chunks.
 struct chat {
-  chat() {
+  explicit chat(bool is_empty = false) {
     commit(shard_of(ann), create_user{ann});
+    if (is_empty)
+      return;
     for (int i = 1; groups.size() < 4; ++i)
       if (const conv_id conv{"g:" + std::to_string(i)};
           shard_of(conv) == home) {
@@ -112,6 +114,16 @@ struct chat {
     std::unique_ptr<storage::database> db = test::open_in_memory();
     std::string losses{};
     std::string damaged{}; // the content of the damaged object
+
+    [[nodiscard]] bool has_older_rows() const {
+      return losses.find("possibly recent edits") != std::string::npos;
+    }
+    [[nodiscard]] bool lacks_table(storage::data_table table) const {
+      for (byte_reader rows{damaged}; !rows.done(); (void)rows.bytes())
+        if (rows.bytes().starts_with(static_cast<char>(table)))
+          return true;
+      return false;
+    }
   };
 
   /// Restores the newest backup while `object` is damaged.
@@ -141,13 +153,16 @@ struct chat {
     std::size_t lost = 0;
     for (const auto& conv : groups) {
       const auto found = read_texts(*result.db, conv);
-      for (const auto& text : read_texts(*db, conv))
+      const auto texts = read_texts(*db, conv);
+      for (const auto& text : texts)
         if (!found.contains(text)) {
           ++lost;
           CHECK(bool{result.damaged.find(text) != std::string::npos});
           CHECK(result.losses.find("conversation " + conv.value())
                 != std::string::npos);
         }
+      for (const auto& text : found)
+        CHECK(bool{texts.contains(text) || result.has_older_rows()});
       CHECK(result.db->state().member(conv, ann));
     }
     return lost;
@@ -178,8 +193,8 @@ struct chat {
 
 TEST_CASE_FIXTURE(chat, "a damaged chunk loses only the messages in it") {
   back_up();
-  // An edit of a lost message fails, so later messages get lower seqs. The
-  // deletion must not hit the message that has moved to its target's seq.
+  // If message 1 is lost, only the receipt shows that its edits have succeeded,
+  // and thus which message the deletion means.
   for (const auto& conv : groups) {
     commit(home, edit_message{conv, ann, message_seq{1}, "edited.", next_id()});
     commit(home, edit_message{conv, ann, message_seq{1}, "again.", next_id()});
@@ -193,6 +208,8 @@ TEST_CASE_FIXTURE(chat, "a damaged chunk loses only the messages in it") {
                                 .from = ann,
                                 .target = message_seq{1},
                                 .id = next_id()});
+    const auto head = db->state().conversation(conv)->head;
+    commit(home, advance_mark{conv, ann, head, head});
   }
   std::size_t lost = 0;
   for (const auto& chunk : chunks_of(back_up()))
@@ -256,6 +273,53 @@ TEST_CASE_FIXTURE(chat, "another location replaces a chunk and a log segment") {
     CHECK(restore_without(object).losses != "");
     check_whole(restore_without(object, 1));
   }
+}
+
+TEST_CASE("each damaged object of a full backup loses only its own rows") {
+  using test::random_chat;
+  for (const bool has_earlier_backup : {false, true}) {
+    CAPTURE(has_earlier_backup);
+    chat backups{true};
+    random_chat model{*backups.db, 7, random_chat::clients::bundled, 9000};
+    model.run(250);
+    if (has_earlier_backup) {
+      backups.back_up();
+      model.run(100);
+      backups.cut_log();
+    }
+    backups.back_up();
+    model.run(150);
+    const auto index = backups.back_up();
+    REQUIRE(!index.log.empty());
+    random_chat::findings found;
+    const auto without_list = backups.restore_without(index.rows);
+    CHECK(without_list.losses == "");
+    model.compare(*without_list.db, {}, found);
+    for (const auto& chunk : backups.chunks_of(index)) {
+      const auto result = backups.restore_without(chunk);
+      model.compare(*result.db,
+                    {result.damaged, result.losses,
+                     result.has_older_rows()
+                       && result.lacks_table(storage::data_table::change)},
+                    found);
+    }
+    CHECK(found.lost > 0);
+    CHECK((has_earlier_backup || found.outdated == 0));
+  }
+}
+
+TEST_CASE_FIXTURE(chat,
+                  "a damaged list of chunks is rebuilt among stale ones") {
+  back_up();
+  commit(home, expire_entries{groups[1], message_seq{200}, now});
+  cut_log();
+  // An abandoned attempt leaves chunks with the next backup's number.
+  back_up();
+  places[0].remove(manifests_directory + newest.name());
+  for (const auto& conv : groups)
+    say(conv);
+  cut_log();
+  check_whole(restore_without(back_up().rows));
 }
 
 } // namespace caucus::backups::unpack_test

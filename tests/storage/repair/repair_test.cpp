@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <map>
 #include <string>
 
 namespace repair_test {
@@ -77,6 +78,15 @@ struct damaged_node : test::directory_fixture {
         found = std::max(found, file.path());
     REQUIRE_FALSE(found.empty());
     return found;
+  }
+
+  static std::filesystem::path find_table(database& db, const char* family) {
+    std::vector<rocksdb::LiveFileMetaData> files;
+    handles_of(db).db->GetLiveFilesMetaData(&files);
+    for (const auto& file : files)
+      if (file.column_family_name == family)
+        return file.db_path + file.name;
+    return {};
   }
 
   /// Overwrites bytes in the middle of a file.
@@ -282,10 +292,10 @@ TEST_CASE_FIXTURE(damaged_node,
 
 TEST_CASE_FIXTURE(damaged_node,
                   "a missing table loses only the data that nothing else has") {
-  open_good(); // flushes the WAL to SST files
-  std::filesystem::remove(newest(".sst"));
+  // Opening the database flushes the WAL to SST files.
+  const auto file = find_table(*open_good(), "raft");
+  REQUIRE(std::filesystem::remove(file));
   rejects("is damaged");
-  repair_report report;
   const auto made = repair(dir.path(), dir.path() / "new").value();
   CHECK_FALSE(made.gone.empty());
 }
@@ -449,6 +459,93 @@ TEST_CASE("lost conversation and file rows are rebuilt from the messages") {
   CHECK(state.file(file).value().state == file_state::attached);
   CHECK(copy.commit(shard_of(conv), message(4)).error == errc::none);
   CHECK(state.messages(conv, {}, message_seq{9}, 9, false).size() == 4);
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "outdated rows undo no deletion, removal or setting") {
+  const user_id bob{"bob"};
+  const data_keys keys{shard};
+  {
+    const auto db = open_good();
+    const auto& rocks = handles_of(*db);
+    const auto set_open = [](bool open, std::uint64_t i) {
+      return update_conversation{
+        .conv = group, .from = ann, .open = open, .id = id(count + i)};
+    };
+    write(*db, count + 3, set_open(true, 1));
+    write(*db, count + 4, add_group_members{group, ann, {bob}, id(count + 2)});
+    std::map<std::string, std::string> old{
+      {keys.conversation(group), {}},
+      {keys.member(group, bob), {}},
+      {keys.message(group, message_seq{5}), {}}};
+    for (auto& [key, value] : old)
+      REQUIRE(rocks.db->Get({}, rocks.data, key, &value).ok());
+    write(*db, count + 5, set_open(false, 3));
+    write(*db, count + 6,
+          remove_group_members{group, ann, {bob}, id(count + 4)});
+    write(*db, count + 7,
+          delete_message{group, ann, message_seq{5}, id(count + 5)});
+    for (const auto& [key, value] : old)
+      REQUIRE(rocks.db->Put({}, rocks.data, key, value).ok());
+  }
+  REQUIRE(repair(dir.path(), dir.path() / "new"));
+  const auto db = database::open({.dir = dir.path() / "new"}).value();
+  CHECK_FALSE(db->state().conversation(group)->open);
+  CHECK_FALSE(db->state().member(group, bob));
+  CHECK(messages(*db).at(4).as<tombstone_entry>() != nullptr);
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a deletion after a lost log entry hits no other message") {
+  {
+    const auto db = open_good();
+    log_write job{.shard = shard};
+    const auto add = [&](const command& change) {
+      job.entries.push_back(
+        entry_of(count + 3 + job.entries.size(), 1, {change}));
+    };
+    for (const auto i : {count + 1, count + 2, count + 3})
+      add(append_message{group, ann, std::to_string(i), body(i), {}, id(i)});
+    add(delete_message{.conv = group,
+                       .from = ann,
+                       .target = message_seq{count + 2},
+                       .id = id(count + 4),
+                       .target_id = id(count + 2)});
+    REQUIRE(db->log().write({&job, 1}));
+    const auto& rocks = handles_of(*db);
+    const auto lost = raft_keys{shard}.entry(log_index{count + 3});
+    REQUIRE(rocks.db->Delete({}, rocks.raft, lost).ok());
+  }
+  const auto report = repair(dir.path(), dir.path() / "new").value();
+  CHECK(says(report.gone, "messages " + std::to_string(count + 1)));
+  const auto db = database::open({.dir = dir.path() / "new"}).value();
+  const auto found = db->state().messages(group, message_seq{count},
+                                          message_seq{~0ULL}, 9, false);
+  REQUIRE(found.size() == 2);
+  CHECK(found[0].seq == message_seq{count + 2});
+  CHECK(found[0].as<tombstone_entry>() != nullptr);
+  CHECK(found[1].as<message_entry>() != nullptr);
+}
+
+TEST_CASE_FIXTURE(damaged_node,
+                  "a lost file of the node's metadata affects no shard") {
+  std::filesystem::path file;
+  {
+    const auto db = open_good();
+    const auto& rocks = handles_of(*db);
+    const log_write job{.shard = shard, .compact_to = log_index{count}};
+    REQUIRE(db->log().write({&job, 1}));
+    REQUIRE(rocks.db->Flush({}, {rocks.raft, rocks.data, rocks.node}).ok());
+    file = find_table(*db, "node");
+  }
+  REQUIRE(std::filesystem::remove(file));
+  repair_report report;
+  const auto db = repaired(report);
+  CAPTURE(told);
+  CHECK(intact(messages(*db)) == count);
+  CHECK(report.gone.empty());
+  CHECK(report.shards.empty());
+  CHECK_FALSE(report.may_lack_writes);
 }
 
 TEST_CASE_FIXTURE(damaged_node, "a lost schema version is written again") {
