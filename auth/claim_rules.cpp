@@ -58,10 +58,12 @@ expected<void> read_option_fields(std::string_view text, option_fields fields,
       return unexpected{name + "= is specified twice"};
     if (auto* const* target = std::get_if<std::string*>(&fields.at(name)))
       **target = value;
-    else if (value == "true" || value == "false")
-      *std::get<bool*>(fields.at(name)) = value == "true";
-    else
+    else if (value != "true" && value != "false")
       return unexpected{name + "= must be true or false"};
+    else if (auto* const* flag = std::get_if<bool*>(&fields.at(name)))
+      **flag = value == "true";
+    else
+      *std::get<std::optional<bool>*>(fields.at(name)) = value == "true";
   }
   rules.domains = ascii_lowercase(rules.domains);
   // Without `domain=` or `group=`, the rule would silently admit every user.

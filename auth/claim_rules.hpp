@@ -6,6 +6,7 @@
 #include "support/expected.hpp"
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -15,7 +16,8 @@ namespace caucus::auth {
 
 /// Maps each NAME in a `NAME=VALUE,...` option to the variable that it sets.
 using option_fields
-  = std::map<std::string_view, std::variant<std::string*, bool*>>;
+  = std::map<std::string_view,
+             std::variant<std::string*, bool*, std::optional<bool>*>>;
 
 struct claim_rules {
   /// Accept email addresses without the `email_verified` claim, which some
@@ -30,6 +32,11 @@ struct claim_rules {
 
   /// Adds those restrictions of `other` that these rules do not repeat.
   void inherit(claim_rules other);
+
+  /// Whether a group or a domain is required.
+  [[nodiscard]] bool restricts_users() const {
+    return !group.empty() || !domains.empty() || !inherited.empty();
+  }
 };
 
 /// Parses `NAME=VALUE,...` into `fields` and `rules`.

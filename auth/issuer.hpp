@@ -55,8 +55,10 @@ struct issuer {
   /// The `oidc` setting, if this issuer is also the SSO provider.
   std::optional<oidc::options> sso{};
 
+  /// The operator's own application decides who gets a JWT, so only an
+  /// explicit `invite=true` restricts them.
   [[nodiscard]] bool may_create_accounts() const {
-    return !sso || !sso->needs_invite;
+    return !sso || !sso->invite.value_or(false);
   }
 
   /// Whether a JWT's username proves ownership of an unclaimed account.

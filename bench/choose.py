@@ -48,6 +48,8 @@ class Server:
                 "--data",
                 directory / "data",
                 *listen,
+                "--registration",
+                "open",
                 "--connections-per-user",
                 "0",
                 "--commands-per-second",

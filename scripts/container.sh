@@ -44,12 +44,11 @@ add_node_options() {
   [[ "$listen" == *:[1-9]* ]] || fail "in a container, --listen needs an address and a fixed port, such as 127.0.0.1:8080"
   options+=(--publish "$listen:$port" --env "CAUCUS_LISTEN=0.0.0.0:$port"
     --env "CAUCUS_CLIENT_URL=${CAUCUS_CLIENT_URL:-http://${listen/#0.0.0.0:/127.0.0.1:}}")
-  # The node cannot see that its port is published only on loopback, and would require invitations.
-  local settings="${dev_arguments[*]:-} ${!CAUCUS_*}" overrides='oidc|OIDC|jwt-issuer|JWT_ISSUER|config|CONFIG'
-  overrides+='|client-url|CLIENT_URL|trusted-proxy|TRUSTED_PROXY|INITIAL_REGISTRATION'
-  if [[ "$listen" == 127.* || "$listen" == '[::1]'* ]] && ! [[ "$settings" =~ $overrides ]]; then
-    options+=(--env CAUCUS_INITIAL_REGISTRATION=open)
-  fi
+  # The engine hides the client's address, so only a port on loopback proves that a request is local.
+  case "$listen" in
+    127.* | '[::1]'*) options+=(--env "CAUCUS_LOCAL_REGISTRATION=${CAUCUS_LOCAL_REGISTRATION-0.0.0.0/0}") ;;
+    *) options+=(--env CAUCUS_LOCAL_REGISTRATION=) ;;
+  esac
   # Use a read-only root, so that options such as --backup-to cannot write to ephemeral storage.
   options+=(--read-only --label "$node_label")
   if [ -n "$data" ]; then

@@ -83,6 +83,8 @@ class Node:
             f"127.0.0.1:{self.port}",
             "--cluster-listen",
             f"127.0.0.1:{self.link_port}",
+            "--local-registration",
+            "127.0.0.1",
             "--node",
             str(self.number),
             "--bootstrap-expect",

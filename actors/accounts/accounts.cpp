@@ -125,8 +125,9 @@ private:
                       == errc::none;
     if (const auto valid = validate_registration(who, row.claims); !valid)
       co_return error_with(errc::bad_request, valid.error());
-    if (services_->settings.get().invites.mode == registration::invite
-        && !row.claims)
+    const auto policy
+      = services_->settings.get().invites.for_request(who.from.is_local);
+    if (policy.mode != registration::open && !row.claims)
       co_return error_with(
         errc::forbidden,
         who.activation.empty()
@@ -219,7 +220,7 @@ private:
   }
 
   account_task on(const open_invite_link& request) {
-    return preview_invite_link(steps_, request.code);
+    return preview_invite_link(steps_, request);
   }
 
   // -- authenticated requests -------------------------------------------------

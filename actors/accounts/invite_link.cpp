@@ -59,16 +59,19 @@ task<found_invite> find_invite(account_steps& steps, std::string code,
   co_return found;
 }
 
-account_task preview_invite_link(account_steps& steps, std::string code) {
-  const auto info = AWAIT(find_invite(steps, code, {}, errc::conv_not_found));
+account_task preview_invite_link(account_steps& steps,
+                                 open_invite_link request) {
+  const auto info
+    = AWAIT(find_invite(steps, request.code, {}, errc::conv_not_found));
+  const auto policy
+    = steps.services().settings.get().invites.for_request(request.is_local);
   auto response = account_success(info.creator.user);
   auto& preview = response.invite;
   preview.state = info.state;
   preview.creator_name = info.creator.name;
   // An invite link that is no longer valid must not reveal group details.
   if (info.state == invite_state::active) {
-    preview.may_register
-      = steps.services().settings.get().invites.may_register(info.creator.role);
+    preview.may_register = policy.may_register(info.creator.role);
     preview.title = info.title;
     preview.for_guests = info.invite.for_guests;
     if (info.invite.has_group())
@@ -81,7 +84,8 @@ account_task register_by_invite(account_steps& steps, net::credentials who) {
   const user_id user{who.user};
   const auto info
     = AWAIT(find_invite(steps, who.invite, user, errc::forbidden));
-  const auto policy = steps.services().settings.get().invites;
+  const auto policy
+    = steps.services().settings.get().invites.for_request(who.from.is_local);
   if (!admits(info.invite, info.state, user))
     co_return error_with(errc::forbidden, describe(info.state));
   if (!policy.may_register(info.creator.role))

@@ -26,7 +26,8 @@ task<found_invite> find_invite(account_steps& steps, std::string code,
 
 /// Returns the inviter and the target group. Fails with errc::conv_not_found if
 /// the link does not exist.
-account_task preview_invite_link(account_steps& steps, std::string code);
+account_task preview_invite_link(account_steps& steps,
+                                 open_invite_link request);
 
 /// Creates the account and adds it to the group of the invite link
 /// `who.invite`. The caller must have validated the username and password.

@@ -415,6 +415,7 @@ struct register_account {
 
 struct open_invite_link {
   std::string code;
+  bool is_local = false; // see `net::caller`
 };
 
 struct login_account {

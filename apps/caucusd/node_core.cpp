@@ -97,7 +97,7 @@ make_settings(const config& options, node_id self,
   return std::make_shared<node_settings>(
     node_settings::machine{self, options.cluster.listen.has_value(),
                            net::is_loopback(options.host), std::move(tokens),
-                           options.initial_registration, options.is_exposed()},
+                           options.initial_registration},
     options.settings, std::move(map));
 }
 

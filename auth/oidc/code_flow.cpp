@@ -252,7 +252,7 @@ newcomer describe_newcomer(const options& settings,
   const auto& claims = known.claims;
   const auto email = claims.text("email");
   newcomer result{.is_vouched = settings.trusts_user,
-                  .needs_invite = settings.needs_invite,
+                  .needs_invite = settings.needs_invite(),
                   .aliases = {known.user, email}};
   if (settings.trusts_user) {
     if (const auto id = read_trusted_id(settings, claims))

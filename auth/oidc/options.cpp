@@ -22,7 +22,7 @@ expected<options> parse_options(std::string_view text) {
                              {"admin_claim", &settings.admin_claim},
                              {"trust_user", &settings.trusts_user},
                              {"strip_domain", &settings.strips_domain},
-                             {"invite", &settings.needs_invite}};
+                             {"invite", &settings.invite}};
   if (const auto parsed = read_option_fields(text, fields, settings.rules);
       !parsed)
     return unexpected{parsed.error()};

@@ -4,6 +4,7 @@
 #include "auth/claim_rules.hpp"
 #include "support/expected.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -27,10 +28,17 @@ struct options {
   bool trusts_user = false;
   /// If set, `ann@DOMAIN` in `user_claim` means the account `ann`.
   bool strips_domain = false;
-  /// If set, a new account needs an invite link or an activation link.
-  bool needs_invite = false;
+  /// `invite=`: whether new accounts need an invitation. Empty if not given.
+  std::optional<bool> invite{};
   claim_rules rules{};
   std::string secret{}; // what `secret_file` contains
+
+  /// Whether an SSO login creates an account only with an invite link or an
+  /// activation link. By default it does, unless a group or a domain names the
+  /// users: anyone may have an account at the provider.
+  [[nodiscard]] bool needs_invite() const {
+    return invite.value_or(!rules.restricts_users());
+  }
 };
 
 /// Parses `issuer=URL,client_id=...`, in any order.

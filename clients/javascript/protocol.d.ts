@@ -3643,6 +3643,8 @@ export interface SettingField {
   /** The content of a `secret` or `file` is sent in `files`. */
   kind: "text" | "switch" | "choice" | "checklist" | "number" | "duration" | "size" | "list" | "groups" | "records" | "secret" | "file";
   default?: string;
+  /** The values of a `choice`. The empty value omits the field. */
+  choices?: SettingChoice[];
 }
 
 /** The form control that edits a setting. */
@@ -3966,8 +3968,8 @@ export interface KeyAddFields {
   /** The key's name, which is also the user id that the API client acts as. */
   name: string;
   /** The key's role. Use `member` for a bot, which then has access only to its own
-   * conversations. Defaults to `service`. */
-  role?: UserRole;
+   * conversations. A `service` key can read every conversation, and act as any user. */
+  role: UserRole;
   /** The key's lifetime in seconds. If 0 or omitted, the key does not expire. */
   expires_s?: number;
 }

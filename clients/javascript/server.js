@@ -73,7 +73,9 @@ export class CaucusServer extends BatchCommands {
   constructor(options) {
     super();
     if (!options?.key)
-      throw new TypeError("CaucusServer needs an API key in {url, key}; create one with `caucus admin key add NAME`");
+      throw new TypeError(
+        "CaucusServer needs an API key in {url, key}; create one with `caucus admin key add NAME --role ROLE`",
+      );
     const {
       url,
       key,

@@ -270,8 +270,6 @@ inline constexpr health_check rows[]{
    "set it again with `caucus admin settings {setting} VALUE`"},
   {"option_ignored", warning, "{who_ignores} --{setting}, which differs from the cluster's setting",
    "remove the option --{setting}"},
-  {"registration_open", ok, "nobody has chosen a registration mode",
-   "registration is open by default, so anyone who can reach this node can create an account: run `caucus admin settings registration invite`, or choose `open`"},
   {"mail_from_missing", warning, "smtp-url is set, but no email is sent, because mail-from is not",
    "run `caucus admin settings mail-from ADDRESS`"},
   {"jwt_audience_required", warning,

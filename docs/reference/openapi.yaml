@@ -4920,6 +4920,7 @@ components:
       type: object
       required:
         - name
+        - role
       properties:
         name:
           type: string
@@ -4929,7 +4930,7 @@ components:
           description: The key's name, which is also the user id that the API client acts as.
         role:
           $ref: "#/components/schemas/UserRole"
-          description: The key's role. Use `member` for a bot, which then has access only to its own conversations. Defaults to `service`.
+          description: The key's role. Use `member` for a bot, which then has access only to its own conversations. A `service` key can read every conversation, and act as any user.
         expires_s:
           type: integer
           minimum: 0
@@ -11042,6 +11043,11 @@ components:
           description: The content of a `secret` or `file` is sent in `files`.
         default:
           type: string
+        choices:
+          type: array
+          items:
+            $ref: "#/components/schemas/SettingChoice"
+          description: The values of a `choice`. The empty value omits the field.
     SettingFile:
       type: object
       description: The content of a file that a setting refers to.

@@ -24,7 +24,7 @@ until curl --silent --fail --noproxy '*' --output /dev/null "$CAUCUS_URL/readyz"
   sleep 0.2
 done
 say "the node's log is $data/log"
-CAUCUS_KEY="$("$programs/caucus" admin key add shop --data "$data/node" --url "$CAUCUS_URL")"
+CAUCUS_KEY="$("$programs/caucus" admin key add shop --role service --data "$data/node" --url "$CAUCUS_URL")"
 ASSISTANT_KEY="$("$programs/caucus" admin key add assistant --role member --data "$data/node" --url "$CAUCUS_URL")"
 "$python" shop.py &
 wait -n

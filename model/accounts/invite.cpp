@@ -80,6 +80,13 @@ bool admits(const invite_row& invite, invite_state state, const user_id& user) {
          || (state == invite_state::used && invite.is_reserved_for(user));
 }
 
+invite_policy invite_policy::for_request(bool is_local) const noexcept {
+  auto rules = *this;
+  if (is_local && is_mode_default)
+    rules.mode = registration::open;
+  return rules;
+}
+
 bool invite_policy::may_invite(user_role role) const noexcept {
   return (mode != registration::closed || sso_needs_invite)
          && (members_invite || role != user_role::member);

@@ -122,10 +122,13 @@ struct invite_facts {
 /// The rules set by `--registration` and `--invites`. The state machine cannot
 /// enforce them, because the invite creator's account is in another shard.
 struct invite_policy {
-  registration mode = registration::open;
+  registration mode = registration::invite;
   bool members_invite = false;
-  bool sso_needs_invite = false; // `invite=true` in `--oidc`
+  bool sso_needs_invite = false; // see `oidc::options::needs_invite`
+  bool is_mode_default = false;  // nobody has chosen a registration mode
 
+  /// The rules for one request. `is_local` is `net::caller::is_local`.
+  [[nodiscard]] invite_policy for_request(bool is_local) const noexcept;
   /// Whether users with this role may create server invites.
   [[nodiscard]] bool may_invite(user_role role) const noexcept;
   /// Whether an invite created by this role allows password registration.

@@ -26,7 +26,7 @@ struct server_settings {
   std::chrono::seconds replace_after // 0 pauses re-replication
     = limits::replace_after_default;
   bool has_search = true;
-  link_preview_mode link_previews = link_preview_mode::people;
+  link_preview_mode link_previews = link_preview_mode::off;
   std::uint64_t max_file = limits::max_file_default;     // 0: no uploads
   std::uint64_t file_quota = limits::file_quota_default; // 0: no limit
   invite_policy invites{};

@@ -102,6 +102,11 @@ bool address_rules::is_proxy(std::string_view peer) const {
              || (has(free, *address) && is_loopback(std::string{peer})));
 }
 
+bool address_rules::is_local(std::string_view peer) const {
+  const auto address = parse_address(peer);
+  return address && has(local, *address);
+}
+
 address_key address_rules::key_of(std::string_view peer) const {
   const auto address = parse_address(peer);
   return !address || has(proxies, *address) || has(free, *address)

@@ -53,6 +53,7 @@ struct address_rules {
   /// Proxies whose `X-Forwarded-For` is trusted.
   std::vector<network> proxies{};
   std::vector<network> free{};
+  std::vector<network> local{}; // `--local-registration`
 
   /// The rate-limit key of a TCP peer. Returns 0 for a trusted proxy, because
   /// its clients are limited individually.
@@ -71,6 +72,7 @@ struct address_rules {
                                       std::string_view forwarded) const;
 
   [[nodiscard]] bool is_proxy(std::string_view peer) const;
+  [[nodiscard]] bool is_local(std::string_view peer) const;
 
 private:
   [[nodiscard]] std::string_view client_of(std::string_view peer,
@@ -82,6 +84,8 @@ struct caller {
   address_key address = 0;
   cancel_token client{};
   std::string agent{}; // truncated `User-Agent`, for the session list
+  /// Whether the request came straight from a `--local-registration` address.
+  bool is_local = false;
 };
 
 } // namespace caucus::net

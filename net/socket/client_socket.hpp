@@ -114,6 +114,12 @@ public:
   }
   [[nodiscard]] std::string address() const { return peer_address(socket_); }
 
+  /// 0 if the socket is closed.
+  [[nodiscard]] std::uint16_t local_port() const {
+    boost::system::error_code ignored;
+    return socket_.local_endpoint(ignored).port();
+  }
+
   [[nodiscard]] input_meter& meter() noexcept { return meter_; }
 
   [[nodiscard]] int descriptor() { return socket_.native_handle(); }

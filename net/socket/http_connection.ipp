@@ -5,6 +5,7 @@
 #include "model/frames/cost.hpp"
 #include "model/integrations/hook.hpp"
 #include "model/limits.hpp"
+#include "net/http/direct_request.hpp"
 #include "net/http/http_call.hpp"
 #include "net/http/http_message.hpp"
 #include "net/http/proxy_problems.hpp"
@@ -425,7 +426,19 @@ private:
   caller find_caller() {
     const auto agent = parser_->get()[http::field::user_agent];
     return {find_address(), client_,
-            std::string{agent.substr(0, limits::session_agent_bytes_max)}};
+            std::string{agent.substr(0, limits::session_agent_bytes_max)},
+            is_local_request()};
+  }
+
+  bool is_local_request() const {
+    const auto& rules = context_.guard.rules();
+    if (rules.local.empty() || !rules.is_local(stream_.address()))
+      return false;
+    request_path path{stream_.local_port(), parser_->get().version() < 11,
+                      header(http::field::host), header(http::field::origin)};
+    for (const auto& line : parser_->get())
+      path.header_names.emplace_back(line.name_string());
+    return is_direct_request(path);
   }
 
   /// Applies the per-IP login rate limit, then routes the request.

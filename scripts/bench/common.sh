@@ -21,10 +21,10 @@ export -n CAUCUS_BENCH_RESULTS CAUCUS_BENCH_DIR
 # Each connection needs a file descriptor, and the usual soft limit is only 1024.
 ulimit -n "$(ulimit -Hn)"
 
-# Disable the rate limits, which the load generator would exceed.
+# Disable the rate limits, which the load generator would exceed, and let it register its users.
 # shellcheck disable=SC2034 # used by the scripts that source this file
 no_limits=(--connections-per-user 0 --commands-per-second 0
-  --user-commands-per-second 0)
+  --user-commands-per-second 0 --registration open)
 
 # Whether this is the smoke test, ./dev check bench.
 is_smoke_test() { [ -n "${CAUCUS_TEST_SMOKE:-}" ]; }

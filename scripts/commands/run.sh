@@ -5,6 +5,8 @@ run_node() {
   local node code signalled
   # The default data directory. --data overrides it, but a configuration file does not.
   export CAUCUS_DATA="${CAUCUS_DATA:-${XDG_DATA_HOME:-$HOME/.local/share}/caucus}"
+  # Lets the README's examples register users. The node does not store this option.
+  export CAUCUS_LOCAL_REGISTRATION="${CAUCUS_LOCAL_REGISTRATION-127.0.0.1,::1}"
   # Start the node in its own process group, so that Ctrl-C reaches only this script, which forwards
   # exactly one signal.
   set -m

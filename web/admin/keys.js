@@ -17,7 +17,6 @@ const keyEnds = () => [
 ];
 const REVOKE_PASSES_MAX = 10;
 
-/** The first role is preselected, and has the least privilege. */
 const roleNames = () => ({ member: t("Member"), service: t("Service"), admin: t("Admin") });
 
 const rolesHint = () =>
@@ -107,7 +106,8 @@ function keyForm(operate, list) {
   const name = nameInput("billing");
   const role = h(
     "select",
-    {},
+    { required: true },
+    h("option", { value: "" }, t("Choose a role")),
     Object.entries(roleNames()).map(([value, label]) => h("option", { value }, label)),
   );
   const end = h(
@@ -121,7 +121,7 @@ function keyForm(operate, list) {
       role: role.value,
       expires_s: Number(end.value),
     });
-    name.value = "";
+    name.value = role.value = "";
     showSecret(
       t("API key “{name}”", { name: made.name }),
       made.key,

@@ -122,7 +122,7 @@ function explainTakenName(error, isActivation) {
  * `link` is {setup: code} or {invite: code}. `activation` is the token of an activation link, or "" to ask for
  * one. On success, calls `onSession(session, conv)`, where `conv` is the group that the user joined, if any.
  */
-export function registerForm({ onSession, button, link = {}, activation }) {
+export function registerForm({ onSession, button, link = {}, activation }, ...moreFields) {
   const user = usernameInput({
     onInput: event => event.isComposing || tidy(event.target),
     onChange: event => tidy(event.target),
@@ -196,5 +196,6 @@ export function registerForm({ onSession, button, link = {}, activation }) {
         t("This address can reset your password. Continue only if it is yours."),
       ),
     password.element,
+    ...moreFields,
   );
 }

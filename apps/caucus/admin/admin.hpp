@@ -53,7 +53,7 @@ struct admin_options {
   bool ends_older_keys = false;
   // -- options of `key` and `webhook`
   std::string name{};
-  std::string role = "service";
+  std::string role{};
   std::string life{}; // API key lifetime; empty: unlimited
   std::string receiver{};
   std::vector<std::string> types{}; // events; empty: all

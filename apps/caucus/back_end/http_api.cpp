@@ -71,7 +71,8 @@ http_reply require_success(http_reply reply) {
     return reply;
   if (reply.status == 401)
     throw unknown_key{
-      "invalid API key. Create one with `caucus admin key add NAME`"};
+      "invalid API key. Create one with `caucus admin key add NAME "
+      "--role service`"};
   if (reply.status == 429 || reply.status >= 500)
     throw std::runtime_error{reply.problem()};
   if (reply.status == 400 || reply.status == 413 || reply.status == 415)

@@ -18,7 +18,8 @@ auto with_sender(const api_context& at, auto op) {
 } // namespace
 
 entry_points serve(const api_context& at, const registration_info&) {
-  return {at.services().settings.get().invites.mode,
+  const auto policy = at.services().settings.get().invites;
+  return {policy.for_request(at.request->from.is_local).mode,
           at.frontend->awaits_setup(),
           {at.frontend->sso_login().label},
           at.services().settings.welcome.get().server_name,
@@ -83,7 +84,8 @@ task<net::account_response> serve(const api_context& at,
 
 task<net::account_response> serve(const api_context& at,
                                   const invite_preview& op) {
-  return ask(at.self, at.parts->accounts, open_invite_link{op.code});
+  return ask(at.self, at.parts->accounts,
+             open_invite_link{op.code, at.request->from.is_local});
 }
 
 task<net::account_response> serve(const api_context& at,

@@ -529,6 +529,9 @@ void describe_options(CLI::App& app, config& c, std::string& multicast) {
     app, "initial-registration", "MODE", c.initial_registration,
     "Like --registration, but applies only if that setting has never been set")
     ->check(CLI::IsMember(find_setting("registration")->type.choices));
+  add_networks(app, "local-registration", c.access.addresses.local,
+               "For development: IP address or range whose direct requests to "
+               "localhost may register, until a registration mode is chosen");
   for (const auto& declared : all_settings()) {
     if (declared.name == "keep-messages")
       group("Settings for messages and data");
@@ -596,7 +599,11 @@ void warn_of_empty_paths(const CLI::App& app) {
 } // namespace
 
 bool config::is_exposed() const {
-  if (!net::is_loopback(host) || !access.addresses.proxies.empty())
+  return !net::is_loopback(host) || may_have_proxy();
+}
+
+bool config::may_have_proxy() const {
+  if (!access.addresses.proxies.empty())
     return true;
   const auto url = parse_url(cluster.client_url);
   return url ? !net::is_loopback(url->host) : !cluster.client_url.empty();
@@ -616,6 +623,8 @@ expected<config, int> parse(int argc, const char* const* argv) {
     warn_of_unknown_env(app);
     warn_of_empty_paths(app);
     sources->warn_of_repeated_options();
+    if (out.may_have_proxy()) // which need not mark the requests it forwards
+      out.access.addresses.local.clear();
     std::erase_if(out.settings, [&app](auto& given) {
       return app.count("--" + given.first) == 0;
     });

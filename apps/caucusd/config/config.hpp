@@ -104,6 +104,9 @@ struct config {
   /// Whether the options show that other machines can reach the client port,
   /// directly or through a reverse proxy.
   [[nodiscard]] bool is_exposed() const;
+
+  /// Whether the options name a trusted proxy or a public URL.
+  [[nodiscard]] bool may_have_proxy() const;
 };
 
 /// Parses and validates all options, and fills in automatic sizes. Prints help

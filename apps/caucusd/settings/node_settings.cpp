@@ -49,22 +49,13 @@ void log_settings(const node_settings::state& before,
                    quote_setting(describe_warning(warning)));
 }
 
-/// Returns the registration mode to store, if nobody has chosen one yet.
-std::optional<std::string>
-find_initial_registration(const node_settings::machine& here,
-                          const node_settings::state& now) {
+/// Whether to store `--initial-registration`, because nobody has chosen a mode.
+bool needs_initial_registration(const node_settings::machine& here,
+                                const node_settings::state& now) {
   constexpr std::string_view name = "registration";
-  if (find_row(now.options, name)
-      || (now.stored && (!now.is_single || find_row(now.stored->rows, name))))
-    return std::nullopt;
-  if (!here.initial_registration.empty())
-    return here.initial_registration;
-  // A server with stored settings may have users who rely on the default,
-  // `open`. An identity provider implies the stricter `closed`.
-  if (here.is_exposed && !now.stored
-      && !find_row(with_choices({}, now.options).rows, name))
-    return "invite";
-  return std::nullopt;
+  return !here.initial_registration.empty() && !find_row(now.options, name)
+         && (!now.stored
+             || (now.is_single && !find_row(now.stored->rows, name)));
 }
 
 } // namespace
@@ -196,8 +187,8 @@ void node_settings::update() {
              == here_.tokens->decrypt(option.files))
       option.files = row->files;
   next.is_single = is_single(known);
-  if (const auto mode = find_initial_registration(here_, next))
-    next.options.push_back({"registration", *mode});
+  if (needs_initial_registration(here_, next))
+    next.options.push_back({"registration", here_.initial_registration});
   // Only a new server starts quiet, because the users of an older one rely on
   // the default, `all`.
   // A new cluster stores its settings before its first node, so a map with
@@ -221,11 +212,14 @@ void node_settings::update() {
       read_row(row, next.values);
     }
   next.values.share_issuer_rules();
-  next.warnings = find_setting_warnings(
-    next.values, here_.is_exposed && next.stored
-                   && !find_row(next.stored->rows, "registration"));
+  auto& is_mode_default = next.values.invites.is_mode_default;
+  is_mode_default = next.stored && !find_row(next.stored->rows, "registration");
+  next.warnings = find_setting_warnings(next.values);
+  // Choosing the default registration mode changes no row.
   if (const auto changed = rows_without(next.obeyed, state_.obeyed);
-      on_change_ && !changed.empty())
+      on_change_
+      && (!changed.empty()
+          || is_mode_default != state_.values.invites.is_mode_default))
     on_change_(next.values, changed);
   log_settings(state_, next);
   state_ = std::move(next);

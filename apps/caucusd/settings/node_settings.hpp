@@ -28,7 +28,6 @@ public:
     /// The value to assume for `--registration` until the cluster has stored
     /// that setting.
     std::string initial_registration{};
-    bool is_exposed = false; // see `config::is_exposed`
   };
 
   /// Receives all values and the changed settings. Calls never overlap.

@@ -85,6 +85,7 @@ struct setting_field {
   field_use use = field_use::advanced;
   control_kind kind = control_kind::text;
   std::string default_text{};
+  std::vector<setting_choice> choices{};
 
   void describe(auto& d) const {
     d.object("SettingField", "A `name=value` field of a structured setting.");
@@ -96,6 +97,8 @@ struct setting_field {
     d.required("kind", kind,
                "The content of a `secret` or `file` is sent in `files`.");
     d.optional("default", default_text);
+    d.optional("choices", choices,
+               "The values of a `choice`. The empty value omits the field.");
   }
 };
 

@@ -41,6 +41,17 @@ setting_field advanced_switch(const char* name, const ui_text& label) {
   return {name, label, field_use::advanced, control_kind::toggle};
 }
 
+setting_field sso_admission_field() {
+  return {.name = "invite",
+          .label = tr("Who gets an account"),
+          .use = field_use::optional,
+          .kind = control_kind::choice,
+          .choices
+          = {{"", tr("The required group or domain, or else invited users")},
+             {"true", tr("Invited users")},
+             {"false", tr("Everyone who can log in")}}};
+}
+
 std::vector<setting_field> with_claim_rules(std::vector<setting_field> fields) {
   const auth::claim_rules defaults;
   fields.insert(
@@ -72,12 +83,12 @@ std::vector<setting_field> oidc_fields() {
     {"client_id", tr("Client ID"), field_use::required},
     {"secret", tr("Client secret"), field_use::optional, control_kind::secret},
     {"label", tr("Name on the login button"), field_use::optional},
+    sso_admission_field(),
     advanced_text("scope", tr("Scopes"), defaults.scope),
     advanced_text("user", tr("Username claim"), defaults.user_claim),
     advanced_text("name", tr("Display name claim"), defaults.name_claim),
     advanced_text("admin", tr("Admin group or role")),
     advanced_text("admin_claim", tr("Admin claim"), defaults.admin_claim),
-    advanced_switch("invite", tr("New accounts require an invite link")),
     advanced_switch("trust_user", tr("Link imported accounts by username")),
     advanced_switch("strip_domain", tr("Remove the domain from usernames")),
   });

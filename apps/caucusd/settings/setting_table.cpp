@@ -336,7 +336,6 @@ void read_oidc(const setting_input& input, parsed_settings& into) {
     if (options.secret.empty())
       throw bad_setting{"the secret= file is empty"};
   }
-  into.invites.sso_needs_invite = options.needs_invite;
   into.oidc = std::move(options);
 }
 
@@ -479,8 +478,7 @@ const std::vector<setting> setting_table = {
                {tr("Anyone"), tr("Invited users"), tr("No one")},
                strictest::last),
    "If no value was ever set, configuring jwt-issuer or oidc sets it to "
-   "closed. Otherwise, a new server that other machines can reach starts with "
-   "invite"},
+   "closed"},
   {"second-factor", section::login, tr("Require two-factor authentication"),
    tr("Who must use two-factor authentication (2FA) for password logins. "
       "Affected users without 2FA are logged out immediately and enrol at "
@@ -531,7 +529,8 @@ const std::vector<setting> setting_table = {
   {"oidc", section::sso, tr("OpenID Connect provider"),
    tr("Identity provider for single sign-on (SSO) with OpenID Connect"),
    record_type(read_oidc, oidc_fields()),
-   "Format: issuer=URL,client_id=ID. See docs/guides/single_sign_on.md"},
+   "Format: issuer=URL,client_id=ID. New users need an invitation, unless you "
+   "add group=, domain= or invite=false. See docs/guides/single_sign_on.md"},
   {"jwt-issuer", section::sso, tr("JWT issuers"),
    tr("Identity providers whose JWTs are also accepted"),
    record_type(read_issuers, issuer_fields(), limits::jwt_issuers_max),
@@ -813,6 +812,7 @@ void parsed_settings::share_issuer_rules() {
       issuer.rules.inherit(oidc->rules);
       issuer.sso = oidc;
     }
+  invites.sso_needs_invite = oidc && oidc->needs_invite();
 }
 
 issuer_settings parsed_settings::make_issuer_settings() const {

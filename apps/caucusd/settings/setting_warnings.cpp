@@ -38,11 +38,8 @@ void add_issuer_warnings(const auth::issuer& issuer,
 
 } // namespace
 
-std::vector<node_problem> find_setting_warnings(const parsed_settings& values,
-                                                bool is_open_by_default) {
+std::vector<node_problem> find_setting_warnings(const parsed_settings& values) {
   std::vector<node_problem> found;
-  if (is_open_by_default)
-    found.push_back(make_problem("registration_open"));
   if (!values.mail.smtp_url.empty() && !values.has_mail)
     found.push_back(make_problem("mail_from_missing"));
   for (const auto& issuer : values.issuers)

@@ -8,10 +8,9 @@ namespace caucus::node {
 
 /// The warnings for `--check-config`, the log and `caucus admin status`. None
 /// of them stops a node from starting. A setting that may be intended gets only
-/// `advice`, so that the status stays OK. `is_open_by_default` means that other
-/// machines can reach the node, and nobody has chosen a registration mode.
+/// `advice`, so that the status stays OK.
 [[nodiscard]] std::vector<node_problem>
-find_setting_warnings(const parsed_settings& values, bool is_open_by_default);
+find_setting_warnings(const parsed_settings& values);
 
 /// Joins the text and the advice.
 [[nodiscard]] std::string describe_warning(const node_problem& warning);

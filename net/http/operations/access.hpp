@@ -26,7 +26,7 @@ struct key_list {
 
 struct key_add {
   std::string name;
-  user_role role = user_role::service;
+  user_role role = user_role::member;
   std::uint32_t expires_s = 0;
 
   static constexpr declaration declared{"key.add", access::operators,
@@ -43,9 +43,10 @@ struct key_add {
       "name", name,
       api::text(1, limits::user_bytes_max).matching("^[a-z0-9][a-z0-9_.-]*$"),
       "The key's name, which is also the user id that the API client acts as.");
-    d.optional("role", role, api::server_role,
+    d.required("role", role, api::server_role,
                "The key's role. Use `member` for a bot, which then has access "
-               "only to its own conversations. Defaults to `service`.");
+               "only to its own conversations. A `service` key can read every "
+               "conversation, and act as any user.");
     d.optional("expires_s", expires_s, api::number(0, life_max.count()),
                "The key's lifetime in seconds. If 0 or omitted, the key does "
                "not expire.");

@@ -78,7 +78,7 @@ struct sso_provider {
 };
 
 struct entry_points {
-  registration mode = registration::open;
+  registration mode = registration::invite;
   bool awaits_setup = false;
   sso_provider oidc{};
   std::string server_name{};

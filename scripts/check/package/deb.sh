@@ -48,7 +48,7 @@ installing_starts_a_node_that_requires_the_setup_link() {
 admin_commands_need_root_and_no_options() {
   expect_error 'use sudo' in_machine runuser -u nobody caucus admin token
   wait_until in_machine caucus admin status
-  key=$(in_machine caucus admin key add shop 2>/dev/null)
+  key=$(in_machine caucus admin key add shop --role service 2>/dev/null)
   expect_output '"ok"' send_command '{"op":"conv.put","conv":"a:news","members":["ann"]}'
   expect_output '"seq"' send_command '{"op":"msg.send","conv":"a:news","cid":"1","body":{"text":"still here"}}'
 }

@@ -54,7 +54,7 @@ dev_run_builds_and_starts_a_node() {
 }
 
 dev_caucus_reaches_the_node() {
-  expect_output 'ck_' dev caucus admin key add shop
+  expect_output 'ck_' dev caucus admin key add shop --role service
 }
 
 the_node_and_all_new_files_belong_to_the_user() {

@@ -39,6 +39,8 @@ system_ca_certificates_replace_the_bundled_ones() {
 the_terminal_client_finds_a_host_and_draws_utf8() {
   local screen="$work/screen" chat=("${caucus[@]}" chat --url "$url" --user ann --register)
   echo '127.0.0.1 localhost' >"$empty/etc/hosts"
+  expect_error 403 curl -fsSk "$url/api/v1/register" -d '{"user":"eve","password":"a long password"}'
+  expect_output open "${caucus[@]}" admin settings registration open
   # shellcheck disable=SC2094 # the input side deliberately polls the output file
   {
     wait_until grep -q ann "$screen"

@@ -175,6 +175,7 @@ TEST_CASE_FIXTURE(slow_node, "after an unknown outcome, all callers get an "
 }
 
 TEST_CASE_FIXTURE(slow_node, "a registration does not wait for a slow commit") {
+  services->settings.set({.invites = {registration::open}});
   auto accounts = keep(spawn_accounts(
     system(), {services, nullptr, {keep(spawn_hasher(system()))}}));
   net::account_response got;

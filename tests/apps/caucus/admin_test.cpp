@@ -239,7 +239,7 @@ TEST_CASE_FIXTURE(
 
 TEST_CASE_FIXTURE(port, "a new API key is printed with its role and lifetime") {
   admin.responses = {{errc::none, {}, R"({"name":"billing","key":"ck_abc"})"}};
-  CHECK(run({"key", "add", "billing", "--token", "t"}) == 0);
+  CHECK(run({"key", "add", "billing", "--role=service", "--token", "t"}) == 0);
   CHECK(program.text().starts_with("ck_abc\n"));
   CHECK(said("role service: this key can read and write every conversation"));
   CHECK(said("never expires"));
@@ -252,7 +252,9 @@ TEST_CASE_FIXTURE(port, "a new API key is printed with its role and lifetime") {
         == 0);
   CHECK(admin.last<http_ops::key_add>().role == user_role::admin);
   CHECK(admin.last<http_ops::key_add>().expires_s == 90 * 24 * 3600);
-  CHECK(run({"key", "add", "b", "--expires", "12h", "--token", "t"}) == 0);
+  CHECK(run({"key", "add", "b", "--role=member", "--expires", "12h", "--token",
+             "t"})
+        == 0);
   CHECK(admin.last<http_ops::key_add>().expires_s == 12 * 3600);
 }
 
@@ -285,15 +287,17 @@ TEST_CASE_FIXTURE(port, "a key is removed by its name") {
 TEST_CASE_FIXTURE(port,
                   "invalid API key names and lifetimes are rejected locally") {
   for (const auto* life : {"90", "0d", "-1d", "d", "1w", "1dd", "9999999999d"})
-    CHECK(
-      run({"key", "add", "b", "--expires=" + std::string{life}, "--token", "t"})
-      == 2);
+    CHECK(run({"key", "add", "b", "--role=member",
+               "--expires=" + std::string{life}, "--token", "t"})
+          == 2);
   for (const auto* name : {"A", "a b", "a/../b"}) {
-    CHECK(run({"key", "add", name, "--token", "t"}) == 2);
+    CHECK(run({"key", "add", name, "--role=member", "--token", "t"}) == 2);
     CHECK(run({"key", "remove", name, "--token", "t"}) == 2);
   }
   CHECK(run({"key", "add", "b", "--role", "owner", "--token", "t"}) == 2);
   CHECK(run({"key", "add", "--token", "t"}) == 2);
+  CHECK(run({"key", "add", "b", "--token", "t"}) == 2);
+  CHECK(said("--role is required"));
   CHECK(admin.calls.empty());
 }
 
@@ -331,7 +335,7 @@ TEST_CASE_FIXTURE(port,
 TEST_CASE_FIXTURE(port, "after a timeout, only a safe request is repeated") {
   const scripted_response timeout{errc::timeout, {}, {}};
   admin.responses = {timeout, timeout, state("active", 1, 65)};
-  CHECK(run({"key", "add", "drain", "--token", "t"}) == 1);
+  CHECK(run({"key", "add", "drain", "--role=member", "--token", "t"}) == 1);
   CHECK(admin.calls.size() == 1);
   CHECK(run({"undrain", "2", "--token", "t"}) == 0);
   CHECK(admin.calls.size() == 3);

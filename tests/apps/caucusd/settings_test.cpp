@@ -203,7 +203,7 @@ TEST_CASE_FIXTURE(
     return start(given, map_of(1, stored)).get().values.invites.mode;
   };
   const auto issuer = issuer_in("a");
-  CHECK(mode({}, {}) == registration::open);
+  CHECK(mode({}, {}) == registration::invite);
   CHECK(mode(issuer, {}) == registration::closed);
   CHECK(mode(issuer, bootstrapped_with({{"registration", "open"}}))
         == registration::open);
@@ -214,7 +214,7 @@ TEST_CASE_FIXTURE(
 TEST_CASE("an undecided setting about members has its strictest value") {
   const auto agreed
     = find_agreement({{{"deny", "pin"}, {"invites", "members"}},
-                      {{"deny", "edit"}, {"registration", "invite"}}});
+                      {{"deny", "edit"}, {"registration", "open"}}});
   const auto newcomer = start({}, map_of(3, encode_settings(agreed))).get();
   CHECK(agreed.undecided.size() == 3);
   CHECK(newcomer.values.invites.mode == registration::invite);
@@ -232,19 +232,66 @@ TEST_CASE("a package's registration mode is only the initial value") {
   CHECK(later.get().options.empty());
 }
 
-TEST_CASE("only a new exposed server defaults to invitations") {
-  const auto mode_of = [](const given_settings& given, const cluster_map& map) {
-    const node_settings::machine exposed{.has_cluster_port = true,
-                                         .is_exposed = true};
-    return node_settings{exposed, given, map}.get().values.invites.mode;
+TEST_CASE("a server whose operator chose nothing is closed to outsiders") {
+  // A new server, and those of earlier releases, with and without settings.
+  for (const auto& map :
+       {cluster_map{}, map_of(1), map_of(3), map_of(1, encode_settings({})),
+        map_of(3, encode_settings({}))}) {
+    const auto here = start({}, map).get();
+    CHECK(here.values.invites.mode == registration::invite);
+    CHECK(here.values.link_previews == link_preview_mode::off);
+  }
+  const auto chosen = map_of(
+    3,
+    bootstrapped_with({{"registration", "open"}, {"link-previews", "people"}}));
+  const auto values = start({}, chosen).get().values;
+  CHECK(values.invites.mode == registration::open);
+  CHECK(values.link_previews == link_preview_mode::people);
+}
+
+TEST_CASE("local registration ends when the operator chooses any mode") {
+  for (const auto chosen : {registration::invite, registration::closed}) {
+    invite_policy policy;
+    auto here = start({}, map_of(1, bootstrapped_with({})));
+    here.listen([&](const auto& now, const auto&) { policy = now.invites; });
+    CHECK(policy.for_request(true).mode == registration::open);
+    CHECK(policy.for_request(false).mode == registration::invite);
+    auto next = map_of(
+      1, bootstrapped_with({{"registration", std::string{to_string(chosen)}}}));
+    next.version = 2;
+    here.take_map(next);
+    CHECK(policy.for_request(true).mode == chosen);
+  }
+}
+
+TEST_CASE("SSO admits only the users whom the operator has named") {
+  struct row {
+    std::string oidc;
+    std::string jwt_issuer;
+    bool needs_invite;
+    bool jwts_create_accounts;
   };
-  CHECK(mode_of({}, {}) == registration::invite);
-  CHECK(mode_of({{"registration", "open"}}, {}) == registration::open);
-  CHECK(mode_of({{"oidc", "issuer=https://id.example,client_id=chat"}}, {})
-        == registration::closed);
-  for (const auto nodes : {1, 3})
-    CHECK(mode_of({}, map_of(nodes, bootstrapped_with({})))
-          == registration::open);
+  for (const auto& expected :
+       std::vector<row>{{"", "", true, true},
+                        {",admin=staff,trust_email=true", "", true, true},
+                        {",group=chat", "", false, true},
+                        {",domain=a.example", "", false, true},
+                        {"", ",group=chat", false, true},
+                        {",invite=false", "", false, true},
+                        {",invite=true", "", true, false},
+                        {",invite=true,group=chat", "", true, false}}) {
+    INFO(expected.oidc, " and ", expected.jwt_issuer);
+    const given_settings given{
+      {"oidc", "issuer=https://a,client_id=c" + expected.oidc},
+      {"jwt-issuer",
+       "issuer=https://a,jwks_url=https://a/k" + expected.jwt_issuer}};
+    const auto values = start(given, {}).get().values;
+    CHECK(values.oidc.value().needs_invite() == expected.needs_invite);
+    CHECK(values.invites.sso_needs_invite == expected.needs_invite);
+    CHECK(values.issuers.at(0).may_create_accounts()
+          == expected.jwts_create_accounts);
+    CHECK(values.invites.for_request(true).mode == registration::closed);
+  }
 }
 
 TEST_CASE_FIXTURE(key_directory, "only nodes with token.key can read a key") {

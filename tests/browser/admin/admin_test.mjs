@@ -117,7 +117,7 @@ withNode("the admin console", scene => {
     await openTab("API keys");
     await page.getByLabel("Name").fill("billing");
     const keyRole = page.getByRole("combobox", { name: "Role" });
-    assert.equal(await keyRole.inputValue(), "member");
+    assert.ok(await keyRole.evaluate(select => select.validity.valueMissing));
     await keyRole.selectOption("service");
     await press("Create key");
     const token = await page.getByLabel("Secret").inputValue();

@@ -30,12 +30,13 @@ withNode(
       ({ page } = olga);
       await olga.createAccount("Olga Berg");
       await page.goto(`${scene.node.url}admin#settings`);
+      assert.equal(await row("link-previews").getByRole("combobox").inputValue(), "off");
       await shows("Locked by the node option --invites.");
       assert.ok(await row("invites").getByRole("combobox").isDisabled());
-      await row("registration").getByRole("combobox").selectOption("Invited users");
+      await row("registration").getByText("Reset to default").click();
       assert.equal(await save("registration"), "invite");
       await checkScreen(page, "admin_settings");
-      await row("registration").getByText("Reset to default").click();
+      await row("registration").getByRole("combobox").selectOption("Anyone");
       assert.equal(await save("registration", () => button("Open registration").click()), "open");
       await page.getByRole("switch", { name: "Show message text", exact: true }).click();
       assert.equal(await save("push-text"), "off");
@@ -75,6 +76,20 @@ withNode(
       await form.getByLabel("Audience").fill("chat");
       await checkScreen(page, "admin_setting_file");
       assert.equal(await save("jwt-issuer"), "issuer=shop,audience=chat,secret=FILE");
+    });
+
+    it("admits everyone through SSO only on request, and keeps that choice", limit, async () => {
+      const form = row("oidc");
+      const provider = `issuer=${scene.node.http},client_id=chat`;
+      await form.getByRole("button", { name: "Set up" }).click();
+      await form.getByLabel("Issuer URL").fill(scene.node.http);
+      await form.getByLabel("Client ID").fill("chat");
+      assert.equal(await save("oidc"), provider);
+      await form.getByLabel("Who gets an account").selectOption("Everyone who can log in");
+      assert.equal(await save("oidc"), `${provider},invite=false`);
+      await form.getByLabel("Name on the login button").fill("Acme");
+      await checkScreen(page, "admin_setting_sso");
+      assert.equal(await save("oidc"), `${provider},label=Acme,invite=false`);
     });
 
     it("asks before another tab discards an unsaved setting", limit, async () => {

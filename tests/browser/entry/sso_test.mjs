@@ -57,7 +57,10 @@ describe("single sign-on", { timeout: LIMIT_MS }, () => {
     provider = await Provider.reserve();
     const secret = join(directory, "secret");
     writeFileSync(secret, `${SECRET}\n`, { mode: 0o600 });
-    const args = ["--oidc", `issuer=${provider.issuer},client_id=chat,secret=${secret},label=Example,admin=staff`];
+    const args = [
+      "--oidc",
+      `issuer=${provider.issuer},client_id=chat,secret=${secret},label=Example,admin=staff,invite=false`,
+    ];
     first = await cluster.launch({ begins: true, args });
     second = await cluster.launch({ args });
     browser = await launchBrowser();

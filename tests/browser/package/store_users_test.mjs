@@ -25,6 +25,7 @@ it("the store follows a restricted user's co-members, also after a reconnect", {
       "key",
       "add",
       "shop",
+      "--role=service",
       "--data",
       node.data,
       "--url",

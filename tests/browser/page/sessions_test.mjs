@@ -78,6 +78,7 @@ withNode("active sessions", scene => {
 
     await returnTo("keys");
     await page.getByLabel("Name").fill("billing");
+    await page.getByRole("combobox", { name: "Role" }).selectOption("member");
     await page.getByRole("button", { name: "Create key" }).click();
     await enterPassword("a wrong guess");
     await page.getByText("Incorrect password.").waitFor();
@@ -93,6 +94,7 @@ withNode("active sessions", scene => {
     await page.getByText("billing").waitFor();
     await page.route("**/admin/keys", route => held.push(route), { times: 1 });
     await page.getByLabel("Name", { exact: true }).fill("second");
+    await page.getByRole("combobox", { name: "Role" }).selectOption("member");
     await page.getByRole("button", { name: "Create key" }).click();
     await page.getByRole("link", { name: "People" }).click();
     await page.locator('li[data-user="anna"]').getByRole("button").click();

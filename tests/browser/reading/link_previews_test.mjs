@@ -108,6 +108,6 @@ withNode(
       await club.close();
     });
   },
-  [],
+  ["--link-previews", "people"],
   sites.wrap,
 );

@@ -93,7 +93,7 @@ TEST_CASE_FIXTURE(rig, "an operator chooses the folder of a backup") {
 TEST_CASE_FIXTURE(rig, "an operator can list, add and remove keys") {
   CHECK(get("/api/v1/admin/keys").status == 200);
   CHECK(service.last_name() == "key.list");
-  CHECK(add_key(R"({"name":"billing"})").status == 200);
+  CHECK(add_key(R"({"name":"billing","role":"service"})").status == 200);
   CHECK(service.last<http_ops::key_add>().name == "billing");
   CHECK(service.last<http_ops::key_add>().role == user_role::service);
   CHECK(service.last<http_ops::key_add>().expires_s == 0);
@@ -107,13 +107,17 @@ TEST_CASE_FIXTURE(rig, "an operator can list, add and remove keys") {
 
 TEST_CASE_FIXTURE(rig, "an invalid request about a key is refused") {
   for (const auto* body :
-       {"", "[]", "{}", R"({"name":7})", R"({"name":""})",
-        R"({"name":"x","role":"owner"})", R"({"name":"x","role":2})",
-        R"({"name":"x","expires_s":-1})", R"({"name":"x","role":null})",
-        R"({"name":"x","expires_s":null})", R"({"name":"x","expires_s":"90d"})",
-        R"({"name":"x","expires_s":315360001})"})
+       {"", "[]", "{}", R"({"name":"x"})", R"({"name":7,"role":"member"})",
+        R"({"name":"","role":"member"})", R"({"name":"x","role":"owner"})",
+        R"({"name":"x","role":2})", R"({"name":"x","role":null})",
+        R"({"name":"x","role":"member","expires_s":-1})",
+        R"({"name":"x","role":"member","expires_s":null})",
+        R"({"name":"x","role":"member","expires_s":"90d"})",
+        R"({"name":"x","role":"member","expires_s":315360001})"})
     CHECK_MESSAGE(add_key(body).status == 400, body);
-  CHECK(add_key(R"({"name":")" + std::string(65, 'x') + R"("})").status == 400);
+  CHECK(add_key(R"({"role":"member","name":")" + std::string(65, 'x') + R"("})")
+          .status
+        == 400);
   CHECK(ask(http_method::put, "/api/v1/admin/keys").allow == "GET, POST");
   CHECK(get("/api/v1/admin/keys/billing").allow == "DELETE");
   CHECK(ask(http_method::del, "/api/v1/admin/keys").status == 405);

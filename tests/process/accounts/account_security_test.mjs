@@ -38,7 +38,8 @@ test("a failed login is audited with the client's address, and cannot forge a fi
 });
 
 test("a denied admin request is audited", async () => {
-  for (const token of [(await node.login("bob")).token, key, "wrong"]) await post("admin/keys", { name: "x" }, token);
+  for (const token of [(await node.login("bob")).token, key, "wrong"])
+    await post("admin/keys", { name: "x", role: "service" }, token);
   await logged(/msg=audit by=bob op=key.add credential=login:\d+ address=127.0.0.1 outcome=forbidden/);
   await logged(/msg=audit by=shop op=key.add credential=key address=127.0.0.1 outcome=forbidden/);
   await logged(/msg=audit op=key.add address=127.0.0.1 outcome=bad_token/);
@@ -116,7 +117,7 @@ test("a stolen token grants no access, even after a renewal or its owner's re-au
     assert.deepEqual([err?.code, err?.reason], ["forbidden", "login_too_old"], JSON.stringify(command));
     assert.equal((await post("commands", command, owner.token)).err, undefined);
   }
-  assert.equal((await post("admin/keys", { name: "thief" }, token)).reason, "login_too_old");
+  assert.equal((await post("admin/keys", { name: "thief", role: "service" }, token)).reason, "login_too_old");
   await logged(/op=key.add key=thief .*credential=login:.* outcome=login_too_old/);
 });
 

@@ -77,7 +77,7 @@ describe("issuer rules", () => {
   before(async () => {
     node = await Node.start({ args: ["--logins-per-minute", "10000"] });
     shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
-    provider = await startProvider();
+    provider = await startProvider("");
     issuer = /issuer=([^,]+)/.exec(provider)[1];
     secretFile = join(node.data, "secret");
     writeFileSync(secretFile, secret, { mode: 0o600 });
@@ -109,6 +109,12 @@ describe("issuer rules", () => {
         [{ email_verified: false }, lacks("domain")],
       ]);
     });
+
+  test("a JWT creates an account although SSO needs an invitation by default", async () => {
+    await configure(",audience=chat", "");
+    assert.equal(await entryPoints.sso(newUser()), false);
+    for (const entry of ["socket", "rest", "accountRoute"]) assert(await entryPoints[entry](newUser()), entry);
+  });
 
   for (const [invite, trustsUser] of combinations([false, true], [false, true]))
     test(`a JWT gets a new or imported account only if SSO would (invite: ${invite}, trust_user: ${trustsUser})`, async () => {
@@ -160,7 +166,7 @@ describe("issuer rules", () => {
   });
 
   test("an SSO login is as recent as its auth_time", async () => {
-    await configure(",audience=chat", ",admin=staff");
+    await configure(",audience=chat", ",admin=staff,invite=false");
     const recent = [now(), 1e30, undefined];
     for (const auth_time of [...recent, now() - 5 * 86400, 0, -1, "now"]) {
       const client = await Client.open(node, await logInWithSso(node, newUser({ auth_time })));

@@ -134,11 +134,11 @@ describe("an API key on one node", () => {
   });
 
   test("can be managed with caucus admin", async () => {
-    const made = await adminAt(node, "key", "add", "shop", "--expires", "90d");
+    const made = await adminAt(node, "key", "add", "shop", "--role", "service", "--expires", "90d");
     assert.equal(made.code, 0, made.text);
     const account = { user: "shop", token: made.text.split("\n")[0] };
     await (await Client.open(node, account)).close();
-    const again = await adminAt(node, "key", "add", "shop");
+    const again = await adminAt(node, "key", "add", "shop", "--role", "service");
     assert.equal(again.code, 1);
     assert.match(again.text, /there is already an API key named shop: rotate or remove it/);
     assert.match((await adminAt(node, "key", "list")).text, /^shop +service +\d{4}-\d\d-\d\d +\d{4}-\d\d-\d\d /m);
@@ -146,7 +146,7 @@ describe("an API key on one node", () => {
     await isRejected(node, account);
     const gone = await adminAt(node, "key", "remove", "shop");
     assert.match(gone.text, /there is no such API key/);
-    const next = await adminAt(node, "key", "add", "shop");
+    const next = await adminAt(node, "key", "add", "shop", "--role", "service");
     assert.equal(next.code, 0, next.text);
     const renewed = { user: "shop", token: next.text.split("\n")[0] };
     const c = await Client.open(node, renewed);

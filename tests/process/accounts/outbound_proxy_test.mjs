@@ -34,7 +34,7 @@ test("operator-configured URLs and push services use the proxy, and user-supplie
     wrap: ["env", `SSL_CERT_FILE=${directory}/ca.pem`, "no_proxy=*"],
     args: [
       "--oidc",
-      `issuer=${issuer},client_id=chat`,
+      `issuer=${issuer},client_id=chat,invite=false`,
       "--outbound-proxy",
       `http://ann:sesame@127.0.0.1:${proxy.address().port}`,
     ],

@@ -23,13 +23,14 @@ export const serveProvider = issuer => async (request, response) => {
   );
 };
 
-/// Starts a provider that runs until the process exits. Returns its `issuer` and `client_id` for `--oidc`.
-export async function startProvider() {
+/// Starts a provider that runs until the process exits. Returns a value for `--oidc`: its `issuer` and
+/// `client_id`, followed by `rules`.
+export async function startProvider(rules = ",invite=false") {
   const server = createServer();
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
   const issuer = `http://127.0.0.1:${server.address().port}`;
   server.on("request", serveProvider(issuer));
-  return `issuer=${issuer},client_id=chat`;
+  return `issuer=${issuer},client_id=chat${rules}`;
 }
 
 /// Logs in through SSO with these claims. Returns the response body: { user, token }, or an error.

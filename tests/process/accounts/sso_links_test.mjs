@@ -28,7 +28,7 @@ async function admin(code, pattern, ...args) {
 }
 
 const set = (name, value) => admin(0, /./, "settings", name, value, "--yes");
-const enableSso = (more = "") => set("oidc", `issuer=${issuer},client_id=chat${more}`);
+const enableSso = (more = "") => set("oidc", `issuer=${issuer},client_id=chat,invite=false${more}`);
 
 /// Starts a provider at a new URL, and accepts its JWTs.
 async function useNewIssuer(more = "") {

@@ -9,13 +9,13 @@ import { removalEnds } from "../lib/removals.mjs";
 import { until } from "../lib/wait.mjs";
 import { logInWithSso, startProvider } from "./provider.mjs";
 
-const provider = await startProvider();
+const provider = await startProvider("");
 const email = "ida.berg@acme.example";
 const google = { sub: "ida", name: "Ida Berg", email, email_verified: true, hd: "acme.example" };
 const entra = { sub: "ida", name: "Ida Berg", email, preferred_username: "Ida.Berg@acme.example" };
 
 async function start(t, options, ...imported) {
-  const node = await Node.start({ args: ["--oidc", `${provider},${options}`] });
+  const node = await Node.start({ args: ["--oidc", provider + (options && `,${options}`)] });
   t.after(() => node.remove());
   const shop = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
   for (const user of imported) await shop.ask("user.put", { user, origin: "slack:1" });
@@ -94,7 +94,7 @@ test("an activation link opens an account that no claim matches, also after a re
 });
 
 test("users who delete their account get no new one", async t => {
-  const { node, shop, expect } = await start(t, "trust_user=true,user=email");
+  const { node, shop, expect } = await start(t, "trust_user=true,user=email,invite=false");
   const ida = await Client.open(node, await expect(email, google));
   await ida.ask("account.remove", { messages: "keep" });
   await removalEnds(shop, email);

@@ -97,7 +97,7 @@ describe("the Python SDK", () => {
   test("runs the backend of docs/guides/embed.md", async () => {
     const node = await Node.start();
     const shop = `http://localhost:${await freePort()}`;
-    const { text } = await adminAt(node, "key", "add", "shop");
+    const { text } = await adminAt(node, "key", "add", "shop", "--role", "service");
     const [key] = /ck_\S+/.exec(text);
     const programs = ["events.py", "shop.py"].map(name => {
       const [, code] = new RegExp(`\`\`\`python\n(# ${name}.*?)\`\`\``, "s").exec(guide);

@@ -19,7 +19,7 @@ before(async () => {
   await until(
     "a key",
     async () => {
-      const { text } = await adminAt(node, "key", "add", "importer");
+      const { text } = await adminAt(node, "key", "add", "importer", "--role", "service");
       key = /ck_[\w-]{43}/.exec(text)?.[0];
       return key;
     },

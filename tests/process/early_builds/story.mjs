@@ -138,6 +138,6 @@ export function tellEnding(stage, { team, groups }) {
     service.ask("conv.delete", { conv: "a:doomed" }),
     service.ask("conv.put", { conv: "a:deleted", members: ["dee"] }),
     service.ask("msg.import", { conv: "a:reused", messages: [{ from: "ann", ts: 1e12, cid: "3", body: text("3") }] }),
-    stage.request("POST", "/api/v1/admin/keys", { name: "late-key" }),
+    stage.request("POST", "/api/v1/admin/keys", { name: "late-key", role: "service" }),
   );
 }

@@ -22,7 +22,7 @@ before(async () => {
   await until(
     () => `a key: ${made?.text}`,
     async () => {
-      made = await adminAt(node, "key", "add", "importer");
+      made = await adminAt(node, "key", "add", "importer", "--role", "service");
       key = made.text.match(/ck_[\w-]{43}/)?.[0];
       return key;
     },

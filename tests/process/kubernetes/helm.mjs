@@ -85,7 +85,7 @@ const steps = {
     const status = await admin("status");
     for (const zone of zones) assert.match(status, new RegExp(zone));
     assert.match(await admin("setup-link"), /http:\/\/127.0.0.1:8080\/#setup=/);
-    const [key] = (await admin("key", "add", "shop")).match(/ck_\S+/);
+    const [key] = (await admin("key", "add", "shop", "--role", "service")).match(/ck_\S+/);
     shop = new CaucusServer({
       key,
       url: Array.from({ length: addresses }, (_, index) => `http://${network.host(index)}:8080`),

@@ -37,7 +37,7 @@ export class Importer {
     importer.key = await until(
       "a key",
       async () => {
-        const { text } = await adminAt(node, "key", "add", "importer");
+        const { text } = await adminAt(node, "key", "add", "importer", "--role", "service");
         return /ck_[\w-]{43}/.exec(text)?.[0];
       },
       { pause: 200 },

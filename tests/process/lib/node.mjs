@@ -135,8 +135,8 @@ export class Node {
 
   /// `ulimit` has arguments for the shell's ulimit, such as `-n 700`. `wrap` is a command prefix
   /// that must `exec` caucusd. `realHashes` uses the production cost for password hashing.
-  /// `program` is a binary to run instead of caucusd. `bare` keeps the default registration mode of
-  /// a node that other machines can reach. `defaultBackups` keeps the default of `--backup-to`,
+  /// `program` is a binary to run instead of caucusd. `bare` keeps the default registration mode, which
+  /// is otherwise `open` unless `args` name an identity provider. `defaultBackups` keeps the default of `--backup-to`,
   /// which is otherwise `none` unless there is a configuration file. All six are optional.
   constructor({
     data,
@@ -204,7 +204,8 @@ export class Node {
       ]),
     ];
     const env = environment();
-    if (!this.bare && this.#defaultsToInvite()) env.CAUCUS_INITIAL_REGISTRATION = "open";
+    const hasProvider = this.args.some(arg => /^--(oidc|jwt-issuer)/.test(arg));
+    if (!this.bare && !hasProvider) env.CAUCUS_INITIAL_REGISTRATION = "open";
     // A new server is quiet in groups, but most push tests and the benchmarks need a push for every message.
     if (this.pushesAll) env.CAUCUS_GROUP_NOTIFICATIONS = "all";
     // Backups would add to the I/O that tests measure or break, and a cluster without them warns.
@@ -226,13 +227,6 @@ export class Node {
         this.#said += bytes;
         if (logs) appendFileSync(join(logs, `${this.port}.log`), bytes);
       });
-  }
-
-  /// Whether the node would require invitations by default, although tests register their users.
-  #defaultsToInvite() {
-    const has = options => this.args.some(arg => options.test(arg));
-    const isExposed = !this.host.startsWith("127.") || has(/^--(trusted-proxy|client-url)/);
-    return isExposed && !has(/^--(oidc|jwt-issuer|config)/);
   }
 
   /// Waits until the node is ready for clients.

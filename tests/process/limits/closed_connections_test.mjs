@@ -76,7 +76,7 @@ test("a socket stays open while the kernel holds unread responses", async () => 
 });
 
 test("a half-close ends an admin request that waits for the disk, without a response", async () => {
-  const request = requestText("POST /api/v1/admin/keys", adminToken(node), { name: "late" });
+  const request = requestText("POST /api/v1/admin/keys", adminToken(node), { name: "late", role: "service" });
   disks.freeze("data");
   const socket = (await sendRaw(node, request)).end();
   socket.resume();

@@ -67,7 +67,7 @@ for (const isProxied of [false, true])
         args: [
           ...visitorArgs,
           ...ssoArgs,
-          ...["--registration", "open", "--push-private", "--io-threads", "4"],
+          ...["--registration", "open", "--link-previews", "people", "--push-private", "--io-threads", "4"],
           ...["--smtp-url", "smtp://127.0.0.1:1", "--mail-from", "chat@example.com"],
         ],
       });

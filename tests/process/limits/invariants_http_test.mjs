@@ -42,7 +42,9 @@ async function withTwoFactor() {
   return { ...proof, otp: (await enroll(node, proof)).recovery_codes[0] };
 }
 const secret = "A".repeat(32);
-const withKey = async () => ({ name: (await operate("POST", "admin/keys", { name: newName() })).name });
+const withKey = async () => ({
+  name: (await operate("POST", "admin/keys", { name: newName(), role: "service" })).name,
+});
 const withWebhook = fields => async () => {
   const name = newName();
   await operate("PUT", `webhooks/${name}`, { url });
@@ -118,7 +120,7 @@ const cases = {
     "key.rotate": withKey,
     "key.retire": withKey,
     "token_key.rotate": {},
-    "key.add": () => ({ name: newName(), expires_s: 3600 }),
+    "key.add": () => ({ name: newName(), role: "service", expires_s: 3600 }),
     "setting.put": { name: "feed-days", value: "30" },
     backup: () => ({ dir: `${node.data}/${newName()}` }),
     "files.move": { to: "nowhere", status: 400 },
@@ -300,7 +302,7 @@ test("invariant 4: the requests of one connection take effect in their order", a
   const remove = "DELETE /api/v1/admin/keys/brief";
   const socket = connect(new URL(node.http).port, "127.0.0.1");
   socket.write(
-    request("POST /api/v1/admin/keys", '{"name":"brief"}') +
+    request("POST /api/v1/admin/keys", '{"name":"brief","role":"service"}') +
       request(remove) +
       request(remove, "", "Connection: close\r\n"),
   );

@@ -254,7 +254,7 @@ test("invariant 3: only a service can act as another user", async () => {
 test("invariants 3 and 7: API keys, webhooks and backups are closed to admins, and are audited", async () => {
   const hook = { url: "http://127.0.0.1:9/secret-path" };
   for (const [method, path, body, line] of [
-    ["POST", "admin/keys", { name: "crm" }, "key.add key=crm new_role=service"],
+    ["POST", "admin/keys", { name: "crm", role: "service" }, "key.add key=crm new_role=service"],
     ["GET", "admin/keys", undefined, "key.list"],
     ["GET", "admin/keys/crm/trace", undefined, "key.trace key=crm"],
     ["DELETE", "admin/keys/crm", undefined, "key.remove key=crm"],
@@ -497,7 +497,7 @@ test("invariant 6: whatever takes access or data away works on a full disk", asy
   for (const reaction of ["+1", "-1"])
     await clients.owner.ask("msg.react", { conv, seq, reaction, on: false, cid: "new" });
   for (const [token, method, path, body] of [
-    [adminToken(node), "POST", "admin/keys", { name: "replacement" }],
+    [adminToken(node), "POST", "admin/keys", { name: "replacement", role: "service" }],
     [tokens.member, "POST", "logout", {}],
     [tokens.shop, "DELETE", "webhooks/crm"],
     [adminToken(node), "DELETE", "admin/keys/shop"],

@@ -51,6 +51,7 @@ before(async () => {
     ],
     wrap: [...clocks.wrap("node"), `SSL_CERT_FILE=${dir}/ca.pem`, `http_proxy=${proxy}`, ...sites.wrap],
   });
+  await admin("PUT", "settings/link-previews", { value: "people" });
   key = await addKey(node, "shop");
   shop = await Client.open(node, { user: "shop", token: key });
 });
@@ -133,10 +134,23 @@ test("a writer can neither change a preview, nor keep it without its link", asyn
   assert.deepEqual((await preview(url, { cid: "own" })).card, withoutPicture);
 });
 
+test("a new server fetches no link until the operator enables previews", async t => {
+  const fresh = await Node.start({ wrap: sites.wrap });
+  t.after(() => fresh.remove());
+  const ann = await Client.open(fresh, ...(await fresh.accounts("ann")));
+  const { conv } = await ann.ask("conv.create", { kind: "direct", members: [] });
+  const requestsBefore = sites.requests.length;
+  assert.equal(await ann.rejection("link.preview", { conv, url }), "forbidden");
+  await ann.send(conv, url);
+  assert.equal(sites.requests.length, requestsBefore);
+  await backEnd(fresh, adminToken(fresh))("PUT", "admin/settings/link-previews", { value: "people" });
+  assert.equal((await ann.ask("link.preview", { conv, url })).card.title, "Tea & cake");
+});
+
 test("neither previews nor pushes reach the address of the node's own host name", async t => {
   // All names under .test have the same public address.
   const own = await Node.start({
-    args: ["--client-url", "https://chat.test"],
+    args: ["--client-url", "https://chat.test", "--link-previews", "people"],
     wrap: ["env", `SSL_CERT_FILE=${dir}/ca.pem`, ...sites.wrap],
   });
   t.after(() => own.remove());

@@ -30,7 +30,7 @@ async function checkHosts(t) {
   });
   await once(pushService.listen(0, "127.0.0.1").unref(), "listening");
   sites.variables.HTTPS_PORT = pushService.address().port;
-  const node = await Node.start({ wrap: sites.wrap });
+  const node = await Node.start({ args: ["--link-previews", "people"], wrap: sites.wrap });
   t.after(() => node.remove());
   const hosts = [...NEAR, ...FAR];
   const accounts = await node.accounts(...hosts.map((_, i) => `user${i}`)); // previews are rate-limited per user

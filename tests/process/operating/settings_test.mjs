@@ -19,7 +19,7 @@ const machineOptions = RegExp(
     "help|version|(check-)?config|repair|accept-loss|trust-clock|log-level|data|files|min-free",
     "block-cache-mib|.*-threads|backup-.*",
     "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
-    "initial-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*",
+    "(initial|local)-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*",
   ].join("|")})$`,
 );
 

@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { issueCertificate } from "../lib/certs.mjs";
+import { startDevRun } from "../lib/dev_run.mjs";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
 import { until } from "../lib/wait.mjs";
 
@@ -175,8 +176,7 @@ test("the reference has every metric", async () => {
 test("the README's WebSocket example prints the documented output, also when pasted twice", async t => {
   const [, block, shown] = /```sh\n([^`]*wscat[^`]*)```.*?```text\n(.*?)\n```/s.exec(read("README.md"));
   const patterns = shown.split("\n").map(line => new RegExp(line.replace(/[{}]/g, "\\$&").replaceAll("...", ".*")));
-  const node = await Node.start();
-  t.after(() => node.remove());
+  const node = await startDevRun(t);
   for (const seq of [1, 2]) {
     // In this directory, npx finds the pinned wscat and needs no network.
     const shell = spawn("bash", ["-ec", block.replaceAll("8080", node.port)], {

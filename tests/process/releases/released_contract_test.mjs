@@ -12,9 +12,16 @@ const contractIn = async directory => ({
 });
 const current = await contractIn("docs/reference");
 
+/// Security fixes that had to break compatibility. The changelog gives the upgrade step of each.
+const accepted = [/^\/paths\/\/api\/v1\/admin\/keys\/post\/requestBody\S+ has gained role$/];
+
 for (const { version } of releases.filter(one => !isCandidate(one.version)))
   test(`clients and backends of ${version} go on working`, async () => {
-    assert.deepEqual(breakingChanges(await contractIn(`tests/releases/${version}`), current), []);
+    const changes = breakingChanges(await contractIn(`tests/releases/${version}`), current);
+    assert.deepEqual(
+      changes.filter(change => !accepted.some(pattern => pattern.test(change))),
+      [],
+    );
   });
 
 /// Applies `change` to a copy of the current contract, and returns the breaking changes found.

@@ -12,7 +12,7 @@ import { until } from "../lib/wait.mjs";
 // Stored identities depend on the issuer, so the issuer URL must never change.
 const port = 10093;
 export const issuer = `http://127.0.0.1:${port}`;
-export const ssoArgs = ["--oidc", `issuer=${issuer},client_id=chat`];
+export const ssoArgs = ["--oidc", `issuer=${issuer},client_id=chat,invite=false`];
 export const deviceUrl = `${issuer}/push`;
 export const checkUrl = `${issuer}/check`;
 

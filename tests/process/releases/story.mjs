@@ -35,6 +35,8 @@ const args = [
   "1h",
   "--registration",
   "open",
+  "--link-previews",
+  "people",
   "--user-bytes-per-day",
   "100000",
 ];

@@ -44,7 +44,8 @@ void manage_key(turn& t) {
   const auto name = t.all.make_name("key");
   const auto path = "admin/keys/" + name;
   send_in_order(
-    t.all, {make_admin_request(t, "POST", "admin/keys", {{"name", name}}),
+    t.all, {make_admin_request(t, "POST", "admin/keys",
+                               {{"name", name}, {"role", "service"}}),
             make_admin_request(t, "POST", path + "/rotate"),
             make_admin_request(t, "POST",
                                path + t.random.one_of({"/retire", "/revoke"})),

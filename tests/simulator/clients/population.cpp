@@ -103,7 +103,7 @@ void population::run_steps(std::deque<std::function<void()>> steps) {
 }
 
 void population::create_key() {
-  const json args{{"name", backend_user}};
+  const json args{{"name", backend_user}, {"role", "service"}};
   http({"POST", "/api/v1/admin/keys", cluster.admin_token(), args.raw()},
        [this](const json& result) {
          if (!result) // leaders still move after the bootstrap

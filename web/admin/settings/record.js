@@ -20,6 +20,14 @@ function switchField(label, _declared, value) {
   };
 }
 
+function choiceField(label, { choices }, value = "") {
+  const options = choices.map(choice =>
+    h("option", { value: choice.value, selected: choice.value === value }, declaredText(choice.label)),
+  );
+  const input = h("select", {}, options);
+  return { element: field(label, input), input, read: () => ({ value: input.value }) };
+}
+
 /** A key or secret. The server never returns its content, so an untouched field keeps the stored content. */
 function credentialField(label, { kind }, value) {
   let isStored = value !== undefined;
@@ -57,12 +65,12 @@ function credentialField(label, { kind }, value) {
   };
 }
 
-const FIELDS = { switch: switchField, secret: credentialField, file: credentialField };
+const FIELDS = { switch: switchField, choice: choiceField, secret: credentialField, file: credentialField };
 
 function fieldControl(declared, record) {
   const { name, kind, use } = declared;
   const label = declaredText(declared.label);
-  const shownLabel = use === "optional" ? t("{label} (optional)", { label }) : label;
+  const shownLabel = use === "optional" && kind !== "choice" ? t("{label} (optional)", { label }) : label;
   const { element, input, read } = (FIELDS[kind] ?? textField)(shownLabel, declared, record[name]);
   input.required = use === "required" || use === "alternative";
   return {

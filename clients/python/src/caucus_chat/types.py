@@ -2739,12 +2739,14 @@ SettingField = TypedDict("SettingField", {
     "use": Literal["required", "alternative", "optional", "advanced"],
     "kind": Literal["text", "switch", "choice", "checklist", "number", "duration", "size", "list", "groups", "records", "secret", "file"],
     "default": NotRequired[str],
+    "choices": NotRequired[list[SettingChoice]],
 })
 """A `name=value` field of a structured setting.
 
 `use`: A record needs exactly one of its `alternative` fields. An `advanced` field
 is optional and rarely needed.
-`kind`: The content of a `secret` or `file` is sent in `files`."""
+`kind`: The content of a `secret` or `file` is sent in `files`.
+`choices`: The values of a `choice`. The empty value omits the field."""
 
 SettingControl = TypedDict("SettingControl", {
     "kind": Literal["text", "switch", "choice", "checklist", "number", "duration", "size", "list", "groups", "records", "secret", "file"],

@@ -114,8 +114,16 @@ describe("the guides, with a real Keycloak", () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
+  const enableSsoWith = rule =>
+    shell(blocksOf("Enable SSO")[0].replace("group=chat,group_claim=realm_access.roles,", rule));
+
+  it("gives the realm's users no account until the operator has named them", async () => {
+    await enableSsoWith("");
+    assert.match(await logInWithSso("eve"), /no account here yet/);
+  });
+
   it("logs the absent claim if the role mapper is missing", async () => {
-    await shell(blocksOf("Enable SSO")[0].replace("group=chat,group_claim=realm_access.roles,", ""));
+    await enableSsoWith("invite=false,");
     assert.equal(await logInWithSso("ann"), "ann member");
     await node.prints(/oidc_claim_missing.* ann .*did not send the claim `realm_access.roles`/);
   });
