@@ -13,13 +13,36 @@ const endedTexts = () => ({
   revoked: t("This invite link was revoked"),
 });
 
+/** Keeps the value of a server that has link previews already, because a startup option may lock it. */
+async function enableLinkPreviews({ token }) {
+  const { operatorRequest } = await import("../admin/operator_request.js");
+  const { settings } = await operatorRequest(token, "GET", "admin/settings");
+  if (settings.find(({ name }) => name === "link-previews").value === "off")
+    await operatorRequest(token, "PUT", "admin/settings/link-previews", { value: "people" });
+}
+
 export function setupCard(code, onSession) {
+  const previews = h("input", { type: "checkbox", "aria-describedby": "previews-hint" });
+  const question = h(
+    "div",
+    { class: "field" },
+    h("label", { class: "check-row" }, previews, t("Turn on link previews")),
+    h(
+      "span",
+      { class: "hint", id: "previews-hint" },
+      t("The server then opens the links that users type, even before they send them. Websites see its IP address."),
+    ),
+  );
+  async function finish(session) {
+    if (previews.checked) await enableLinkPreviews(session);
+    await onSession(session);
+  }
   return card(
     heading(
       t("Set up your server"),
       t("Create the first account. You will use it to manage this server and invite others."),
     ),
-    registerForm({ onSession, button: t("Create account"), link: { setup: code } }),
+    registerForm({ onSession: finish, button: t("Create account"), link: { setup: code } }, question),
   );
 }
 

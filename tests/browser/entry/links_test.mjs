@@ -37,7 +37,10 @@ withNode("setup, invite and reset links", scene => {
     await olga.page.goto(link);
     await olga.page.getByRole("heading", { name: "Set up your server" }).waitFor();
     await checkScreen(olga.page, "setup");
+    assert.equal(await olga.page.getByLabel("Turn on link previews").isChecked(), false);
+    await olga.page.getByLabel("Turn on link previews").check();
     await olga.createAccount("Olga Berg");
+    await scene.node.prints(/msg=setting name=link-previews value="people"/);
     assert.equal(olga.page.url(), scene.node.url);
     operator = await login(base, { user: olga.name, password: PASSWORD });
     expiring = await ask("invite.create", { expires_s: 1 });
