@@ -29,11 +29,6 @@ struct setup_claims {
   unix_ms expires_ms = 0;
 };
 
-struct unsubscribe_claims {
-  user_id user{};
-  unix_ms expires_ms = 0;
-};
-
 struct preview_claims {
   link_preview_data preview{};
   unix_ms expires_ms = 0;
@@ -90,19 +85,17 @@ errc verify_email_code(const token_authority& tokens,
 }
 
 std::string make_unsubscribe_code(const token_authority& tokens,
-                                  const user_id& user, unix_ms now) {
+                                  const user_id& user, std::string_view address,
+                                  unix_ms now) {
   const unsubscribe_claims content{
-    user, now + in_ms(limits::unsubscribe_link_lifetime)};
+    user, now + in_ms(limits::unsubscribe_link_lifetime), stable_hash(address)};
   return tokens.seal(unsubscribe_purpose, to_bytes(content));
 }
 
 errc verify_unsubscribe_code(const token_authority& tokens,
-                             std::string_view code, unix_ms now, user_id& out) {
-  unsubscribe_claims content;
-  const auto error
-    = verify_sealed(tokens, unsubscribe_purpose, code, now, content);
-  out = std::move(content.user);
-  return error;
+                             std::string_view code, unix_ms now,
+                             unsubscribe_claims& out) {
+  return verify_sealed(tokens, unsubscribe_purpose, code, now, out);
 }
 
 file_address sign_file_address(const token_authority& tokens,

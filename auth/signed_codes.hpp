@@ -1,6 +1,6 @@
 // Signed codes for setup links, password reset links, links in email, file
 // downloads and link previews. The signature proves only that this cluster
-// issued the code. Whether a setup or reset link has been used is stored
+// issued the code. Whether a link has been used or has ended is stored
 // separately.
 #pragma once
 
@@ -38,6 +38,7 @@ struct email_claims {
   std::uint64_t epoch = 0; // of the user's tokens; unused for an invitation
   bool is_invitation = false;
   unix_ms expires_ms = 0;
+  unix_ms link_stamp = 0; // `credentials_row::link_stamp`; 0 for a new account
 };
 
 /// The code is valid only together with `address`.
@@ -51,14 +52,26 @@ struct email_claims {
                                      std::string_view code, unix_ms now,
                                      email_claims& out);
 
+struct unsubscribe_claims {
+  user_id user{};
+  unix_ms expires_ms = 0;
+  std::uint64_t address_hash = 0; // 0 in the links of release 1.2
+
+  /// Whether the link was mailed to `address`.
+  [[nodiscard]] bool is_for(std::string_view address) const {
+    return address_hash == 0 || address_hash == stable_hash(address);
+  }
+};
+
 [[nodiscard]] std::string make_unsubscribe_code(const token_authority& tokens,
                                                 const user_id& user,
+                                                std::string_view address,
                                                 unix_ms now);
 
 /// Returns errc::none and fills `out`, or returns bad_token or token_expired.
 [[nodiscard]] errc verify_unsubscribe_code(const token_authority& tokens,
                                            std::string_view code, unix_ms now,
-                                           user_id& out);
+                                           unsubscribe_claims& out);
 
 /// The file metadata embedded in a signed URL, so that any node can serve the
 /// download without a database lookup.

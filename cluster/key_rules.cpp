@@ -15,12 +15,13 @@ std::string setting_of(const std::string& name) {
 }
 
 /// Encodes an API key. Updates are a compare-and-swap on the stored bytes, so a
-/// key without `old_secrets` must encode exactly as in 1.0.0-rc.1, which lacked
-/// that last field.
+/// key must encode exactly as in the releases that lacked its last fields.
 std::string encode_key(const service_key& key) {
   std::string fields;
   encoder{fields}.put_last(key);
-  if (key.old_secrets.empty())
+  if (!key.has_retired)
+    fields.pop_back();
+  if (!key.has_retired && key.old_secrets.empty())
     fields.pop_back();
   return to_bytes(fields); // adds the struct's length prefix
 }
@@ -54,6 +55,8 @@ set_setting change_key(admin_op op, const service_key& given,
   // that were issued with the key identify it by that time.
   auto key = stored;
   if (op == admin_op::retire_key) {
+    key.has_retired
+      |= !key.old_secrets.empty() && map.format.version >= version_1_3;
     key.old_secrets.clear();
   } else {
     key.old_secrets.push_back({stored.hash, stored.expires_ms});

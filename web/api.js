@@ -166,11 +166,11 @@ export function confirmPassword({ user, token }, password) {
 }
 
 /** Changes the password. Remembers and returns the new session. */
-export async function changePassword({ token }, password, new_password) {
+export async function changePassword({ token }, change) {
   return remember(
     await ask(
       account.changePassword,
-      { token, password, new_password },
+      { token, ...change },
       { bad_credentials: t("The current password is incorrect.") },
     ),
   );

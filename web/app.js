@@ -38,7 +38,6 @@ import { Store } from "./state/store.js";
 import { ask } from "./ui/ask.js";
 import { nameApp, serverName } from "./ui/logo.js";
 import { hashOf } from "./ui/names.js";
-import { showPasswordDialog } from "./views/password.js";
 import { LONGEST_HOLE, shellView } from "./views/shell.js";
 import { Written } from "./state/written.js";
 import { reloadOffer } from "./views/reload_offer.js";
@@ -109,8 +108,8 @@ function accountActions(store, session, notifications, written) {
     await notifications.turnOff().catch(() => {});
     session.logOut();
   };
-  const changePassword = async (password, newPassword) => {
-    await session.changePassword(password, newPassword);
+  const changePassword = async change => {
+    await session.changePassword(change);
     store.emit("problem", { text: t("Password changed.") });
     renewDevice(store.client, notifications);
   };
@@ -127,7 +126,15 @@ function accountActions(store, session, notifications, written) {
         await logOut();
     },
     onRemove: () => showOwnRemoval(store, session, () => session.logOut(deletionNotice(session, () => showEntry({})))),
-    onPassword: session.hasPassword && (() => showPasswordDialog(store.me, changePassword)),
+    onPassword:
+      session.hasPassword &&
+      (() =>
+        store.attempt(async () =>
+          (await import("./views/password.js")).showPasswordDialog(
+            { user: store.me, token: session.token },
+            changePassword,
+          ),
+        )),
     onTwoFactor: () =>
       store.attempt(async () =>
         (await import("./two_factor/settings.js")).showTwoFactor({

@@ -67,8 +67,8 @@ export class Session {
   }
 
   /** Changes the password, which revokes all of the user's older tokens. Throws if the server rejects the change. */
-  changePassword(password, new_password) {
-    return this.replaceToken(changePassword(this.#session, password, new_password));
+  changePassword(change) {
+    return this.replaceToken(changePassword(this.#session, change));
   }
 
   /** Gets a token that counts as a recent login, which sensitive actions require. Throws if the password is wrong. */

@@ -139,6 +139,8 @@ private:
     const auto owner = AWAIT(steps_.find_credentials(user));
     if (owner && !(row.claims && owner->password_hash.empty()))
       co_return error_with(errc::user_exists);
+    if (owner && !owner->allows_activation(row.invited_ms))
+      co_return error_with(errc::forbidden, activation_link_has_ended);
     row.password_hash
       = AWAIT(steps_.passwords().hash({who.from, who.user}, who.password));
     row.now_ms = services_->now();
@@ -354,20 +356,37 @@ private:
           request.new_password, who.user.value(), profile.name);
         !valid)
       co_return error_with(errc::bad_request, valid.error());
+    // 2FA outlasts the password, so its owner must show that it is theirs.
+    const auto check = AWAIT(two_factor_check::of_code(
+      steps_, who.credentials, request.otp, first_factor::password));
+    if (!check.has_passed())
+      co_return check.response();
     const auto hash
       = AWAIT(steps_.passwords().hash(user, request.new_password));
+    const auto changed
+      = AWAIT(replace_password(who.credentials, hash, request.keep_email));
+    co_return AWAIT(steps_.issue_token(changed, check, request.from));
+  }
+
+  /// Whoever knew the old password could have confirmed the account's address,
+  /// and would return through a password reset. The address is removed first,
+  /// so that a crash cannot leave it behind, and checked again once the old
+  /// password can no longer change it.
+  task<storage::credentials_row>
+  replace_password(storage::credentials_row before, std::string hash,
+                   std::string kept_address) {
+    AWAIT(mail_.remove_unless(before, kept_address));
     // Retry only if the command was certainly not applied. After an
     // unacknowledged success, a retry would fail because the password change
     // has already advanced the user's token revocation counter (`epoch`).
-    const auto changed = AWAIT(
-      steps_.revoke(who.user,
-                    set_password{who.user, hash, who.credentials.tokens.epoch,
-                                 services_->now()},
-                    retry_kind::once));
+    const auto changed = AWAIT(steps_.revoke(
+      before.user,
+      set_password{before.user, hash, before.tokens.epoch, services_->now()},
+      retry_kind::once));
     if (changed.password_hash.empty()) // an operator has just removed it
       co_return error_with(errc::conflict);
-    const auto check = two_factor_check::of_token(who.credentials, who);
-    co_return AWAIT(steps_.issue_token(changed, check, request.from));
+    AWAIT(mail_.remove_unless(changed, kept_address));
+    co_return changed;
   }
 
   account_task on(identify_operator request) {

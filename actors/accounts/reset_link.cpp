@@ -15,12 +15,14 @@ namespace caucus {
 
 namespace {
 
-bool has_valid_key(const node_services& services, const key_list& keys) {
+/// Whether the secret of the API key that created the link is still valid.
+bool has_valid_key(const node_services& services, const pending_reset& reset) {
   const auto map = services.settings.map.get();
   return map && std::ranges::any_of(map->keys, [&](const service_key& key) {
-           return std::ranges::count(keys, key_ref{key.name, key.created_ms})
+           return std::ranges::count(reset.provenance,
+                                     key_ref{key.name, key.created_ms})
                     > 0
-                  && (key.expires_ms == 0 || key.expires_ms > services.now());
+                  && key.is_valid_at(services.now(), reset.by_token.hash);
          });
 }
 
@@ -39,7 +41,7 @@ task<bool> check_reset_maker(account_steps& steps, reset_link link,
   if (link.by.value().empty())
     co_return true;
   if (has_key(credentials.reset->provenance, link.by.value())) {
-    if (!has_valid_key(steps.services(), credentials.reset->provenance))
+    if (!has_valid_key(steps.services(), *credentials.reset))
       co_return reset_is_gone();
     co_return false;
   }

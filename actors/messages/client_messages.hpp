@@ -469,6 +469,8 @@ struct change_password {
   std::string password;
   std::string new_password;
   net::caller from{};
+  std::string keep_email{}; // any other address is removed
+  std::string otp{};
 };
 
 struct read_two_factor {

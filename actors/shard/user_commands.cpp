@@ -6,6 +6,7 @@
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/search/message_search.hpp"
+#include "actors/services/address_notice.hpp"
 #include "actors/services/blocks.hpp"
 #include "actors/services/erasure_notice.hpp"
 #include "actors/services/event_frames.hpp"
@@ -364,6 +365,25 @@ task<frame::reply> user_commands::on(caller call, frame::user_info) {
 
 /// Responds after the commit. Disabling a user closes their connections on all
 /// nodes.
+/// If the command replaces the user's email address, notifies the old one.
+task<apply_result> user_commands::commit_user(caller call, put_user change) {
+  if (!change.email || !services_->settings.get().has_mail)
+    co_return AWAIT(commit(call, change));
+  const auto reader = services_->actors.reader();
+  const auto rows = AWAIT(ask(self_, reader, read_users{{call.user}}));
+  if (rows.empty() || rows.front().unclaimed) // nobody has used the address
+    co_return AWAIT(commit(call, change));
+  const auto before = AWAIT(ask(self_, reader, read_credentials{call.user}));
+  const auto result = AWAIT_RESULT(commit(call, change));
+  // A command that timed out may commit, and its retry would find no change.
+  if (before.email && (result || code_of(result) == errc::timeout))
+    notify_previous_address(self_, *services_, call.user, *before.email,
+                            *change.email);
+  if (!result)
+    co_return result.error();
+  co_return *result;
+}
+
 task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   const auto& user = call.user;
   put_user command{.user = user,
@@ -385,7 +405,7 @@ task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   command.wants_digests = request.wants_digests;
   if (command.name && command.name->empty())
     command.name = user.value(); // the same default as in self-registration
-  const auto result = AWAIT_RESULT(commit(call, command));
+  const auto result = AWAIT_RESULT(commit_user(call, command));
   const bool is_new = result && result->as<new_user_result>() != nullptr;
   std::size_t units = result ? result->units : 0;
   if ((command.name || command.disabled) && result && result->fresh

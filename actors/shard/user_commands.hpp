@@ -61,6 +61,7 @@ private:
   task<frame::reply> on(caller call, frame::mention_list request);
   task<frame::reply> on(caller call, frame::thread_list request);
   task<frame::reply> on(caller call, frame::user_info request);
+  task<apply_result> commit_user(caller call, put_user change);
   task<frame::reply> on(caller call, frame::user_put request);
   task<frame::reply> on(caller call, frame::user_token request);
   task<frame::reply> on(caller call, frame::user_reset request);

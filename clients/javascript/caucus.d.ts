@@ -10,6 +10,7 @@ import type {
   CaucusError,
   Change,
   Data,
+  Email,
   Empty,
   ErrorCode,
   Events,
@@ -569,11 +570,15 @@ export function endLogin(
 ): Promise<Account>;
 /** Exchanges a valid token for a new one. Returns {user, token, expires_ms}. */
 export function renew(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Login>;
-/** Changes the password and revokes all older tokens. Returns {user, token,
- * expires_ms}. */
+/** Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?}. */
+export function emailInfo(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Email>;
+/**
+ * Changes the password and revokes all older tokens. Returns {user, token, expires_ms}. Removes the account's email
+ * address unless `keep_email` repeats it, so show the user the address from `emailInfo` first. With 2FA, needs `otp`.
+ */
 export function changePassword(
   base: Addresses,
-  change: { token: string; password: string; new_password: string },
+  change: { token: string; password: string; new_password: string; keep_email?: string; otp?: string },
   fetch?: typeof globalThis.fetch,
 ): Promise<Login>;
 /** Converts a node's WebSocket URL to its HTTP base URL. */

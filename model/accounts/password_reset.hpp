@@ -9,6 +9,9 @@
 
 namespace caucus {
 
+inline constexpr std::string_view activation_link_has_ended
+  = "This activation link is no longer valid. Ask for a new one.";
+
 /// The payload of a password reset link. The account stores only the most
 /// recent link, which invalidates earlier links.
 struct reset_link {

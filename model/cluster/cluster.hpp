@@ -81,16 +81,26 @@ struct service_key {
   unix_ms expires_ms = 0; // 0: never
   unix_ms used_ms = 0;    // the day of the last use; 0: never
   std::vector<old_secret> old_secrets{};
+  bool has_retired = false; // a secret, since cluster version 6
 
   static constexpr std::tuple added_fields{
-    added_field{&service_key::old_secrets, 3}};
+    added_field{&service_key::old_secrets, 3},
+    added_field{&service_key::has_retired, 6}};
 
-  /// Whether the current secret or an old one has not expired.
-  [[nodiscard]] bool is_valid_at(unix_ms now) const {
-    const auto is_valid = [now](const auto& secret) {
-      return secret.expires_ms == 0 || now < secret.expires_ms;
+  /// Whether the secret with this `token_facts::hash` is valid at `now`. The id
+  /// 0 stands for a secret that an older release did not record, which may be
+  /// any of them.
+  [[nodiscard]] bool is_valid_at(unix_ms now, std::uint64_t secret_id) const {
+    const auto is_valid = [&](const auto& secret) {
+      return (secret_id == 0 ? !has_retired
+                             : secret_id == stable_hash(secret.hash))
+             && (secret.expires_ms == 0 || now < secret.expires_ms);
     };
     return is_valid(*this) || std::ranges::any_of(old_secrets, is_valid);
+  }
+
+  [[nodiscard]] bool has_secret(std::uint64_t secret_id) const {
+    return is_valid_at(0, secret_id);
   }
 
   bool operator==(const service_key&) const = default;

@@ -30,9 +30,13 @@ struct webhook {
   // Set for moderation webhooks, which receive no feed events.
   std::optional<check_policy> check{};
   bool is_encrypted = false; // `secret` is encrypted with `token.key`
+  /// Which secret of the owner's API key defined the webhook last, or 0. See
+  /// `service_key::is_valid_at`.
+  std::uint64_t owner_secret = 0;
 
   static constexpr std::tuple added_fields{
-    added_field{&webhook::is_encrypted, 3}};
+    added_field{&webhook::is_encrypted, 3},
+    added_field{&webhook::owner_secret, 6}};
 
   bool operator==(const webhook&) const = default;
 };

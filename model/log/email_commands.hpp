@@ -22,6 +22,12 @@ struct set_email {
   std::optional<bool> wants_digests{};
   std::string language{}; // empty: unchanged
   unix_ms now_ms = 0;
+  /// Set if the user opened a confirmation link, which this command uses up.
+  /// Fails with `forbidden` if that link has ended.
+  std::optional<unix_ms> link_stamp{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_email::link_stamp, 6}};
 };
 
 /// The user's row in the `push` table that stands for the next digest. It is

@@ -35,6 +35,8 @@ struct account_rows {
   bool accepts_jwts = false;
   /// The value of `receives_digests` before this command.
   bool had_digests = false;
+  /// False for a new account, and before cluster version 6.
+  bool can_end_links = false;
 
   /// An account that nobody has claimed gets no mail, so an import sends none.
   [[nodiscard]] bool receives_digests() const {
@@ -76,6 +78,7 @@ struct account_rows {
   /// revoked tokens stay on the deny list, because clock skew can give a token
   /// an issue time after `now_ms`.
   void end_all_tokens(unix_ms now_ms) {
+    end_links(now_ms);
     auto& tokens = credentials.tokens;
     ++tokens.epoch;
     had_sessions = had_sessions || !tokens.session_ids.empty();
@@ -88,6 +91,14 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
     loses_devices = true;
+    drop_reset_link();
+  }
+
+  /// Ends every activation, confirmation and reset link.
+  void end_links(unix_ms now_ms) {
+    if (!can_end_links)
+      return;
+    credentials.end_links(now_ms);
     drop_reset_link();
   }
 
@@ -213,6 +224,11 @@ struct account_rows {
     return command.claims && !row.disabled
            && (row.unclaimed || is_invited_again);
   }
+
+  [[nodiscard]] bool has_ended_link(const create_user& command) const {
+    return can_end_links && command.invited_ms != 0
+           && !credentials.allows_activation(command.invited_ms);
+  }
 };
 
 apply_result no_password_here() {
@@ -238,6 +254,7 @@ struct account_commands : state_machine {
     account.has_new_epoch = !exists;
     account.was_claimed = exists && !account.row.unclaimed;
     account.had_digests = account.receives_digests();
+    account.can_end_links = exists && version_ >= version_1_3;
     account.accepts_jwts
       = version_ >= version_1_1 && !account.credentials.identity.empty();
     return exists;
@@ -363,6 +380,8 @@ struct account_commands : state_machine {
       return {.error = errc::conflict};
     else if (!account.is_open_to(command))
       return bind_subject(command, account);
+    else if (account.has_ended_link(command))
+      return rejected(errc::forbidden, std::string{activation_link_has_ended});
     else if (command.name != user.value()) // the user chose a display name
       account.row.name = command.name;
     account.row.unclaimed = false;
@@ -413,7 +432,7 @@ struct account_commands : state_machine {
     if (!change_account(command, hash, account)
         || !change_email(command, account))
       return too_many_grants();
-    note_removed_email(old_email, account, command.now_ms);
+    note_email_change(old_email, account, command.now_ms);
     if (before.role > account.row.role)
       account.credentials.was_admin = !command.by_operator;
     if (!created && account.row == before && !account.loses_devices
@@ -545,6 +564,9 @@ struct account_commands : state_machine {
       return {.error = errc::user_not_found};
     auto& email = account.credentials.email;
     const auto before = email;
+    if (command.link_stamp
+        && !account.credentials.allows_link(*command.link_stamp))
+      return {.error = errc::forbidden};
     if (command.confirmation == confirmed_by::provider && email
         && email->confirmation == confirmed_by::user)
       return {};
@@ -558,21 +580,26 @@ struct account_commands : state_machine {
     account.choose_digests(command.wants_digests);
     if (email && !command.language.empty())
       email->language = command.language;
-    if (email == before)
+    if (command.link_stamp)
+      account.end_links(command.now_ms);
+    else if (email == before)
       return {};
-    note_removed_email(before, account, command.now_ms);
+    note_email_change(before, account, command.now_ms);
     const auto outbox_rows = store(command.user, account);
     return {.fresh = true,
             .outbox_rows = outbox_rows,
             .units = outbox_rows * account.row.conversations.all};
   }
 
-  /// Lets the next purge remove a replaced address from disk.
-  void note_removed_email(const std::optional<account_email>& before,
-                          const account_rows& account, unix_ms now_ms) {
-    const auto& after = account.credentials.email;
-    if (before && !before->address.empty()
-        && (!after || before->address != after->address))
+  /// If the address has changed, ends the links, which may have gone to the old
+  /// address, and lets the next purge remove that address from disk.
+  void note_email_change(const std::optional<account_email>& before,
+                         account_rows& account, unix_ms now_ms) {
+    const auto old = before.value_or(account_email{}).address;
+    if (old == account.credentials.email.value_or(account_email{}).address)
+      return;
+    account.end_links(now_ms);
+    if (!old.empty())
       note_removed_text(now_ms);
   }
 
@@ -715,6 +742,9 @@ struct account_commands : state_machine {
       next.last_step = command.after == command.before
                          ? std::max(next.last_step, command.step)
                          : command.step;
+      // Mandatory 2FA is set up before the first session, in which a new user
+      // confirms the address of their invitation.
+      account.can_end_links &= account.credentials.tokens.last_serial != 0;
       account.end_all_tokens(command.now_ms);
     }
     factor = command.after.empty() ? std::nullopt : std::optional{next};
@@ -1058,7 +1088,7 @@ struct account_commands : state_machine {
     revoke_access(command, account);
     if (account.row == before)
       return {};
-    note_removed_email(old_email, account, command.now_ms);
+    note_email_change(old_email, account, command.now_ms);
     put_user_event(command.user, command.now_ms);
     const auto outbox_rows = store_devices(command.user, devices);
     return {.fresh = true,

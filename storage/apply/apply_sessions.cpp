@@ -96,8 +96,15 @@ struct session_commands : state_machine {
     const auto ended = rows.take_if([&](const session_info& session) {
       return (session.id == command.id) != command.others;
     });
-    return ended.empty() ? apply_result{}
-                         : store_and_end(rows, ended, command.now_ms);
+    if (ended.empty())
+      return {};
+    if (user_row user; command.others && version_ >= version_1_3
+                       && view_.read(keys_.user(command.user), user)) {
+      rows.credentials.end_links(command.now_ms);
+      erase_grants(user.grants, grant_kind::reset);
+      view_.put(keys_.user(command.user), user);
+    }
+    return store_and_end(rows, ended, command.now_ms);
   }
 
   apply_result on(const expire_sessions& command) {

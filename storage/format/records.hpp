@@ -72,6 +72,9 @@ struct credentials_row {
   /// account, because an issuer may send the same `sub` for all its users.
   std::string jwt_subject{};
   std::optional<account_email> email{};
+  /// Activation and confirmation links carry a stamp, and have ended if it is
+  /// lower than this value. It grows whenever the account's links end.
+  unix_ms links_since_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
@@ -80,7 +83,31 @@ struct credentials_row {
     added_field{&credentials_row::jwt_issuer, 4},
     added_field{&credentials_row::awaits_default_groups, 4},
     added_field{&credentials_row::jwt_subject, 5},
-    added_field{&credentials_row::email, 5}};
+    added_field{&credentials_row::email, 5},
+    added_field{&credentials_row::links_since_ms, 6}};
+
+  /// The stamp for a new link. It does not depend on the clock of the node that
+  /// issues the link. Only `caucus admin invite`, which works offline, stamps
+  /// its links with the current time.
+  [[nodiscard]] unix_ms link_stamp() const {
+    return std::max(links_since_ms, tokens.since_ms + 1);
+  }
+
+  [[nodiscard]] bool allows_link(unix_ms stamp) const {
+    return stamp >= links_since_ms;
+  }
+
+  /// Also respects the revocations from before cluster version 6, which only
+  /// `tokens` has recorded.
+  [[nodiscard]] bool allows_activation(unix_ms stamp) const {
+    return stamp >= link_stamp();
+  }
+
+  /// Ends all links that were issued so far. Needs cluster version 6.
+  void end_links(unix_ms now_ms) {
+    links_since_ms = std::max(link_stamp(), now_ms) + 1;
+    reset.reset();
+  }
 
   /// Fills in the fields of `row` that derive from the credentials.
   void fill_login_fields(user_row& row) const {

@@ -38,4 +38,13 @@ TEST_CASE("a reset code expires, cannot be changed, and is no setup code") {
   }
 }
 
+TEST_CASE("an unsubscribe code is for the address that it was mailed to") {
+  const auto code
+    = make_unsubscribe_code(ours, user_id{"ann"}, "a@example.com", 0);
+  unsubscribe_claims found;
+  REQUIRE(verify_unsubscribe_code(ours, code, 0, found) == errc::none);
+  CHECK(found.is_for("a@example.com"));
+  CHECK_FALSE(found.is_for("b@example.com"));
+}
+
 } // namespace signed_codes_test

@@ -48,6 +48,21 @@ TEST_CASE("a rotation keeps the old secret of rc.1 with its own expiry") {
   CHECK(rotated == service_key{"a", key.role, "new", 1, 9, 0, {{"h", 2}}});
 }
 
+TEST_CASE("a retirement is recorded once release 1.2 is gone") {
+  auto key = key_of("billing");
+  key.old_secrets.push_back({"old"});
+  auto map = map_with({key});
+  for (const auto version : {version_1_2, version_1_3}) {
+    map.format.version = version;
+    service_key stored;
+    REQUIRE(
+      from_bytes(change_key(admin_op::retire_key, key, map).value, stored));
+    CHECK(stored.is_valid_at(1, stable_hash(key.hash)));
+    CHECK_FALSE(stored.is_valid_at(1, stable_hash("old")));
+    CHECK(stored.is_valid_at(1, 0) == (version == version_1_2));
+  }
+}
+
 TEST_CASE("a key can be added once, and removed if it exists") {
   const auto map = map_with({key_of("billing")});
   CHECK(code_for(admin_op::add_key, "shop", map) == errc::none);

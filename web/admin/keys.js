@@ -1,7 +1,7 @@
 // The API keys tab, for operators.
 
 import { t } from "../i18n/i18n.js";
-import { ask } from "../ui/ask.js";
+import { ask, showPrompt } from "../ui/ask.js";
 import { actionForm, field, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { formatTime, shortTimeOf } from "../ui/format.js";
@@ -42,18 +42,56 @@ async function removeKey(name, operate) {
     await operate("DELETE", `admin/keys/${name}`);
 }
 
-/** Makes one paginated pass that revokes everything created with an API key. Returns whether it found anything. */
-async function revokeOnce(name, operate) {
-  let hasFound = false;
+/** Makes one paginated pass of `key.trace` or `key.revoke`. Returns how many things of each kind it found. */
+async function countGrants(operate, method, path) {
+  const counts = new Map();
+  const add = (kind, number) => number > 0 && counts.set(kind, (counts.get(kind) ?? 0) + number);
   for (let after = ""; after !== undefined; ) {
-    const { webhooks, accounts, next } = await operate(
-      "POST",
-      `admin/keys/${name}/revoke?after=${encodeURIComponent(after)}`,
-    );
-    hasFound ||= webhooks.length + accounts.length > 0;
+    const { webhooks, accounts, next } = await operate(method, `${path}?after=${encodeURIComponent(after)}`);
+    add("webhook", webhooks.length);
+    for (const { made, devices } of accounts) {
+      add("device", devices.length);
+      for (const kind of made) add(kind, 1);
+    }
     after = next;
   }
-  return hasFound;
+  return counts;
+}
+
+const lossText = (kind, values) =>
+  ({
+    webhook: t("Webhooks to remove: {number}", values),
+    device: t("Push devices to remove: {number}", values),
+    email: t("Email addresses to remove: {number}", values),
+    password: t("Passwords to remove, with any two-factor authentication added since: {number}", values),
+    reset: t("Password reset links to end: {number}", values),
+    tokens: t("Users to log out: {number}", values),
+    role: t("Admins to demote: {number}", values),
+    enabled: t("Accounts to disable: {number}", values),
+    claim: t("Accounts that may become unclaimed: {number}", values),
+  })[kind] ?? `${kind}: ${values.number}`; // a newer node may know more kinds
+
+/** Shows what a revocation would remove. Resolves with "remove", "revoke", or "" if the user cancels. */
+function askHowToRevoke(name, counts) {
+  const dialog = showPrompt(
+    t("Revoke the compromised API key “{name}”?", { name }),
+    t(
+      "“Revoke everything” is for a stolen key. It ends the key's invite links, and undoes the following changes, " +
+        "including legitimate ones.",
+    ),
+    h("button", { class: "primary", value: "remove" }, t("Remove only the key")),
+    h("button", { class: "quiet danger", value: "revoke" }, t("Revoke everything")),
+  );
+  const losses = [...counts].map(([kind, number]) => lossText(kind, { number }));
+  if (losses.length === 0) losses.push(t("None so far."));
+  dialog.querySelector(".ask-buttons").before(
+    h(
+      "ul",
+      {},
+      losses.map(text => h("li", {}, text)),
+    ),
+  );
+  return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue)));
 }
 
 /**
@@ -61,18 +99,11 @@ async function revokeOnce(name, operate) {
  * briefly accept the key after its removal.
  */
 async function revokeKey(name, operate) {
-  if (
-    !(await ask({
-      title: t("Revoke the compromised API key “{name}”?", { name }),
-      button: t("Revoke everything"),
-      text: t(
-        "This removes the key and all sessions, passwords, admin roles and webhooks created with it, " +
-          "including legitimate ones.",
-      ),
-    }))
-  )
-    return;
-  for (let pass = 1; await revokeOnce(name, operate); ++pass)
+  const path = `admin/keys/${name}`;
+  const choice = await askHowToRevoke(name, await countGrants(operate, "GET", `${path}/trace`));
+  if (choice === "remove") await operate("DELETE", path);
+  if (choice !== "revoke") return;
+  for (let pass = 1; (await countGrants(operate, "POST", `${path}/revoke`)).size > 0; ++pass)
     if (pass === REVOKE_PASSES_MAX)
       throw new Error(t("The key is still being used to make changes. Check the cluster's health."));
 }

@@ -2,6 +2,7 @@
 #include "actors/accounts/email/account_mail.hpp"
 
 #include "actors/accounts/invite_link.hpp"
+#include "actors/services/address_notice.hpp"
 #include "actors/services/mail.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits/removals.hpp"
@@ -22,8 +23,9 @@ std::optional<net::account_response> reject_if_waiting(mono_ms wait_ms) {
 }
 
 caf::error email_link_is_gone() {
-  return error_with(errc::forbidden,
-                    "This link has expired, or is for another account.");
+  return error_with(
+    errc::forbidden,
+    "This link was used, has expired, or is for another account.");
 }
 
 } // namespace
@@ -60,8 +62,15 @@ bool account_mail::is_recent(unix_ms login_ms) const {
 
 account_task account_mail::store(set_email change) {
   change.now_ms = steps_.services().now();
-  AWAIT(steps_.commit(shard_of(change.user), change));
+  const auto stored
+    = AWAIT_RESULT(steps_.commit(shard_of(change.user), change));
+  if (!stored && code_of(stored) != errc::forbidden)
+    co_return stored.error();
   const auto credentials = AWAIT(steps_.require_credentials(change.user));
+  // An earlier attempt of this request may have used up the link.
+  const auto email = credentials.email.value_or(account_email{});
+  if (!stored && !(email.is_confirmed() && email.address == change.address))
+    co_return email_link_is_gone();
   co_return describe(credentials);
 }
 
@@ -69,13 +78,19 @@ account_task account_mail::store(set_email change) {
 account_task account_mail::store_and_warn(set_email change,
                                           storage::credentials_row before) {
   auto response = AWAIT(store(change));
-  if (const auto& old = before.email;
-      old && old->is_confirmed() && old->address != response.email.address)
-    send(make_mail_writer(steps_.services().settings, old->language)
-           .address_changed(old->address, change.user),
-         change.user)
-      .detach();
+  if (before.email && change.address)
+    notify_previous_address(self_, steps_.services(), change.user,
+                            *before.email, *change.address);
   co_return response;
+}
+
+task<> account_mail::remove_unless(storage::credentials_row credentials,
+                                   std::string kept) {
+  const auto address = credentials.email.value_or(account_email{}).address;
+  if (address.empty() || address == kept)
+    co_return;
+  const set_email removal{.user = credentials.user, .address = ""};
+  AWAIT(store_and_warn(removal, credentials));
 }
 
 task<> account_mail::send(outbound::mail content, user_id user) {
@@ -100,7 +115,8 @@ account_task account_mail::set_address(sender who, net::email_request request) {
                                     .epoch = who.credentials.tokens.epoch,
                                     .expires_ms
                                     = steps_.services().now()
-                                      + in_ms(limits::access_link_lifetime)};
+                                      + in_ms(limits::access_link_lifetime),
+                                    .link_stamp = who.credentials.link_stamp()};
     const auto mail
       = make_mail_writer(steps_.services().settings, request.language)
           .confirmation(
@@ -122,6 +138,7 @@ account_task account_mail::confirm_address(sender who,
                               steps_.services().now(), claims)
         != errc::none
       || (claims.user != credentials.user && !claims.user.value().empty())
+      || !credentials.allows_link(claims.link_stamp)
       || (!claims.is_invitation && claims.epoch != credentials.tokens.epoch))
     co_return email_link_is_gone();
   // Unlike `set_address`, an invitation has not required a recent login. It
@@ -137,24 +154,27 @@ account_task account_mail::confirm_address(sender who,
     if (!is_recent(row.created_ms))
       co_return email_link_is_gone();
   }
-  const set_email change{.user = credentials.user,
-                         .address = request.address,
-                         .language = request.language};
+  set_email change{.user = credentials.user,
+                   .address = request.address,
+                   .language = request.language};
+  if (steps_.services().settings.cluster_version() >= version_1_3)
+    change.link_stamp = claims.link_stamp;
   co_return AWAIT(store_and_warn(change, credentials));
 }
 
 account_task account_mail::unsubscribe(std::string code) {
-  user_id user;
+  auth::unsubscribe_claims claims;
   if (auth::verify_unsubscribe_code(steps_.tokens(), code,
-                                    steps_.services().now(), user)
+                                    steps_.services().now(), claims)
       != errc::none)
     co_return email_link_is_gone();
-  const set_email change{.user = user, .wants_digests = false};
-  const auto stored = AWAIT_RESULT(store(change));
-  if (!stored
-      && code_of(stored)
-           != errc::user_not_found) // a deleted account gets no mail
-    co_return stored.error();
+  const auto credentials = AWAIT(steps_.find_credentials(claims.user));
+  // A previous address gets no more digests, and has no say in the new one's.
+  if (credentials && credentials->email
+      && claims.is_for(credentials->email->address)) {
+    const set_email change{.user = claims.user, .wants_digests = false};
+    AWAIT(store(change));
+  }
   co_return net::account_response{};
 }
 

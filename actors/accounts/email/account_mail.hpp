@@ -3,7 +3,7 @@
 #pragma once
 
 #include "actors/accounts/account_steps.hpp"
-#include "actors/accounts/email/mail_quota.hpp"
+#include "actors/services/mail_quota.hpp"
 #include "net/outbound/mail/mail.hpp"
 
 namespace caucus {
@@ -25,6 +25,9 @@ public:
   account_task confirm_address(sender who, net::email_request request);
   account_task send_invite(sender who, net::email_request request);
   account_task unsubscribe(std::string code);
+
+  /// Removes the account's address, unless it is `kept`.
+  task<> remove_unless(storage::credentials_row credentials, std::string kept);
 
   /// Responds before it reads the account, so that neither the response nor its
   /// timing reveals whether the account exists.

@@ -127,10 +127,11 @@ task<outbound::mail> digests::write(user_id user, summaries missed) {
   const auto named = AWAIT(members_.add_names(std::move(offers)));
   const auto row = deps_.state->user(user).value_or(user_row{});
   const auto email = find_recipient(user).value_or(account_email{});
-  const bool shows_text = deps_.settings.get().has_mail_text
-                          && email.is_confirmed() && !hides_text(row);
+  const bool shows_text
+    = deps_.settings.get().has_mail_text && !hides_text(row);
   std::vector<outbound::digest_item> items;
-  if (has_access(row))
+  // An unconfirmed address may be mistyped, or belong to the admin who set it.
+  if (email.is_confirmed() && has_access(row))
     for (const auto& offer : named) {
       const auto& notice = offer.notice;
       items.push_back(
@@ -140,7 +141,8 @@ task<outbound::mail> digests::write(user_id user, summaries missed) {
     }
   co_return make_mail_writer(deps_.settings, email.language)
     .digest(email.address, items, items.empty() ? 0 : missed.size() - listed,
-            auth::make_unsubscribe_code(*deps_.tokens, user, deps_.now()));
+            auth::make_unsubscribe_code(*deps_.tokens, user, email.address,
+                                        deps_.now()));
 }
 
 } // namespace caucus

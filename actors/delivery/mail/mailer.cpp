@@ -5,6 +5,7 @@
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/failure_monitor.hpp"
 #include "actors/services/mail.hpp"
+#include "actors/services/mail_quota.hpp"
 #include "actors/services/requests.hpp"
 #include "model/limits/mail.hpp"
 #include "support/parsed_url.hpp"
@@ -57,6 +58,11 @@ private:
     if (waiting_.size() >= limits::mail_queue_max)
       return failed_task<frame::reply>(error_with(
         errc::unavailable, "Too much email is waiting for the SMTP server."));
+    if (request.is_limited
+        && quota_.take(ascii_lowercase(request.content.to),
+                       limits::mails_per_recipient, mono_now(self_))
+             > 0)
+      return failed_task<frame::reply>(error_with(errc::rate_limited));
     pending_mail mail{request};
     auto result = mail.result.get_task();
     // Somebody is waiting for every other email, so digests go last.
@@ -139,6 +145,7 @@ private:
     services_->status.problems, services_->events,
     "smtp_failed server=", cluster::check_ref{"smtp_failing"}};
   bool is_expiring_ = false;
+  mail_quota quota_;
   std::deque<pending_mail> waiting_;
   std::map<std::uint64_t, pending_mail> in_flight_; // by request number
   std::uint64_t last_number_ = 0;

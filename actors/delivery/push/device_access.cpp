@@ -66,7 +66,7 @@ device_access device_rules::check(const push_device& device,
   }
   if (owner.is_unknown)
     owner.api_key = infer_api_key(device, grants, *map);
-  return owner.api_key ? check_api_key(*owner.api_key) : check_lease(owner);
+  return owner.api_key ? check_api_key(owner) : check_lease(owner);
 }
 
 device_access device_rules::check_session(const session_info& session) const {
@@ -82,20 +82,27 @@ device_access device_rules::check_session(const session_info& session) const {
           end};
 }
 
-device_access device_rules::check_api_key(const key_ref& owner) const {
-  const auto key = std::ranges::find(map->keys, owner.name, &service_key::name);
+device_access device_rules::check_api_key(const device_owner& owner) const {
+  const auto& [name, created_ms] = *owner.api_key;
+  // What is missing from this node's cluster map may be too new for it.
+  const auto missing_since = [this](unix_ms known_ms) {
+    const bool is_gone
+      = is_map_current
+        && now_ms - known_ms > in_ms(limits::api_key_spread_time);
+    return device_access{is_gone ? access_state::revoked
+                                 : access_state::suspended};
+  };
+  const auto key = std::ranges::find(map->keys, name, &service_key::name);
   // A rotation keeps `created_ms`. A new key that reuses the name of a removed
   // key must not revive that key's devices.
-  if (key == map->keys.end() || key->created_ms != owner.created_ms) {
-    // Otherwise the key may be too new for this node's cluster map.
-    const bool is_removed
-      = is_map_current
-        && now_ms - owner.created_ms > in_ms(limits::api_key_spread_time);
-    return {is_removed ? access_state::revoked : access_state::suspended};
-  }
-  if (!key->is_valid_at(now_ms))
+  if (key == map->keys.end() || key->created_ms != created_ms)
+    return missing_since(created_ms);
+  const auto secret = owner.is_unknown ? 0 : owner.token;
+  if (!key->has_secret(secret)) // `renewed_ms` is rounded down to a minute
+    return missing_since(owner.renewed_ms + in_ms(std::chrono::minutes{1}));
+  if (!key->is_valid_at(now_ms, secret))
     return {access_state::suspended};
-  return {.state = access_state::valid, .api_key = owner.name};
+  return {.state = access_state::valid, .api_key = name};
 }
 
 device_access device_rules::check_lease(const device_owner& owner) const {

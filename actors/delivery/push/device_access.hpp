@@ -53,7 +53,7 @@ struct device_rules {
 
 private:
   [[nodiscard]] device_access check_session(const session_info& session) const;
-  [[nodiscard]] device_access check_api_key(const key_ref& owner) const;
+  [[nodiscard]] device_access check_api_key(const device_owner& owner) const;
   [[nodiscard]] device_access check_lease(const device_owner& owner) const;
 };
 

@@ -239,6 +239,8 @@ private:
     stored.provenance = old.provenance;
     if (stored.url != old.url || !check_webhook_owner(*deps_.services, old))
       set_webhook_owner(stored, webhook_owner(given));
+    if (webhook_owner(stored) != webhook_owner(given))
+      stored.owner_secret = old.owner_secret;
   }
 
   /// Rotates a webhook's signing secret, or retires its previous secrets.
@@ -536,14 +538,20 @@ private:
 expected<void> check_webhook_owner(const node_services& services,
                                    const webhook& definition) {
   const auto owner = webhook_owner(definition).name;
+  const auto created_ms = webhook_owner(definition).created_ms;
   const auto is_valid = [&](const service_key& key) {
+    // A new key with the owner's name inherits the webhook.
+    const auto secret
+      = key.created_ms == created_ms ? definition.owner_secret : 0;
     return key.name == owner && key.role == user_role::service
-           && key.is_valid_at(services.now());
+           && key.is_valid_at(services.now(), secret);
   };
   const auto map = services.settings.map.get();
   if (owner.empty() || (map && std::ranges::any_of(map->keys, is_valid)))
     return {};
-  return unexpected{"its API key " + owner + " was removed or has expired"};
+  return unexpected{"its API key " + owner
+                    + " was removed or has expired, or the secret that defined "
+                      "the webhook was retired"};
 }
 
 webhooks_actor spawn_webhooks(caf::actor_system& system, webhooks_deps deps) {

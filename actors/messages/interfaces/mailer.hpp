@@ -10,6 +10,9 @@ struct send_mail {
   outbound::mail content;
   user_id user{};         // whom the email is for, or who asked for it
   bool is_digest = false; // nobody waits for it, so other mail goes first
+  /// Set if the requester has no quota. The mailer then fails with
+  /// errc::rate_limited beyond limits::mails_per_recipient.
+  bool is_limited = false;
 };
 
 /// MAILER: one per node.

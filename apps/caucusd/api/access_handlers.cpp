@@ -82,6 +82,9 @@ task<webhook_response> serve(const api_context& at, const webhook_list&) {
 task<webhook_response> serve(const api_context& at, const webhook_put& op) {
   webhook_call change{webhook_op::put, op};
   change.definition.provenance = at.sender.keys;
+  if (!at.sender.keys.empty()
+      && at.services().settings.cluster_version() >= version_1_3)
+    change.definition.owner_secret = at.sender.token.hash;
   return at.ask_router(std::move(change));
 }
 

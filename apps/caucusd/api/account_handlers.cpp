@@ -74,7 +74,7 @@ task<net::account_response> serve(const api_context& at,
       error_with(errc::bad_credentials));
   return ask(at.self, at.parts->accounts,
              change_password{at.request->token, op.password, op.new_password,
-                             at.request->from});
+                             at.request->from, op.keep_email, op.otp});
 }
 
 task<net::account_response> serve(const api_context& at,

@@ -11,11 +11,14 @@ namespace {
 task<invited_user> invite_user(api_context at, activation_create op,
                                user_row row) {
   const auto& tokens = *at.parts->tokens;
-  const auto now = at.services().now();
-  const auto end = now + in_ms(std::chrono::days{op.days});
-  const auto token = tokens.issue_activation(row.user, end, now);
+  // The stamp and the address come from one read, so a link to an address that
+  // has just been corrected is never valid.
+  const auto account = AWAIT(at.ask_router(read_credentials{row.user}));
+  const auto end = at.services().now() + in_ms(std::chrono::days{op.days});
+  const auto token
+    = tokens.issue_activation(row.user, end, account.link_stamp());
   const auto writer = make_mail_writer(at.services().settings, op.language);
-  const auto address = row.email.value_or(account_email{}).address;
+  const auto address = account.email.value_or(account_email{}).address;
   invited_user invited{row.user, row.name, address,
                        writer.link("activation=" + token)};
   if (!op.by_email)
@@ -23,9 +26,11 @@ task<invited_user> invite_user(api_context at, activation_create op,
   invited.error = "The account has no email address.";
   if (address.empty())
     co_return invited;
-  const auto code = auth::make_email_code(
-    tokens, address,
-    {.user = row.user, .is_invitation = true, .expires_ms = end});
+  const auto code = auth::make_email_code(tokens, address,
+                                          {.user = row.user,
+                                           .is_invitation = true,
+                                           .expires_ms = end,
+                                           .link_stamp = account.link_stamp()});
   const send_mail mail{writer.activation(address, row.user, token, code, end),
                        row.user};
   const auto sent = AWAIT_RESULT(ask(at.self, at.actors().mailer, mail));

@@ -65,7 +65,19 @@ export async function renew(base, fields, fetch = globalThis.fetch) {
   return postWith(token, nodesOf(base).repeating(fetch), "/api/v1/token", {});
 }
 
+export async function emailInfo(base, fields, fetch = globalThis.fetch) {
+  const { token } = checkedOptions(fields, ...TOKEN_FIELDS);
+  return fetchJson(nodesOf(base).repeating(fetch), "/api/v1/email", { headers: { Authorization: bearer(token) } });
+}
+
 export async function changePassword(base, fields, fetch = globalThis.fetch) {
-  const { token, password, new_password } = checkedOptions(fields, ...TOKEN_FIELDS, "password", "new_password");
-  return postWith(token, nodesOf(base).once(fetch), "/api/v1/password", { password, new_password });
+  const { token, password, new_password, keep_email, otp } = checkedOptions(
+    fields,
+    ...TOKEN_FIELDS,
+    "password",
+    "new_password",
+    "keep_email",
+    "otp",
+  );
+  return postWith(token, nodesOf(base).once(fetch), "/api/v1/password", { password, new_password, keep_email, otp });
 }

@@ -58,7 +58,8 @@ async def get_in(url: str, ann: CaucusClient, shop: CaucusServer) -> None:
     code = (await shop.create_reset("cyd"))["code"]
     assert await account.reset_info(url, code) == {"user": "cyd", "by": "shop"}
     token = (await account.reset_password(url, code, "the second phrase"))["token"]
-    await account.change_password(url, token, "the second phrase", "the third")
+    assert await account.email_info(url, token) == {"user": "cyd"}
+    await account.change_password(url, token, "the second phrase", "the third", keep_email="cyd@example.com")
     token = (await account.login(url, "cyd", "the third"))["token"]
     renewed = await account.renew(url, token)
     _, other = (await account.logins(url, token))["logins"]

@@ -113,7 +113,10 @@ struct key_retire : named_key {
 
   void describe(auto& d) {
     d.about("Revokes an API key's previous secrets and closes the connections "
-            "that use them.");
+            "that use them.",
+            "Their push devices and reset links end, and their webhooks pause. "
+            "Repeat `push.register` and `webhook.put` with the new secret "
+            "first.");
     d.route("POST", "/api/v1/admin/keys/{name}/retire", "retireKey");
     named_key::describe(d);
   }

@@ -258,6 +258,8 @@ struct account_logout {
 struct password_change {
   std::string password;
   std::string new_password;
+  std::string keep_email;
+  std::string otp;
 
   static constexpr declaration declared{"password.change", access::user,
                                         effect::takes_away, rate_class::login,
@@ -265,10 +267,16 @@ struct password_change {
   using response = login;
 
   void describe(auto& d) {
-    d.about("Changes the password and revokes all existing tokens.");
+    d.about("Changes the password and revokes all existing tokens.",
+            "Show the user the address from `email.info` first, because "
+            "whoever knew the old password may have set it.");
     d.route("POST", "/api/v1/password", "password");
     d.required("password", password, typed_text);
     d.required("new_password", new_password, typed_text, new_password_rule);
+    d.optional("keep_email", keep_email, api::email,
+               "The account's email address, if the user confirms that it is "
+               "theirs. Otherwise the address is removed from the account.");
+    describe_otp(d, otp);
     d.error(errc::bad_credentials, "`password` is incorrect.");
     d.error(
       errc::conflict,

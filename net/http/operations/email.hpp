@@ -130,8 +130,9 @@ struct email_confirm : net::email_request {
     d.required("code", code, typed_text,
                "The `email_code` of the link in the email.");
     describe_language(d, language);
-    d.error(errc::forbidden,
-            "The link has expired, or is for another account.");
+    d.error(
+      errc::forbidden,
+      "The link was used, has ended or expired, or is for another account.");
   }
 };
 

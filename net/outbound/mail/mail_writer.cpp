@@ -156,10 +156,15 @@ mail mail_writer::address_changed(const std::string& to,
                                   const user_id& user) const {
   return {
     to, tr("Your email address on {server} was changed").with(),
-    paragraphs({tr("The account {user} no longer uses this address. If you did "
-                   "not change it, ask an admin to reset your password.")
-                  .with({{"user", user.value()}}),
-                page_url_ + '/'})};
+    paragraphs(
+      {user.value().empty()
+         ? tr("An account no longer uses this address. If it is your account "
+              "and you did not change it, ask an admin to reset your password.")
+             .with()
+         : tr("The account {user} no longer uses this address. If you did "
+              "not change it, ask an admin to reset your password.")
+             .with({{"user", user.value()}}),
+       page_url_ + '/'})};
 }
 
 mail mail_writer::test(const std::string& to) const {

@@ -53,6 +53,7 @@ public:
                             const std::vector<digest_item>& items,
                             std::size_t omitted,
                             const std::string& unsubscribe_code) const;
+  /// With an empty `user`, the email names no account.
   [[nodiscard]] mail address_changed(const std::string& to,
                                      const user_id& user) const;
   [[nodiscard]] mail test(const std::string& to) const;

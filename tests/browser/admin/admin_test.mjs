@@ -127,6 +127,7 @@ withNode("the admin console", scene => {
     await command(base, { token }, "user.put", { user: "ben", role: "admin" });
     await checkScreen(page, "admin_keys");
     await press("Revoke");
+    await page.getByRole("dialog").getByText("Admins to demote: 1").waitFor();
     await confirm("Revoke everything");
     await page.getByText("No API keys yet.").waitFor();
     const { role } = await command(base, await logIn(olga.name), "user.info", { user: "ben" });

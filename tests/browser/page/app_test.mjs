@@ -112,7 +112,7 @@ withNode("the web client as a PWA", scene => {
     const { page } = anna;
     for (const [name, open] of Object.entries({
       account_menu: () => page.getByTitle("Account and status").click(),
-      password: () => anna.chooseSetting("Change password"),
+      password: () => anna.chooseSetting("Change password").then(() => page.getByLabel("New password").waitFor()),
       question: () => anna.chooseSetting("Log out everywhere"),
       contacts: () => page.getByRole("button", { name: "Contacts", exact: true }).click(),
     })) {

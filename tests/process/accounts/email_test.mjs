@@ -1,9 +1,9 @@
 // Tests email addresses, invitations and "Forgot password?" against a real SMTP server.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { enroll } from "../lib/authenticator.mjs";
+import { enroll, wrongCodeOf } from "../lib/authenticator.mjs";
 import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
-import { adminAt } from "../lib/caucus.mjs";
+import { adminAt, caucus } from "../lib/caucus.mjs";
 import { Client } from "../lib/client.mjs";
 import { wordsIn } from "../lib/files.mjs";
 import { Node, password } from "../lib/node.mjs";
@@ -156,6 +156,55 @@ test("a new address ends the reset link that went to the old one", async () => {
   assert.equal((await node.post(`/api/v1/resets/${fields.reset}`, { password: "another good one" })).status, 403);
 });
 
+test("an old confirmation link cannot bring its address back", async () => {
+  const [ida] = await node.accounts("ida");
+  await as(ida, "email", { address: "ida@example.com" });
+  const { fields } = await smtp.take("ida@example.com");
+  assert.equal((await confirm(ida, fields)).status, 200);
+  await confirmAddress(ida, "ida@example.org");
+  await smtp.take("ida@example.com");
+  assert.equal((await confirm(ida, fields)).status, 403);
+  assert.equal((await as(ida, "email")).body.email, "ida@example.org");
+});
+
+test("a thief's address does not outlast a password change, even if he sets it while the owner types", async () => {
+  for (const [user, keep_email] of [["joe"], ["kim", "kim@example.com"]]) {
+    const [owner] = await node.accounts(user);
+    await confirmAddress(await node.login(user), `thief.${user}@example.com`);
+    assert.equal((await as(owner, "password", { password, new_password: "a new good one", keep_email })).status, 200);
+    await smtp.take(`thief.${user}@example.com`);
+  }
+  assert.deepEqual(await whoGetsReset("marker2", "joe", "kim"), []);
+});
+
+test("a password change that fails keeps the address, and with 2FA it needs a code", async () => {
+  await withAddress("lea");
+  const lea = await enroll(node, { user: "lea", password });
+  const change = more => as(lea, "password", { password, new_password: "a new good one", ...more });
+  const [otp] = lea.recovery_codes;
+  assert.equal((await change()).body.code, "otp_required");
+  assert.equal((await change({ otp: wrongCodeOf(lea.secret) })).body.code, "bad_otp");
+  assert.equal((await change({ otp, password: "a wrong one" })).body.code, "bad_credentials");
+  assert.equal((await change({ otp, new_password: "password" })).body.code, "bad_request");
+  const { body } = await change({ otp, keep_email: "lea@example.com" });
+  assert.equal((await as(body, "email")).body.email_confirmed, true);
+  assert.equal((await as(body, "second-factor")).body.enabled, true);
+});
+
+test("an address that an admin replaces is told, and learns the username only if it was confirmed", async () => {
+  await withAddress("max");
+  const put = (user, email) => shop("PUT", `users/${user}`, { email });
+  await put("max", "max@example.org");
+  assert.match((await smtp.take("max@example.com")).text, /The account max no longer uses/);
+  await put("max", "max@example.org"); // no change
+  await put("max", "");
+  assert.doesNotMatch((await smtp.take("max@example.org")).text, /max/);
+  // Nobody has used an unclaimed account's address.
+  await shop("PUT", "users/mistyped", { origin: "import", email: "wrong@example.com", disabled: true });
+  await put("mistyped", "right@example.com");
+  assert.deepEqual(await whoGetsReset("marker3"), []);
+});
+
 test("a recipient gets three emails of a kind per hour", async () => {
   const [dan] = await node.accounts("dan");
   const statuses = [];
@@ -240,4 +289,28 @@ test("one command invites all unclaimed accounts, and prints the links that it c
   const claimed = await node.login("imported0");
   assert.equal((await confirm(claimed, mails[1].fields)).status, 403);
   assert.equal((await confirm(claimed, mails[0].fields)).body.email_confirmed, true);
+});
+
+test("a link that was printed offline ends with the account's address, and a new one works", async () => {
+  const invite = async () => (await caucus("admin", "invite", "noa", "--data", node.data)).text.trim();
+  const activate = activation => node.post("/api/v1/register", { user: "noa", password, activation });
+  await shop("PUT", "users/noa", { origin: "import", email: "wrong@example.com" });
+  const stale = await invite();
+  await shop("PUT", "users/noa", { email: "noa@example.com" });
+  const { status, body } = await activate(stale);
+  assert.equal(status, 403);
+  assert.match(body.detail, /no longer valid/);
+  assert.equal((await activate(await invite())).status, 201);
+});
+
+test("with mandatory 2FA, an emailed activation link still confirms the address, once", async t => {
+  await shop("PUT", "users/zoe", { origin: "import", email: "zoe@example.com" });
+  await operate("POST", "admin/activations", { email: true, after: "zo" });
+  const { fields } = await smtp.take("zoe@example.com");
+  await operate("PUT", "admin/settings/second-factor", { value: "all" });
+  t.after(() => operate("PUT", "admin/settings/second-factor", { value: "optional" }));
+  await node.post("/api/v1/register", { user: "zoe", password, activation: fields.activation });
+  const zoe = await enroll(node, { user: "zoe", password });
+  assert.equal((await confirm(zoe, fields)).body.email_confirmed, true);
+  assert.equal((await confirm(zoe, fields)).status, 403);
 });

@@ -94,10 +94,8 @@ describe("one node", () => {
     const {
       body: { token },
     } = await reset(codeOf(cat.secret, 1));
-    const loginTimeOf = jwt => JSON.parse(Buffer.from(jwt.split(".")[1], "base64url")).auth_time;
-    await until("the next second", () => Date.now() / 1000 >= loginTimeOf(token) + 1);
-    const { body } = await call(node, token, "POST", "password", { password: "another one", new_password: password });
-    assert.equal(loginTimeOf(body.token), loginTimeOf(token), "without a code, this is no fresh login");
+    const change = otp => outcome(node, "password", { password: "another one", new_password: password, otp }, token);
+    assert.deepEqual([await change(), await change(cat.recovery_codes[0])], ["otp_required", "ok"]);
     assert.equal(await logIn(node, "cat"), "otp_required");
   });
 

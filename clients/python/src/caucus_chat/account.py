@@ -13,6 +13,7 @@ from .node_list import NodeList
 from .transport import bearer, path_of, send_request
 from .types import (
     Account,
+    Email,
     Enrollment,
     InvitePreview,
     Login,
@@ -103,9 +104,21 @@ async def renew(url: Urls, token: Token) -> Login:
     return cast(Login, await _ask(url, "POST", "token", bearer(token)))
 
 
-async def change_password(url: Urls, token: Token, password: str, new_password: str) -> Login:
-    """Changes the password, and revokes all older tokens."""
-    return cast(Login, await _ask(url, "POST", "password", bearer(token), password=password, new_password=new_password))
+async def email_info(url: Urls, token: Token) -> Email:
+    """Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?}."""
+    return cast(Email, await _ask(url, "GET", "email", bearer(token)))
+
+
+async def change_password(
+    url: Urls, token: Token, password: str, new_password: str, *, keep_email: str | None = None, otp: str | None = None
+) -> Login:
+    """Changes the password, and revokes all older tokens. With 2FA, needs `otp`.
+
+    Removes the account's email address unless `keep_email` repeats it, so show the user the address from `email_info`
+    first.
+    """
+    fields = {"password": password, "new_password": new_password, "keep_email": keep_email, "otp": otp}
+    return cast(Login, await _ask(url, "POST", "password", bearer(token), **fields))
 
 
 async def logout(url: Urls, token: Token, *, everywhere: bool = False) -> None:

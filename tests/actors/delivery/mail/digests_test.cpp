@@ -189,23 +189,10 @@ TEST_CASE_FIXTURE(mailbox,
   }
 }
 
-TEST_CASE_FIXTURE(
-  mailbox,
-  "text needs the setting, a confirmed address and the user's consent") {
+TEST_CASE_FIXTURE(mailbox, "text needs the setting and the user's consent") {
   const auto own = shard_of(bob);
   SUBCASE("setting") {
     set_text_shown(false);
-  }
-  SUBCASE("address") {
-    run_at(
-      own,
-      put_user{.user = bob, .by_operator = true, .email = "new@example.com"});
-  }
-  SUBCASE("password replaced") {
-    run_at(own, put_user{.user = bob,
-                         .password_hash = "other",
-                         .by_operator = true,
-                         .wants_digests = true});
   }
   SUBCASE("consent") {
     run_at(own, set_notifications{bob, {.hides_text = true}});
@@ -216,6 +203,34 @@ TEST_CASE_FIXTURE(
   REQUIRE(texts.size() == 1);
   CHECK(has(texts[0], "ann in Tea"));
   CHECK_FALSE(has(texts[0], "secret"));
+}
+
+TEST_CASE_FIXTURE(mailbox, "an unconfirmed address learns no names") {
+  put_user change{.user = bob, .by_operator = true, .wants_digests = true};
+  SUBCASE("address replaced") {
+    change.email = "new@example.com";
+  }
+  SUBCASE("password replaced") {
+    change.password_hash = "other";
+  }
+  run_at(shard_of(bob), change);
+  mention();
+  pass(16min);
+  const auto texts = receive();
+  REQUIRE(texts.size() == 1);
+  const auto text = texts[0].substr(0, texts[0].find("#unsubscribe="));
+  CHECK(has(text, "You have unread messages"));
+  for (const auto* part : {"secret", "Tea", "ann", "bob", "#/c/"})
+    CHECK_FALSE(has(text, part));
+}
+
+TEST_CASE_FIXTURE(mailbox, "mail without a requester's quota is limited") {
+  for (unsigned i = 0; i <= limits::mails_per_recipient; ++i)
+    caf::anon_send(services->actors.mailer,
+                   send_mail{.content = {"bob@example.com", "Hi", "notice"},
+                             .is_limited = true});
+  run();
+  CHECK(receive().size() == limits::mails_per_recipient);
 }
 
 TEST_CASE_FIXTURE(

@@ -27,7 +27,8 @@ enum event : unsigned {
   api_key_expired = 1 << 5,
   api_key_removed = 1 << 6,
   api_key_replaced = 1 << 7, // by a new key with the same name
-  combinations = 1 << 8,
+  api_key_retired = 1 << 8,  // after a rotation
+  combinations = 1 << 9,
 };
 
 device_rules rules_after(unsigned events) {
@@ -36,6 +37,11 @@ device_rules rules_after(unsigned events) {
   key.expires_ms = events & api_key_expired ? start + day : 0;
   if (events & api_key_rotated)
     key.old_secrets.push_back({std::exchange(key.hash, "new"), key.expires_ms});
+  if (events & api_key_retired) {
+    key.hash = "new";
+    key.old_secrets.clear();
+    key.has_retired = true;
+  }
   if (events & api_key_replaced)
     key.created_ms = start + day;
   if (!(events & api_key_removed))
@@ -62,7 +68,8 @@ constexpr promise of_session{
   forced_rotation, idle | max_age_set | signing_key_expired, session_expired};
 constexpr promise of_token{forced_rotation, idle, lease_expired};
 constexpr promise of_jwt{0, idle, lease_expired};
-constexpr promise of_api_key{api_key_removed | api_key_replaced,
+constexpr promise of_api_key{api_key_removed | api_key_replaced
+                               | api_key_retired,
                              api_key_expired, suspended};
 
 push_device phone(std::optional<device_owner> owner,
@@ -88,7 +95,10 @@ TEST_CASE("only the end of its own credential affects a device") {
     {"session", of_session, phone(token, 1)},
     {"backend token", of_token, phone(token), {registered, issued_tokens}},
     {"JWT", of_jwt, phone(device_owner{.renewed_ms = start})},
-    {"API key", of_api_key, phone(device_owner{shop}), {issued_tokens}},
+    {"API key",
+     of_api_key,
+     phone(device_owner{.api_key = shop, .token = stable_hash("")}),
+     {issued_tokens}},
     {"session of 1.1", of_session, phone({}, 1)},
     {"session of 1.0", of_session, phone({}, 2)},
     {"API key of 1.1", of_api_key, phone({}), {registered}},
@@ -136,6 +146,15 @@ TEST_CASE("a cluster map that may be stale removes no device") {
   CHECK(rules.check(phone(device_owner{fresh}), {}, {}).state == suspended);
   rules.is_map_current = false;
   CHECK(rules.check(phone(device_owner{shop}), {}, {}).state == suspended);
+}
+
+TEST_CASE("a key's new secret keeps its devices, even if the map is stale") {
+  auto rules = rules_after(api_key_retired);
+  device_owner owner{.api_key = shop, .token = stable_hash("new")};
+  CHECK(rules.check(phone(owner), {}, {}).state == valid);
+  owner.token = stable_hash("newer");
+  owner.renewed_ms = rules.now_ms;
+  CHECK(rules.check(phone(owner), {}, {}).state == suspended);
 }
 
 TEST_CASE("without a valid credential, a notice names only its recipient") {

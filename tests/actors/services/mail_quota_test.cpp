@@ -1,5 +1,5 @@
 // Tests the limits on the email that users can request.
-#include "actors/accounts/email/mail_quota.hpp"
+#include "actors/services/mail_quota.hpp"
 
 #include <doctest/doctest.h>
 
