@@ -75,6 +75,9 @@ test("an upgrade and routine rotations silence no device", async () => {
   await register(key, "key", { as: "ben" });
   await operate("POST", "admin/token-key/rotate", {});
   ({ key } = await operate("POST", "admin/keys/shop/rotate", {}));
+  await expectPushes("anna", { "old-session": "message", "old-key": "message" });
+  await register(key, "old-key", { as: "anna" }); // a device ends with the secret that registered it
+  await register(key, "key", { as: "ben" });
   await operate("POST", "admin/keys/shop/retire", {});
 
   await expectPushes("anna", { "old-session": "message", "old-key": "message" });

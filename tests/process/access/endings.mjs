@@ -54,6 +54,11 @@ const byOtherSession =
 const removeKey = scene => scene.operate("DELETE", "keys/app");
 const forceRotation = scene => scene.operate("POST", "token-key/rotate", { now: true });
 
+async function retireKey(scene) {
+  await scene.operate("POST", "keys/app/rotate");
+  await scene.operate("POST", "keys/app/retire");
+}
+
 async function resetPassword(scene) {
   const { code } = await scene.operate("POST", `users/${user}/reset`);
   await scene.request({ token: "" }, "POST", `resets/${code}`, { password: newPassword });
@@ -104,6 +109,8 @@ export const endings = {
   "A member key is removed": revoked(memberKey, removeKey),
   "A service key is removed": revoked(serviceKey, removeKey),
   "A service key expires": expired(expiringKey),
+  "`key retire`, for a service key's old secret": revoked(serviceKey, retireKey),
+  "`key retire`, for tokens that the old secret issued": revoked(tokenFrom(serviceKey), retireKey),
   "A key is removed, for tokens that it issued": revoked(tokenFrom(serviceKey), removeKey),
   "A key expires, for tokens that it issued": expired(tokenFrom(expiringKey)),
   "`key revoke`, for tokens that the key issued": revoked(tokenFrom(serviceKey), scene =>

@@ -26,15 +26,17 @@ export class Scene {
   node;
   /// The backend that writes all messages.
   author;
+  smtp;
   /// The seq of the last message.
   seq = 0;
 
-  /// Starts a scene that lasts until the test `t` ends.
-  static async start(t) {
+  /// Starts a scene that lasts until the test `t` ends. With `smtp`, the node sends its email there.
+  static async start(t, smtp) {
     const scene = new Scene();
     t.after(async () => {
       for (const cleanup of scene.#cleanups.reverse()) await cleanup();
     });
+    scene.smtp = smtp;
     await scene.#startNode();
     scene.author = await scene.addKey("author");
     return scene;
@@ -46,9 +48,23 @@ export class Scene {
     this.defer(() => this.#clocks.remove());
     writeFileSync(`${dir}/secret`, jwtSecret, { mode: 0o600 });
     const issuer = `issuer=shop,audience=chat,secret=${dir}/secret`;
+    const mail = this.smtp?.nodeOptions ?? { args: [], wrap: [] };
     this.node = await Node.start({
-      args: ["--push-private", "--webhook-private", "--registration=open", "--oidc", provider, "--jwt-issuer", issuer],
-      wrap: [...this.#clocks.wrap("node"), `LD_PRELOAD=${preload("wrong_clock")} ${preload("cheap_hashes")}`],
+      args: [
+        "--push-private",
+        "--webhook-private",
+        "--registration=open",
+        "--oidc",
+        provider,
+        "--jwt-issuer",
+        issuer,
+        ...mail.args,
+      ],
+      wrap: [
+        ...mail.wrap,
+        ...this.#clocks.wrap("node"),
+        `LD_PRELOAD=${preload("wrong_clock")} ${preload("cheap_hashes")}`,
+      ],
     });
     this.defer(() => this.node.remove());
   }

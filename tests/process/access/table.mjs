@@ -1,10 +1,11 @@
-// Reads the table "When access ends" in SECURITY.md, which is the only place that states its bounds.
-// Each row needs a function in endings.mjs. Each column needs a probe in channels.mjs, or is tested
-// by tests/browser/page/access_test.mjs.
+// Reads the tables "When access ends" in SECURITY.md, which is the only place that states their bounds.
+// Each row of the first table needs a function in endings.mjs. Each column needs a probe in channels.mjs,
+// or is tested by tests/browser/page/access_test.mjs. links.mjs has the second table's rows and columns.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { channels } from "./channels.mjs";
 import { endings } from "./endings.mjs";
+import { linkEvents, links } from "./links.mjs";
 import { day, hour } from "./scene.mjs";
 
 /// For each bound, the time from which a channel must deliver nothing. `times` has the time of the
@@ -25,19 +26,29 @@ const boundsByColumn = {
 const text = readFileSync(new URL("../../../SECURITY.md", import.meta.url), "utf8");
 const [section] = text.split("### When access ends")[1].split("\n#");
 const cellsOf = line => line.split(/\s*\|\s*/).slice(1, -1);
-const [[, ...columns], , ...lines] = section.match(/^\|.*/gm).map(cellsOf);
-assert.deepEqual([...columns].sort(), Object.keys(boundsByColumn).sort());
-assert.deepEqual(
-  lines.map(([event]) => event),
-  Object.keys(endings),
-);
+const tables = section.match(/(^\|.*\n)+/gm);
 
-/// The rows, as { event, bounds }. `bounds` maps each column's name to the text of its cell.
-export const rows = lines.map(([event, ...cells]) => {
-  assert.equal(cells.length, columns.length, event);
-  for (const [i, bound] of cells.entries()) {
-    assert(boundsByColumn[columns[i]].includes(bound), `${event}, ${columns[i]}: unknown bound "${bound}"`);
-    assert(section.includes(`- **${bound}:**`), `SECURITY.md does not explain "${bound}"`);
-  }
-  return { event, bounds: Object.fromEntries(columns.map((column, i) => [column, cells[i]])) };
+/// Returns the rows, as { event, bounds }. `bounds` maps each column's name to the text of its cell.
+function readTable(table, events, allowed) {
+  const [[, ...columns], , ...lines] = table.trim().split("\n").map(cellsOf);
+  assert.deepEqual([...columns].sort(), Object.keys(allowed).sort());
+  assert.deepEqual(
+    lines.map(([event]) => event),
+    Object.keys(events),
+  );
+  return lines.map(([event, ...cells]) => {
+    assert.equal(cells.length, columns.length, event);
+    for (const [i, bound] of cells.entries()) {
+      assert(allowed[columns[i]].includes(bound), `${event}, ${columns[i]}: unknown bound "${bound}"`);
+      assert(section.includes(`- **${bound}:**`), `SECURITY.md does not explain "${bound}"`);
+    }
+    return { event, bounds: Object.fromEntries(columns.map((column, i) => [column, cells[i]])) };
+  });
+}
+
+assert.equal(tables.length, 2);
+export const rows = readTable(tables[0], endings, boundsByColumn);
+export const linkRows = readTable(tables[1], linkEvents, {
+  ...Object.fromEntries(Object.keys(links).map(name => [name, ["ends", "valid", "n/a"]])),
+  "Email address": ["kept", "unconfirmed", "replaced", "removed", "n/a"],
 });
