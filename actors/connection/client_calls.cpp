@@ -219,6 +219,12 @@ bool client_calls::is_backlogged(const conv_id& conv) {
 }
 
 void client_calls::on_reply(ticket id, const frame::reply& reply) {
+  if (auto& own = scheduler_.at(id); !own.inquiry.empty()) {
+    if (!is_group_dm(reply))
+      return resend_as_admin(id);
+    own.inquiry.reset();
+    return failed(id, caf::error{own.held_error});
+  }
   // A request fails with `gap` if it overtakes an earlier request that is being
   // retried. Retry the later request too.
   if (const auto why = frame::failure_in(reply);
@@ -266,6 +272,8 @@ void client_calls::finish(const call& done, const frame::reply* reply,
 /// predecessor is stored, which preserves the order across retries.
 const caf::message& client_calls::message_to_send(ticket id) {
   auto& own = scheduler_.at(id);
+  if (!own.inquiry.empty())
+    return own.inquiry;
   if (pipelined_cid(own) == nullptr)
     return own.message;
   std::optional<message_key> key;
@@ -290,6 +298,9 @@ bool client_calls::has_outlived_predecessor(ticket id) {
 /// Only this second attempt is audited, so an admin's ordinary chat activity
 /// stays out of the audit log. Returns false if the caller must report `why` to
 /// the client. Changes `why` if the second attempt needs a recent login.
+///
+/// A `conv.info` goes first, because a group direct message gets no second
+/// attempt. It takes the request's place in the queue, which keeps the order.
 bool client_calls::escalate(ticket id, errc& why) {
   auto& own = scheduler_.at(id);
   const auto step = own.on_denial.after(why);
@@ -303,14 +314,30 @@ bool client_calls::escalate(ticket id, errc& why) {
     why = errc::login_too_old;
     return false;
   }
-  call.privileged = true;
+  conv_call inquiry{call.conv, call.user, call.connection,
+                    frame::conv_info{call.conv}};
+  inquiry.privileged = true;
+  own.inquiry = caf::make_message(std::move(inquiry));
   scheduler_.resend(id);
   return true;
+}
+
+void client_calls::resend_as_admin(ticket id) {
+  auto& own = scheduler_.at(id);
+  own.inquiry.reset();
+  own.message.get_mutable_as<conv_call>(0).privileged = true;
+  scheduler_.resend(id);
+  client_.request_dispatch();
 }
 
 void client_calls::failed(ticket id, const caf::error& why) {
   auto code = to_errc(why);
   if (!client_.closing) {
+    auto& rejected = scheduler_.at(id);
+    if (rejected.inquiry.empty())
+      rejected.held_error = why;
+    else if (code == errc::conv_not_found) // the request may create the group
+      return resend_as_admin(id);
     if (escalate(id, code)
         || scheduler_.retry(id, code, mono_now(client_.self), client_.rng,
                             has_outlived_predecessor(id)))
@@ -320,10 +347,8 @@ void client_calls::failed(ticket id, const caf::error& why) {
     if (const auto& own = scheduler_.at(id);
         !own.then && !own.ref.is_read && scheduler_.may_have_run(id))
       code = errc::timeout;
-    if (code == errc::conv_not_found) {
-      scheduler_.at(id).held_error = why;
+    if (code == errc::conv_not_found)
       return scheduler_.hold(id);
-    }
   }
   finish(scheduler_.finish(id, code), nullptr,
          code == to_errc(why) ? why : caf::make_error(code));

@@ -27,6 +27,9 @@ public:
     continuation then{}; // if null, the result goes to the client
     escalation_rule on_denial{};
     caf::error held_error{}; // see `call_scheduler::hold`
+    /// If set, is sent instead of `message`, which `held_error` has rejected:
+    /// see `escalate`.
+    caf::message inquiry{};
   };
 
   using ticket = call_scheduler<call>::ticket;
@@ -111,6 +114,7 @@ private:
   [[nodiscard]] bool may_defer_receipts(const acting_user& by) const;
   [[nodiscard]] bool has_outlived_predecessor(ticket id);
   bool escalate(ticket id, errc& why);
+  void resend_as_admin(ticket id);
   void finish(const call& done, const frame::reply* reply,
               const caf::error& why);
 

@@ -1,6 +1,7 @@
 // Tracks a client's commands in flight and writes their responses.
 #include "actors/connection/client_commands.hpp"
 
+#include "actors/connection/operator_privacy.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/invariant.hpp"
@@ -96,10 +97,14 @@ void client_commands::respond(command_ref ref, const frame::reply& reply) {
   if (const auto* found = get_if<frame::match_page>(&reply);
       found != nullptr && found->incomplete)
     ++client_.node().metrics.incomplete_searches;
+  auto shown
+    = client_.is_operator ? std::nullopt : hide_operator_accounts(reply);
+  if (!shown && ref.is_borrowed_operator)
+    shown = hide_preferences(reply);
   // Encode a paginated result even if the client asked for no response, because
   // its rate-limit cost depends on the encoded size.
   auto text = ref.rid || ref.is_page
-                ? net::encode_reply(ref.rid.value_or(0), reply)
+                ? net::encode_reply(ref.rid.value_or(0), shown ? *shown : reply)
                 : std::string{};
   const auto bytes = text.size();
   if (ref.rid)

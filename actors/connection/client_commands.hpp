@@ -22,6 +22,7 @@ struct command_ref {
   /// How long it has waited for the client's own earlier commands.
   std::chrono::nanoseconds own_wait{};
   bool is_read = false; // changes nothing, so no attempt has an unknown effect
+  bool is_borrowed_operator = false; // as in `acting_user`
 };
 
 /// A command that has passed the rate limits and is queued in `command_order`.

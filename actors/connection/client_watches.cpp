@@ -2,9 +2,11 @@
 #include "actors/connection/client_watches.hpp"
 
 #include "actors/services/messaging.hpp"
+#include "net/protocol/frame_codec.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace caucus {
 
@@ -61,6 +63,7 @@ watch_list client_watches::set_watched(std::vector<user_id> users) {
 /// relay can then cancel the subscription.
 void client_watches::watch_group(command_ref ref, const acting_user& by,
                                  frame::presence_watch request) {
+  has_watched_as_admin_ |= by.role == user_role::admin;
   auto then = [this, ref, conv = request.conv](const frame::reply* reply,
                                                const caf::error& why) {
     if (reply != nullptr)
@@ -103,6 +106,12 @@ void client_watches::drop_group(const conv_id& conv) {
 }
 
 void client_watches::enforce_permissions() {
+  // After `resync`, a client watches those groups again that it still may.
+  if (client_.role != user_role::admin
+      && std::exchange(has_watched_as_admin_, false)) {
+    drop_group({});
+    client_.push(net::encode_event(frame::resync_event{0}));
+  }
   if (watched_ && !own_rights(client_.rights).has(right::find))
     client_.self->send(client_.services->relay, set_watched({}),
                        connection_actor{client_.self});

@@ -18,7 +18,8 @@ public:
   void unwatch(command_ref ref, const frame::presence_unwatch& request);
 
   /// Ends all subscriptions to individual users' presence if the client has
-  /// lost the `find` (user search) permission.
+  /// lost the `find` (user search) permission, and those to groups if it has
+  /// lost the admin role.
   void enforce_permissions();
 
 private:
@@ -32,6 +33,7 @@ private:
   client_commands& commands_;
   client_calls& calls_;
   std::shared_ptr<const std::vector<user_id>> watched_; // sorted; null if empty
+  bool has_watched_as_admin_ = false; // maybe a group that it is not in
 };
 
 } // namespace caucus

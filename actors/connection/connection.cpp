@@ -250,6 +250,7 @@ private:
                     &client_.node().metrics.commands.row_of(command.op),
                     queued.since};
     ref.is_read = declared.does == effect::reads;
+    ref.is_borrowed_operator = by.is_borrowed_operator;
     if (queued.is_behind_others)
       ref.own_wait = client_.now() - queued.since;
     if (command.as.value().empty()) {
@@ -437,6 +438,8 @@ private:
   /// Writes an event to the socket, and updates the cached state that it
   /// affects.
   void on_delivery(const delivery& delivery) {
+    if (delivery.needs_find && !own_rights(client_.rights).has(right::find))
+      return;
     if (delivery.own != presence_status::offline)
       client_.status = delivery.own;
     if (client_.author && delivery.outgoing.conv.value().empty()

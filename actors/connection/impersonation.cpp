@@ -1,6 +1,8 @@
 // Looks up the user on whose behalf a service account acts.
 #include "actors/connection/impersonation.hpp"
 
+#include "actors/connection/operator_privacy.hpp"
+
 namespace caucus {
 
 void look_up_acting_user(const client_context& client,
@@ -26,6 +28,9 @@ void look_up_acting_user(const client_context& client,
         waiting.by.rights = rights_of_user(
           found->row, client.node().settings.get().denied_rights);
         waiting.by.hidden = found->row.chosen == presence_status::invisible;
+        waiting.by.is_borrowed_operator = found->row.is_operator;
+        if (found->row.is_operator)
+          waiting.rejection = rejection_for_operator(waiting.command.op);
       }
       commands.order().release(id);
       commands.order().finish(ticket);

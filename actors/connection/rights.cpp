@@ -41,6 +41,13 @@ bool names_direct_conversation(const frame::op& op) {
     op);
 }
 
+bool creates_group_dm(const frame::op& op) {
+  if (const auto* put = get_if<frame::conv_put>(&op))
+    return put->is_group_dm;
+  const auto* create = get_if<frame::conv_create>(&op);
+  return create != nullptr && create->is_group_dm;
+}
+
 bool is_read(const frame::op& op) {
   return frame::declaration_of(op).does == effect::reads;
 }
@@ -227,10 +234,10 @@ frame::failure rejection_by_role(user_role role, const frame::op& op) {
                                : "only services and admins may do that"};
   if (const auto field = field_for_services(op); !field.empty())
     return {errc::forbidden, "only services may set " + std::string{field}};
-  if (sender == user_role::admin && names_direct_conversation(op)
+  if (sender == user_role::admin
+      && (names_direct_conversation(op) || creates_group_dm(op))
       && !holds_alternative<frame::report_close>(op))
-    return {errc::forbidden,
-            "only services may do that to a direct conversation"};
+    return {errc::forbidden, direct_for_services_text};
   return {errc::none, {}};
 }
 
@@ -285,12 +292,13 @@ escalation escalation_rule::after(errc why) const {
 escalation_rule escalation_of(const acting_user& by, const conv_id& conv,
                               const frame::op& op) {
   using enum escalation;
+  const bool is_private = is_direct(conv) || creates_group_dm(op);
   if (!by.has_old_login || is_read(op))
-    return by.role == user_role::admin && !by.needs_role && !is_direct(conv)
+    return by.role == user_role::admin && !by.needs_role && !is_private
              ? escalation_rule{allowed, allowed, allowed}
              : escalation_rule{};
   // In a direct conversation, the admin role only lifts the user's own limits.
-  if (is_direct(conv))
+  if (is_private)
     return {.forbidden = by.rights ? needs_login : none};
   // Only members get `forbidden`, for example in an announcement group.
   if (is_ordinary_chat(op))
@@ -299,6 +307,11 @@ escalation_rule escalation_of(const acting_user& by, const conv_id& conv,
   return {.forbidden = needs_login,
           .muted = needs_login,
           .not_member = changes_own_membership(op) ? none : needs_login};
+}
+
+bool is_group_dm(const frame::reply& info) {
+  const auto* summary = get_if<frame::conv_summary>(&info);
+  return summary != nullptr && summary->conv.is_group_dm;
 }
 
 bool grants_access(const frame::op& op) {

@@ -23,6 +23,8 @@ struct acting_user {
   std::optional<user_rights> rights{};
   /// Set for a server admin without a recent login: see `limit_old_login`.
   bool has_old_login = false;
+  /// Set if a service acts on behalf of an operator: see operator_privacy.hpp.
+  bool is_borrowed_operator = false;
 
   [[nodiscard]] bool may_find() const {
     return own_rights(rights).has(right::find);
@@ -77,8 +79,18 @@ struct escalation_rule {
 };
 
 /// Every second attempt with admin permissions needs this function's consent.
+/// In addition, `conv` must not be a group direct message, which its id does
+/// not reveal: see `is_group_dm`.
 [[nodiscard]] escalation_rule
 escalation_of(const acting_user& by, const conv_id& conv, const frame::op& op);
+
+/// Whether a response to `conv.info` describes a group direct message. As in a
+/// direct conversation, the admin role grants nothing there.
+[[nodiscard]] bool is_group_dm(const frame::reply& info);
+
+inline constexpr const char* direct_for_services_text
+  = "only services may do that to a direct conversation or a group direct "
+    "message";
 
 /// Whether the command can grant access that outlasts the caller's session.
 /// Such commands are audited for every role, to trace a stolen token's use.

@@ -168,6 +168,12 @@ struct delivery {
   /// The presence status that the recipient has chosen. `offline` means that
   /// this delivery carries no status.
   presence_status own = presence_status::offline;
+  /// Set by a relay for an event about one of the recipient's contacts. A user
+  /// without the `find` permission must not receive it.
+  bool needs_find = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&delivery::needs_find, 6}};
 };
 
 /// The shard and Raft term of the leader that sent a client event. Term 0 means
@@ -193,6 +199,12 @@ struct user_update {
   user_id withdrawn{};
   /// The event is a profile update, and `row` only identifies the user.
   bool is_profile = false;
+  /// Those of the event's `users` who receive it only because this user is
+  /// their contact. Sorted.
+  std::vector<user_id> contacts{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&user_update::contacts, 6}};
 };
 
 /// Broadcasts an event (an encoded WebSocket frame) to all connections of

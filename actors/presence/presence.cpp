@@ -12,6 +12,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 
 namespace caucus {
 
@@ -56,7 +57,8 @@ private:
   struct audience {
     shared_users users; // sorted; excludes `hidden`
     std::vector<conv_id> groups;
-    std::vector<user_id> hidden; // users excluded because of a block
+    std::vector<user_id> hidden;   // users excluded because of a block
+    std::vector<user_id> contacts; // as in `user_update`
   };
 
   /// Loads the user's chosen status. `await` defers all other messages until
@@ -238,7 +240,10 @@ private:
                     {.users = receivers.users,
                      .content = {presence_frame(shown)},
                      .by = origin_,
-                     .about = {shown, receivers.groups, receivers.hidden}});
+                     .about = {.row = shown,
+                               .groups = receivers.groups,
+                               .hidden_from = receivers.hidden,
+                               .contacts = receivers.contacts}});
     announce_own();
   }
 
@@ -280,6 +285,7 @@ private:
       return;
     user_update about{{user_}, receivers.groups, receivers.hidden};
     about.is_profile = true;
+    about.contacts = receivers.contacts;
     send_to_users(self_, services_->actors,
                   {.users = receivers.users,
                    .content = *profile,
@@ -354,12 +360,18 @@ private:
     // Read the list of blocked and blocking users last, so that a block added
     // during the other reads is respected.
     receivers.hidden = AWAIT(ask(self_, reader, read_hidden_users{user_}));
+    std::vector<user_id> peers;
     for (const auto& membership : memberships)
       if (membership.kind == conv_kind::group)
         receivers.groups.push_back(membership.conv);
       else if (!membership.peer.value().empty())
-        users.push_back(membership.peer);
+        peers.push_back(membership.peer);
+    users.insert(users.end(), peers.begin(), peers.end());
     receivers.users = others(std::move(users), receivers.hidden);
+    if (services_->settings.cluster_version() >= version_1_3)
+      std::ranges::set_difference(*receivers.users,
+                                  sorted_unique(std::move(peers)),
+                                  std::back_inserter(receivers.contacts));
     refresh_cost_ = presence_units(memberships.size(), receivers.hidden.size());
     announce(receivers);
     announce_profile(receivers);

@@ -28,6 +28,13 @@ frame::conv_summary summarize(storage::state_store& store,
   frame::conv_summary out;
   out.conv = std::move(conv);
   out.peer = peer_in(membership.conv, self.user); // empty for a group
+  // The caller is a service, for which neither user is the other one. Clients
+  // rely on every direct conversation having a `peer`.
+  if (is_direct(membership.conv) && out.peer.value().empty()) {
+    out.participants = participants_of(membership.conv);
+    if (!out.participants.empty())
+      out.peer = out.participants.front();
+  }
   // Do not reveal that the other user may have created this direct conversation
   // earlier.
   if (out.conv.unannounced)

@@ -162,8 +162,17 @@ task<frame::reply> user_commands::on(caller call, frame::contact_list request) {
     found.pop_back();
     page.next = found.back().value();
   }
-  auto seen = AWAIT(read_presence(call.user, std::move(found)));
+  auto seen = AWAIT(read_presence(call.user, found));
   page.contacts = std::move(seen.rows);
+  if (call.hides_unrelated_users && !found.empty()) {
+    const frame::profile_get query{std::move(found)};
+    const auto known = AWAIT(on(call, query));
+    seen.units += known.units;
+    const auto& co_members = get<frame::profile_page>(known).profiles;
+    for (auto& row : page.contacts)
+      if (std::ranges::count(co_members, row.user, &frame::profile::user) == 0)
+        row = {.user = row.user};
+  }
   co_return frame::with_units(std::move(page), seen.units);
 }
 

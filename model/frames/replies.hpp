@@ -334,14 +334,18 @@ struct conv_summary {
     d.required("kind", conv.kind, api::kind);
     d.required("title", conv.title, api::title);
     d.optional("topic", conv.topic, api::topic);
-    d.optional("peer", peer, "The other user in a direct conversation.");
+    d.optional("peer", peer,
+               "The other user in a direct conversation. For a service that is "
+               "not in it, the first of `participants`.");
     d.optional("open", api::when(is_group, conv.open), api::open);
     d.optional("public", is_group && conv.is_public,
                "True if the group was created with `public`. See `conv.put`.");
     d.optional("role", api::when(is_group, role), api::role);
     d.optional("group_dm", conv.is_group_dm, api::group_dm);
-    d.optional("participants", participants,
-               "The members of a group direct message, including the caller.");
+    d.optional(
+      "participants", participants,
+      "The members of a group direct message, including the caller. For a "
+      "service that is not in a direct conversation, its users.");
     d.optional("by_backend", conv.by_backend, api::by_backend);
     d.optional(
       "start", conv.start,

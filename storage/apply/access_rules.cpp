@@ -102,6 +102,16 @@ expected<void> check_may_update(const user_row& row,
   return {};
 }
 
+expected<void> check_may_restrict(const user_row& before, const user_row& after,
+                                  bool by_operator) {
+  if (before.is_operator && !by_operator
+      && (before.restricted != after.restricted
+          || before.is_guest != after.is_guest
+          || before.rights != after.rights))
+    return unexpected{"only operators may change an operator's permissions"};
+  return {};
+}
+
 otp_result use_code(two_factor_row& factor, const try_code& command) {
   if (command.attempt == factor.last_attempt)
     return {.is_accepted = true};

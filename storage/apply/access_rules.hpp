@@ -35,6 +35,11 @@ expected<void> check_may_update(const user_row& row,
                                 const credentials_row& credentials,
                                 const put_user& command, bool sets_password);
 
+/// Checks an update that has turned the account `before` into `after`. An
+/// operator's permissions apply whenever their login is not recent.
+expected<void> check_may_restrict(const user_row& before, const user_row& after,
+                                  bool by_operator);
+
 // -- two-factor authentication (2FA) ------------------------------------------
 
 inline constexpr std::string_view two_factor_has_changed

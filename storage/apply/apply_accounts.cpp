@@ -432,7 +432,11 @@ struct account_commands : state_machine {
     if (!change_account(command, hash, account)
         || !change_email(command, account))
       return too_many_grants();
-    note_email_change(old_email, account, command.now_ms);
+    if (const auto allowed
+        = check_may_restrict(before, account.row, command.by_operator);
+        !allowed && version_ >= version_1_3)
+      return rejected(errc::forbidden, allowed.error());
+    note_removed_email(old_email, account, command.now_ms);
     if (before.role > account.row.role)
       account.credentials.was_admin = !command.by_operator;
     if (!created && account.row == before && !account.loses_devices

@@ -38,6 +38,9 @@ struct hook_commands : state_machine {
     const auto at = find_context(hook.conv, hook.creator, hook.privileged);
     if (auto verdict = check_admin(at); verdict.error != errc::none)
       return verdict;
+    if (version_ >= version_1_3 && at.conv->row.is_group_dm)
+      return rejected(errc::forbidden,
+                      "a group direct message has no incoming webhooks");
     if (const auto missing = right_set{right::send, right::invite}
                              - rights_in(at.conv->row, rights, hook.privileged);
         !missing.empty())

@@ -29,12 +29,14 @@ export function groupRetention(client, change) {
       await change({ keep_messages_s: seconds });
   }
 
-  function draw({ keepMessagesS, role, rights, mutedUntil }) {
+  function draw({ keepMessagesS, role, groupDm, rights, mutedUntil }) {
     const serverS = client.hello.keep_messages_s;
     const isAllowed = seconds => seconds < (serverS ?? Infinity);
     const ownS = isAllowed(keepMessagesS) ? keepMessagesS : 0;
     select.disabled =
-      actingRole({ role }, client) === "member" || mutedUntil > 0 || !(rights ?? client.rights).includes("delete");
+      actingRole({ role, groupDm }, client) === "member" ||
+      mutedUntil > 0 ||
+      !(rights ?? client.rights).includes("delete");
     element.hidden = select.disabled && !ownS && !serverS;
     if (ownS === shownS) return;
     const textOf = seconds => (seconds ? t("For {duration}", { duration: durationText(seconds) }) : t("Forever"));

@@ -12,9 +12,18 @@ namespace caucus {
 
 namespace {
 
+task<> check_may_manage(command_context context, conv_id conv) {
+  if (context.by.role == user_role::service)
+    co_return;
+  const bool is_private = AWAIT(is_group_dm(context, conv));
+  if (is_private)
+    AWAIT(failed_task(error_with(errc::forbidden, direct_for_services_text)));
+}
+
 /// Updates a conversation, then adds the members in batches of
 /// `limits::member_change_max`.
 task<> update_and_add(command_context context, frame::conv_put request) {
+  AWAIT(check_may_manage(context, request.conv));
   frame::conv_update update{request.conv, request.title, request.open,
                             request.data};
   update.policy = request.policy;
@@ -190,6 +199,7 @@ reply_task run_in_connection(command_context context,
 /// deleted it.
 reply_task run_in_connection(command_context context,
                              frame::conv_delete request) {
+  AWAIT(check_may_manage(context, request.conv));
   const auto reply = AWAIT_RESULT(
     context.call_conversation(context.by, request.conv, request));
   if (!reply && code_of(reply) != errc::conv_not_found)

@@ -63,6 +63,18 @@ task<user_row> read_account(command_context context, user_id user) {
   co_return get<frame::user_reply>(reply).row;
 }
 
+task<bool> is_group_dm(command_context context, conv_id conv) {
+  if (conv.value().empty())
+    co_return false;
+  const acting_user inspector{.user = context.by.user, .needs_role = true};
+  const frame::conv_info query{conv};
+  const auto info
+    = AWAIT_RESULT(context.call_conversation(inspector, conv, query));
+  if (!info && code_of(info) != errc::conv_not_found)
+    co_return info.error();
+  co_return info&& is_group_dm(*info);
+}
+
 reply_task commit_or_escalate(command_context context, shard_id shard,
                               conv_id conv, frame::op op,
                               std::function<command(bool)> make) {
@@ -77,6 +89,9 @@ reply_task commit_or_escalate(command_context context, shard_id shard,
   context.audit(op);
   if (step == escalation::needs_login)
     co_return error_with(errc::login_too_old);
+  const bool is_private = AWAIT(is_group_dm(context, conv));
+  if (is_private)
+    co_return reply.error();
   co_return AWAIT(context.call_log(shard, make(true)));
 }
 

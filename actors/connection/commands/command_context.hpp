@@ -50,6 +50,9 @@ reply_task reject_command(errc code, std::string_view text);
 
 task<user_row> read_account(command_context context, user_id user);
 
+/// False also if the conversation does not exist.
+task<bool> is_group_dm(command_context context, conv_id conv);
+
 /// Commits the Raft command `make(privileged)`. As in `client_calls::escalate`,
 /// an admin's command first runs with member permissions. If that is rejected,
 /// it is audited and runs again with admin permissions.

@@ -257,8 +257,12 @@ private:
           post_shared(self_, conn, msg);
       cost += connections.size();
     };
-    each_receiver(broadcast,
-                  [&](const user_id& user) { post_to(connections_of(user)); });
+    each_receiver(broadcast, [&](const user_id& user) {
+      if (!std::ranges::binary_search(broadcast.about.contacts, user))
+        post_to(connections_of(user));
+    });
+    if (!broadcast.about.contacts.empty())
+      cost += tell_contacts(broadcast, msg);
     if (broadcast.arrived_ms > 0 && cost > 1)
       count_deliveries(broadcast.arrived_ms, cost - 1);
     if (broadcast.leaves)
@@ -571,12 +575,37 @@ private:
     return i->second.size();
   }
 
+  /// Returns the connections that get a profile change for watching a group.
+  [[nodiscard]] std::unordered_set<caf::actor_id>
+  find_profile_watchers(const user_update& about) const {
+    std::unordered_set<caf::actor_id> connections;
+    if (about.is_profile)
+      for (const auto& group : about.groups)
+        for (const auto id : group_watches_.watchers_of(group))
+          connections.insert(id);
+    return connections;
+  }
+
+  /// Contacts outlast the permission to see them, which only each connection
+  /// knows. Returns the number of connections.
+  std::size_t tell_contacts(const fan_out& broadcast, const caf::message& msg) {
+    auto content = broadcast.content;
+    content.needs_find = true;
+    const auto guarded = caf::make_message(std::move(content));
+    const auto co_members = find_profile_watchers(broadcast.about);
+    std::size_t connections = 0;
+    for (const auto& user : broadcast.about.contacts)
+      for (const auto& conn : connections_of(user)) {
+        post_shared(self_, conn,
+                    co_members.contains(conn.id()) ? msg : guarded);
+        ++connections;
+      }
+    return connections;
+  }
+
   /// Forwards a profile change. These are rare, so they are not batched.
   std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
-    std::unordered_set<caf::actor_id> connections;
-    for (const auto& group : broadcast.about.groups)
-      for (const auto id : group_watches_.watchers_of(group))
-        connections.insert(id);
+    auto connections = find_profile_watchers(broadcast.about);
     if (const auto i = watchers_.find(broadcast.about.row.user);
         i != watchers_.end())
       for (const auto& conn : i->second)

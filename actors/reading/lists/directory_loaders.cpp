@@ -188,7 +188,7 @@ std::optional<frame::group_brief> load_row(list_source source,
     return std::nullopt;
   const bool is_shown
     = query.with_direct
-      || ((group->open || query.with_closed)
+      || ((group->open || query.with_closed) && !group->is_group_dm
           && is_shown_at(position, storage::listing_of(*group), query.text));
   if (!is_shown)
     return std::nullopt;

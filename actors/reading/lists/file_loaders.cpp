@@ -5,6 +5,14 @@ namespace caucus {
 
 namespace {
 
+bool is_message_gone(storage::state_store& store, const file_row& file) {
+  const auto conv = store.conversation(file.conv);
+  if (!conv || conv->avatar == file.id)
+    return false;
+  const auto entry = store.message(*conv, file.seq);
+  return !entry || entry->as<tombstone_entry>() != nullptr;
+}
+
 std::optional<user_role> find_role_to_download(list_source source,
                                                const file_row& file,
                                                const user_id& viewer) {
@@ -32,8 +40,8 @@ std::optional<user_role> find_role_to_download(list_source source,
   if (const auto seen = source.store.conversation_for(file.conv, viewer);
       seen && (file.seq >= seen->first_seq || file.id == seen->avatar))
     return user_role::member;
-  return is_reported || !is_direct(file.conv) ? user_role::admin
-                                              : user_role::service;
+  const bool is_private = is_direct(file.conv) || conv->is_group_dm;
+  return is_reported || !is_private ? user_role::admin : user_role::service;
 }
 
 } // namespace
@@ -53,8 +61,13 @@ std::optional<frame::file_status> load_row(list_source source,
   const auto file = source.store.file(file_id{position});
   if (!file || file->is_released())
     return std::nullopt;
-  return frame::file_status{*file,
-                            find_role_to_download(source, *file, query.viewer)};
+  const auto role = find_role_to_download(source, *file, query.viewer);
+  frame::file_status status{*file, role};
+  // To its owner, a file that only a report keeps must look deleted.
+  if (file->owner == query.viewer && role == user_role::admin
+      && is_message_gone(source.store, *file))
+    status.file.owner = {};
+  return status;
 }
 
 list_ranges ranges_of(const charged_files_query& query) {

@@ -21,7 +21,12 @@ std::optional<frame::hook_info> load_row(list_source source,
       || (!query.token.empty()
           && !auth::matches_secret(query.token, hook->secret, hook->token)))
     return std::nullopt;
-  source.work.rows += 1 + hook->provenance.size();
+  source.work.rows += 2 + hook->provenance.size();
+  // Before cluster version 6, an admin could give a group direct message a
+  // webhook, and so post to it.
+  if (const auto conv = source.store.conversation(hook->conv);
+      conv && conv->is_group_dm)
+    return std::nullopt;
   const auto creator = source.store.member(hook->conv, hook->creator);
   const bool is_active
     = hook->is_backed_by(creator ? &*creator : nullptr)

@@ -29,6 +29,10 @@ int export_data(const export_options& options) {
             << counted_noun(summary.files, "file") << ", in "
             << counted_noun(summary.conversations, "conversation") << '\n'
             << write_lines("error: could not export:", summary.lost);
+  if (summary.operators > 0)
+    std::cout << "left out: the email address, contacts and blocks of "
+              << counted_noun(summary.operators, "operator")
+              << ", which an API key cannot read\n";
   return summary.lost.count == 0 ? 0 : 1;
 }
 

@@ -377,6 +377,10 @@ private:
     // An import could not add contacts on behalf of a disabled user.
     if (user_.empty() && account["disabled"].is_true())
       return;
+    if (user_.empty() && account["operator"].is_true()) {
+      ++summary_.operators;
+      return;
+    }
     std::vector<std::string> contacts;
     std::vector<std::string> blocks;
     read_all_rows(

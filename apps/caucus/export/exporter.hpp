@@ -13,6 +13,8 @@ struct export_summary {
   std::uint64_t conversations = 0;
   std::uint64_t messages = 0;
   std::uint64_t files = 0;
+  /// Operators, whose private account data a service key cannot read.
+  std::uint64_t operators = 0;
   line_list lost{}; // what could not be exported, and why
 };
 

@@ -683,8 +683,21 @@ private:
         put("conv", plan.conv);
         put("folder", "archive");
       }));
-    for (const auto& response : node_.ask_all(commands))
-      node_.is_done(response, "the folder of " + plan.conv);
+    const auto responses = node_.ask_all(commands);
+    for (std::size_t i = 0; i < responses.size(); ++i)
+      if (responses[i].ok().is_null() && is_operator(plan.members[i]))
+        ++summary_.changes["archived channels that stay in an operator's main "
+                           "list, which an API key cannot change"];
+      else
+        node_.is_done(responses[i], "the folder of " + plan.conv);
+  }
+
+  bool is_operator(const std::string& user) {
+    const auto info = node_.ask([&](json_fields& put) {
+      put("op", "user.info");
+      put("user", user);
+    });
+    return info.ok()["operator"].is_true();
   }
 
   // -- a group from an earlier import -----------------------------------------

@@ -54,6 +54,15 @@ task<net::account_response> serve(const api_context& at, const session_list&) {
 }
 
 task<net::account_response> serve(api_context at, user_session_list op) {
+  if (at.sender.is_key()) {
+    const user_call query{op.user, {}, frame::user_info{op.user}};
+    const auto account = AWAIT_RESULT(at.ask_router(query));
+    if (!account && code_of(account) != errc::user_not_found)
+      co_return account.error();
+    if (account && get<frame::user_reply>(*account).row.is_operator)
+      co_return error_with(errc::forbidden,
+                           "only operators may list an operator's sessions");
+  }
   auto stored = AWAIT(at.ask_router(read_user_sessions{op.user}));
   net::account_response response;
   response.sessions = select_listed_sessions(std::move(stored),

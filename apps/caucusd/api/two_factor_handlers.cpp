@@ -16,7 +16,8 @@ task<two_factor_page> serve(api_context at, two_factor_list op) {
   const auto& found = get<frame::user_page>(reply);
   two_factor_page page{{}, found.next};
   for (const auto& row : found.users)
-    if (!row.removal && !row.is_bot && row.role != user_role::service)
+    if (!row.removal && !row.is_bot && row.role != user_role::service
+        && !(row.is_operator && at.sender.is_key()))
       page.users.push_back({row.user, row.role, row.has_two_factor});
   co_return page;
 }

@@ -33,8 +33,8 @@ export async function startProvider(rules = ",invite=false") {
   return `issuer=${issuer},client_id=chat${rules}`;
 }
 
-/// Logs in through SSO with these claims. Returns the response body: { user, token }, or an error.
-export async function logInWithSso(node, claims, fields = {}) {
+/// Starts an SSO login with these claims. Returns the fields for `oidc.finish`, or an error.
+export async function ssoAttempt(node, claims) {
   const attempt = { redirect_uri: `${node.http}/`, verifier: "v".repeat(43) };
   const { body } = await node.post("/api/v1/oidc/start", { ...attempt, state: "s" });
   if (!body.url) return body;
@@ -47,6 +47,11 @@ export async function logInWithSso(node, claims, fields = {}) {
     ...claims,
   })}`;
   const signature = sign("sha256", Buffer.from(text), { key: privateKey, dsaEncoding: "ieee-p1363" });
-  const code = `${text}.${signature.toString("base64url")}`;
-  return (await node.post("/api/v1/oidc/finish", { ...attempt, code, ...fields })).body;
+  return { ...attempt, code: `${text}.${signature.toString("base64url")}` };
+}
+
+/// Logs in through SSO with these claims. Returns the response body: { user, token }, or an error.
+export async function logInWithSso(node, claims, fields = {}) {
+  const attempt = await ssoAttempt(node, claims);
+  return attempt.verifier ? (await node.post("/api/v1/oidc/finish", { ...attempt, ...fields })).body : attempt;
 }

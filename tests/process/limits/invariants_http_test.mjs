@@ -98,7 +98,7 @@ const cases = {
   },
   service_keys: {
     "webhook.list": {},
-    "user.logins": { user: "root" },
+    "user.logins": withUser(),
     "webhook.put": { name: "crm", url, conversations: ["a:room"] },
     "webhook.rewind": withWebhook({ to: Date.now() }),
     "webhook.remove": withWebhook(),

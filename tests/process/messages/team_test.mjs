@@ -69,7 +69,7 @@ test("an admin who starts a group direct message again does not inspect the one 
   await ida.ask("conv.leave", { conv });
   await until("the group to leave her list", async () => (await ida.ask("conv.list")).conversations.length === 0);
   assert.notEqual((await groupDm(ida, "bob", "cat")).conv, conv);
-  await ida.ask("conv.members", { conv }); // is audited, so the log is complete up to here
+  await ida.rejection("conv.members", { conv }); // is audited, so the log is complete up to here
   await node.prints(/msg=audit by=ida role=admin op=conv.members/);
   assert.doesNotMatch(node.said, /by=ida .*op=conv.info/);
 });
