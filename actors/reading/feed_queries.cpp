@@ -30,14 +30,22 @@ std::optional<frame::event> load_event(storage::state_store& store,
       break;
     }
     case feed_kind::conv_added:
-      if (const auto conv = load_conversation(store, {conv_id{row.name}, true});
-          conv.row)
+      if (auto conv = load_conversation(store, {conv_id{row.name}, true});
+          conv.row) {
+        redact_erased(conv.row->creator,
+                      store.erasures(shard_of(conv.row->conv)));
         return added_event(conv);
+      }
       break;
     case feed_kind::conv_removed:
       return frame::conv_removed_event{conv_id{row.name}};
-    case feed_kind::conv_joined:
-      return frame::conv_joined_event{conv_id{row.name}, row.from, row.members};
+    case feed_kind::conv_joined: {
+      frame::conv_joined_event event{conv_id{row.name}, row.from, row.members};
+      const auto is_erased = store.erasures(shard_of(event.conv));
+      redact_erased(event.from, is_erased);
+      redact_erased(event.members, is_erased);
+      return event;
+    }
     case feed_kind::user_changed:
       if (auto user = store.user(user_id{row.name}))
         return frame::user_changed_event{std::move(*user)};

@@ -20,10 +20,16 @@ void fill_edit_body(storage::state_store& store, const conversation_row& conv,
   if (edit == nullptr)
     return;
   auto target = store.message(conv, edit->target);
-  if (auto* message = target ? target->as<message_entry>() : nullptr)
-    edit->body = std::move(message->body);
-  else // the message is gone, so drop the edit's mentions too
+  auto* message = target ? target->as<message_entry>() : nullptr;
+  if (message == nullptr) { // the message is gone, so drop the mentions too
     *edit = {.target = edit->target, .stream = edit->stream};
+    return;
+  }
+  edit->body = std::move(message->body);
+  if (edit->mentions) { // the stored ones belong to the overwritten text
+    edit->mentions = std::move(message->mentions);
+    edit->mentions_all = message->mentions_all;
+  }
 }
 
 /// Completes an edit or vote entry with fields that are stored only in its
@@ -267,7 +273,8 @@ bool history_reader::add_target(frame::history_page& page, message_seq target,
 /// against the response's size limit. Returns false if it does not fit.
 bool history_reader::complete_and_fit(const frame::history_page& page,
                                       conv_entry& entry, std::size_t limit) {
-  store_.redact_for(conv_, user_, entry);
+  store_.redact_for(conv_, user_, entry,
+                    [this](const user_id& user) { return is_erased(user); });
   work_.rows += fill_own_vote(store_, conv_.conv, user_, entry);
   if (const auto* message = entry.as<message_entry>();
       message != nullptr && message->is_open())
@@ -275,6 +282,13 @@ bool history_reader::complete_and_fit(const frame::history_page& page,
   return page.messages.size() + (page.changed ? page.changed->size() : 0)
            < limit
          && budget_.take(net::encoded_size(conv_.conv, entry), 1);
+}
+
+bool history_reader::is_erased(const user_id& user) {
+  const auto [known, is_new] = erased_.try_emplace(user);
+  if (is_new)
+    known->second = store_.erasures(shard_of(conv_.conv))(user);
+  return known->second;
 }
 
 std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
@@ -292,8 +306,16 @@ std::optional<conv_entry> load_entry(storage::state_store& store,
   if (!row)
     return std::nullopt;
   auto entry = store.entry(*row, seq);
-  if (entry)
-    fill_change(store, *row, *entry);
+  if (!entry)
+    return std::nullopt;
+  fill_change(store, *row, *entry);
+  redact_erased(*entry, store.erasures(shard_of(conv)));
+  redact_overwritten(*entry, *row);
+  // A backend that mirrors the settings must not see them cleared in between.
+  if (auto* settings = entry->as<settings_entry>()) {
+    settings->title = row->title;
+    settings->data = row->data;
+  }
   return entry;
 }
 

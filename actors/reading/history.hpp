@@ -7,6 +7,7 @@
 #include "model/frames/frame.hpp"
 #include "storage/rocks/state_store.hpp"
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -63,12 +64,14 @@ private:
                                 std::size_t limit);
   [[nodiscard]] bool complete_and_fit(const frame::history_page& page,
                                       conv_entry& entry, std::size_t limit);
+  [[nodiscard]] bool is_erased(const user_id& user);
 
   storage::state_store& store_;
   const conversation_row& conv_;
   page_budget& budget_;
   user_id user_;
   reading work_;
+  std::map<user_id, bool> erased_; // a page repeats the same few users
 };
 
 /// If `entry` is a poll, adds the vote of `user`. Returns the number of rows

@@ -131,6 +131,14 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
   return out;
 }
 
+/// Returns the first page of the contacts or blocked users that are not erased.
+std::vector<user_id> drop_erased(storage::state_store& store, const auto& query,
+                                 std::vector<user_id> users) {
+  std::erase_if(users, store.erasures(shard_of(query.user)));
+  users.resize(std::min<std::size_t>(users.size(), query.limit));
+  return users;
+}
+
 std::vector<user_id> load_hidden_users(storage::state_store& store,
                                        const read_hidden_users& query) {
   auto hidden = store.blockers_of(query.user, limits::skipped_blockers_max);
@@ -301,7 +309,9 @@ public:
       },
       [this](const read_contacts& query) {
         return read_or_fail<std::vector<user_id>>([&] {
-          return state_->contacts_of(query.user, query.after, query.limit);
+          return drop_erased(
+            *state_, query,
+            state_->contacts_of(query.user, query.after, limits::contacts_max));
         });
       },
       [this](const read_watchers& query) {
@@ -309,7 +319,9 @@ public:
       },
       [this](const read_blocks& query) {
         return read_or_fail<std::vector<user_id>>([&] {
-          return state_->blocks_of(query.user, query.after, query.limit);
+          return drop_erased(
+            *state_, query,
+            state_->blocks_of(query.user, query.after, limits::blocks_max));
         });
       },
       [this](const read_hidden_users& query) {

@@ -22,8 +22,8 @@ struct remove_user {
   /// (`restore --erasures`). The command is then never rejected, and all shards
   /// repeat the deletion.
   bool is_replay = false;
-  /// True if users delete their own account. Abuse reports about them then stay
-  /// open, so that they cannot destroy evidence.
+  /// True if users delete their own account. Releases before 1.3 keep abuse
+  /// reports about an erased user only in this case.
   bool by_self = false;
 };
 
@@ -66,7 +66,8 @@ struct note_sweep {
 };
 
 /// Ends this shard's scan for a deleted user's data, by deleting the task that
-/// `start_sweep` stored.
+/// `start_sweep` stored. Without a `user`, ends the scan for users who were
+/// erased before cluster version 6.
 struct finish_sweep {
   static constexpr unsigned wire_id = 86;
 

@@ -340,6 +340,8 @@ struct account_commands : state_machine {
     const bool is_vouched
       = command.claims || command.is_bot || command.role != user_role::member;
     return is_bot_author(command.user)
+           || (version_ >= version_1_3
+               && command.user.value() == erased_user_placeholder)
            || (!is_vouched && view_.exists(keys_.reserved_name(command.user)));
   }
 
@@ -436,7 +438,7 @@ struct account_commands : state_machine {
         = check_may_restrict(before, account.row, command.by_operator);
         !allowed && version_ >= version_1_3)
       return rejected(errc::forbidden, allowed.error());
-    note_removed_email(old_email, account, command.now_ms);
+    note_email_change(old_email, account, command.now_ms);
     if (before.role > account.row.role)
       account.credentials.was_admin = !command.by_operator;
     if (!created && account.row == before && !account.loses_devices

@@ -13,8 +13,8 @@ namespace {
 
 /// Validates a button click against the message. The result has no error if it
 /// passes.
-apply_result check_click(const click_button& command,
-                         const conv_entry& target) {
+apply_result check_click(const click_button& command, const conv_entry& target,
+                         const erasure_lookup& is_erased) {
   const auto& message = *target.as<message_entry>();
   const auto& buttons = *message.buttons;
   if (!buttons.find(command.action))
@@ -29,9 +29,11 @@ apply_result check_click(const click_button& command,
     return rejected(
       errc::forbidden,
       "a bot can decide only approvals that name the bot in `for`");
-  if (buttons.decision)
-    return rejected(errc::conflict,
-                    buttons.decision->by.value() + " has already decided");
+  if (buttons.decision) {
+    auto decider = buttons.decision->by;
+    redact_erased(decider, is_erased);
+    return rejected(errc::conflict, decider.value() + " has already decided");
+  }
   // Reject clicks on imported messages. An import includes the vote counts but
   // not the voters, so users could otherwise vote twice.
   if (message.imported)
@@ -76,7 +78,7 @@ struct button_commands : state_machine {
     if (buttons.is_once || !command.action.empty()) {
       if (auto rejection = rejection_of_click(at, time_of_entry(command)))
         return std::move(*rejection);
-      if (auto verdict = check_click(command, target);
+      if (auto verdict = check_click(command, target, erasures());
           verdict.error != errc::none)
         return verdict;
     }

@@ -276,6 +276,7 @@ struct conversation_commands : state_machine {
     auto members = add_members(command, at, has_notice);
     if (members.empty())
       return {};
+    redact_erased(at.conv->row.creator, erasures()); // `conv.added` shows it
     index_group(command.conv);
     const auto users = users_in(members);
     const auto now_ms = time_of_entry(command);

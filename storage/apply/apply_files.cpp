@@ -197,9 +197,19 @@ struct file_commands : state_machine {
            && !is_evidence(file.conv, file.seq);
   }
 
+  /// Whether only a report keeps the file. Its owner must not learn of that.
+  bool is_only_evidence(const file_row& file) {
+    conv_entry entry;
+    return version_ >= version_1_3 && file.state == file_state::attached
+           && is_evidence(file.conv, file.seq)
+           && (!view_.read(keys_.message(file.conv, file.seq), entry)
+               || entry.as<message_entry>() == nullptr);
+  }
+
   apply_result on(const cancel_file& command) {
     const auto file = find_file(command.id);
-    if (!file || file->is_released() || file->owner != command.from)
+    if (!file || file->is_released() || file->owner != command.from
+        || is_only_evidence(*file))
       return {};
     if (file->state == file_state::attached
         && !may_detach(*file, command.rights))

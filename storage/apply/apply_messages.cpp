@@ -350,7 +350,7 @@ struct message_commands : state_machine {
   void join_thread(const conversation_row& conv, conv_entry& entry,
                    conv_entry original, thread_place place) {
     if (version_ >= version_1_0 && original.from != entry.from
-        && !place.is_in_thread)
+        && !place.is_in_thread && !erasures()(original.from))
       entry.as<message_entry>()->reply_to_user = original.from;
     const auto above = thread_of(original).value_or(thread_place{});
     const bool is_root = above.reply_number == 0;
@@ -364,6 +364,7 @@ struct message_commands : state_machine {
       participants = find_participants(conv.conv, root ? *root : original);
       add_participant(participants, original.from);
       add_users_of(participants, entry);
+      std::erase_if(participants, erasures());
     }
     if (root) {
       auto& thread = thread_of(*root);
@@ -378,8 +379,11 @@ struct message_commands : state_machine {
     if (entry.as<message_entry>()->imported)
       return;
     participants = follow_by_reply(conv, entry, std::move(participants));
-    if (entry.is_thread_reply())
-      thread_of(entry)->participants = std::move(participants);
+    if (!entry.is_thread_reply())
+      return;
+    if (is_direct(conv.conv)) // an erased user stays a member, and a follower
+      std::erase_if(participants, erasures());
+    thread_of(entry)->participants = std::move(participants);
   }
 
   /// A retry writes the message text to the Raft log again. If the message has
@@ -601,6 +605,8 @@ struct message_commands : state_machine {
                                          command.from_text, old_body);
     if (target == before)
       return {};
+    if (message.mentions != before.as<message_entry>()->mentions)
+      std::erase_if(message.mentions, erasures());
     if (version_ >= version_1_1)
       keep_approved_body(message, old_body);
     change.removes_link_preview
@@ -632,7 +638,7 @@ struct message_commands : state_machine {
       return {.error = at.error};
     // Abuse reports hold a copy of the message. Delete them too if the caller
     // may close reports, as backends and server admins may (`privileged`).
-    // Account deletion (`sweep`) handles reports separately.
+    // An erasure (`sweep`) leaves them open.
     const bool had_reports = command.privileged
                              && !view_.exists(keys_.sweep(command.from))
                              && erase_reports(command.conv, command.target);
@@ -802,6 +808,14 @@ struct message_commands : state_machine {
 };
 
 } // namespace
+
+bool state_machine::is_unreadable(const context& at, message_seq seq) {
+  conv_entry target;
+  return version_ >= version_1_3
+         && (at.hides(seq)
+             || (view_.read(keys_.message(at.conv->row.conv, seq), target)
+                 && target.as<tombstone_entry>() != nullptr));
+}
 
 apply_result state_machine::handle(command_view<commands_of_messages> command) {
   return command.pass_to(message_commands{*this});

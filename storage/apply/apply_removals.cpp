@@ -96,9 +96,18 @@ struct removal_commands : state_machine {
     cascade(command);
     // Schedule a purge of deleted text from disk, even if this shard has no
     // data of the user: rejected commands leave their text in the Raft log.
-    if (command.mode == removal_mode::erase)
+    if (command.mode == removal_mode::erase) {
       note_removed_text(command.now_ms);
+      mark_erased(user);
+    }
     return {.fresh = true};
+  }
+
+  bool mark_erased(const user_id& user) {
+    if (version_ < version_1_3 || view_.exists(keys_.erased_user(user)))
+      return false;
+    view_.put(keys_.erased_user(user), erased_user_row{});
+    return true;
   }
 
   apply_result on(const blank_reaction& command) {
@@ -132,9 +141,14 @@ struct removal_commands : state_machine {
   }
 
   apply_result on(const finish_sweep& command) {
+    if (command.user == user_id{}) // see `find_unmarked_erasures`
+      return {.fresh = mark_erased({})};
     const auto key = keys_.sweep(command.user);
     if (sweep_row row; !view_.read(key, row) || row.mode != command.mode)
       return {};
+    // This shard may have learnt of the upgrade later than the user's own one.
+    if (command.mode == removal_mode::erase && shard_of(command.user) != shard_)
+      mark_erased(command.user);
     view_.erase(key);
     return {.fresh = true};
   }
@@ -162,6 +176,12 @@ void add_block_authors(apply_view& view, row_key<authors_row> key,
 }
 
 } // namespace
+
+erasure_lookup state_machine::erasures() {
+  return [this](const user_id& user) {
+    return version_ >= version_1_3 && view_.exists(keys_.erased_user(user));
+  };
+}
 
 // This function must record every user whose data `shard_sweep` erases.
 void state_machine::note_authors(const conversation_row& conv,

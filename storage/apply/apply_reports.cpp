@@ -101,6 +101,21 @@ bool state_machine::is_evidence(const conv_id& conv, message_seq seq) {
          && !report_commands{*this}.find_reports(conv, seq).empty();
 }
 
+void state_machine::refund_evidence(const conv_id& conv,
+                                    const conv_entry& message) {
+  // Authors must not free their quota by reporting their own messages.
+  const std::vector<std::string> own{
+    keys_.report(conv, message.seq, message.from)};
+  if (version_ < version_1_3
+      || report_commands{*this}.find_reports(conv, message.seq) == own)
+    return;
+  // The garbage collector only refunds a queued file that is still attached.
+  for (const auto& file : message.as<message_entry>()->files)
+    for (const auto& id : {file.id, file.thumbnail})
+      if (id != file_id{} && view_.exists(keys_.file(id)))
+        view_.put(keys_.released_file(index_, id), file_index_row{});
+}
+
 apply_result state_machine::handle(command_view<commands_of_reports> command) {
   return command.pass_to(report_commands{*this});
 }

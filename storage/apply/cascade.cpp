@@ -216,7 +216,11 @@ struct owner_cascade : state_machine {
       if (message == nullptr)
         continue;
       release_link_preview(*message);
-      if (!message->files.empty() && !is_evidence(gone.row.conv, entry.seq))
+      if (message->files.empty())
+        continue;
+      if (is_evidence(gone.row.conv, entry.seq))
+        refund_evidence(gone.row.conv, entry);
+      else
         release_files(message->files);
     }
   }

@@ -103,6 +103,11 @@ state_machine::first_result(const row_key<dedupe_row>& dedupe_key,
   dedupe_row before;
   if (!view_.read(dedupe_key, before) || before.is_too_old(now))
     return std::nullopt;
+  // The checksum that earlier releases kept would confirm a guess of the text.
+  if (version_ >= version_1_3
+      && std::min(hash, before.body_hash) <= dedupe_row::checksum_max)
+    return apply_result{
+      .content = duplicate_result{before.seq, before.id, before.ts, true}};
   if (before.body_hash != hash && before.body_hash != 0
       && before.body_hash != checksum_of(hash)) // see `forget_hash`
     return rejected(errc::conflict,
@@ -124,7 +129,7 @@ void state_machine::forget_hash(const conv_id& conv, const user_id& from,
 }
 
 std::uint64_t state_machine::checksum_of(std::uint64_t hash) const {
-  if (version_ < version_1_1 || hash == 0)
+  if (version_ < version_1_1 || version_ >= version_1_3 || hash == 0)
     return 0;
   return (hash - 1) % dedupe_row::checksum_max + 1;
 }

@@ -3,6 +3,7 @@
 // results. It therefore uses no clock. It does not depend on RocksDB.
 #pragma once
 
+#include "model/conversations/redaction.hpp"
 #include "model/log/command.hpp"
 #include "model/rights/moderation.hpp"
 #include "model/snowflake.hpp"
@@ -188,6 +189,8 @@ protected:
   /// `ordinal`, the running message count from which unread counts are
   /// computed.
   void append_entry(apply_view::cached_conversation& conv, conv_entry& entry);
+  /// Finds nobody before cluster version 6.
+  erasure_lookup erasures();
   /// Updates the table `authors` for a new entry.
   void note_authors(const conversation_row& conv, const conv_entry& entry);
   /// Stores a conversation event other than a user message, and adds it to the
@@ -201,13 +204,13 @@ protected:
   std::uint32_t log_seconds(unix_ms at_ms);
 
   /// Returns the original result for a known idempotency key (`cid`), or
-  /// `conflict` if the content differs. Returns nullopt if the key is new.
+  /// `conflict` if the content differs. Returns nullopt if the key is new. From
+  /// cluster version 6 on, a `hash` of 0 skips the comparison.
   std::optional<apply_result>
   first_result(const row_key<dedupe_row>& dedupe_key, std::uint64_t hash,
                std::uint32_t now);
-  /// Reduces a content hash to one byte, which detects a reused idempotency key
-  /// but matches one in 255 of all texts. Idempotent. Before the upgrade to 1.1
-  /// it returns 0, which matches every text.
+  /// Returns what remains of the content hash of removed text: 0, which matches
+  /// every text. Cluster versions 4 and 5 keep one byte. Idempotent.
   [[nodiscard]] std::uint64_t checksum_of(std::uint64_t hash) const;
   /// Replaces the content hash of deleted text with its checksum, because short
   /// text could be brute-forced from the hash. `id` identifies the original
@@ -217,6 +220,9 @@ protected:
   /// Calls `forget_hash` for the message's last edit, if that edit had an
   /// idempotency key.
   void forget_last_edit(const conv_id& conv, const conv_entry& message);
+  /// Whether the message is deleted, expired or hidden. A retry that refers to
+  /// it must then not reveal if its edit, reaction or vote is the original one.
+  bool is_unreadable(const context& at, message_seq seq);
   /// Calls `change` unless the idempotency key (`cid`) was already applied, so
   /// that a late retry cannot undo newer changes. No-op commands are recorded
   /// too.
@@ -226,8 +232,12 @@ protected:
       return change();
     const auto key = keys_.dedupe(command.conv, command.from, command.cid);
     const auto now = log_seconds(time_of_entry(command));
-    if (const auto first = first_result(key, hash, now))
-      return *first;
+    if (const auto first = first_result(key, hash, now)) {
+      const auto at
+        = find_context(command.conv, command.from, command.privileged);
+      return is_unreadable(at, command.target) ? *first_result(key, 0, now)
+                                               : *first;
+    }
     apply_result result = change();
     const auto* written = result.as<entry_result>();
     const auto seq = written != nullptr ? written->entry.seq : message_seq{};
@@ -344,6 +354,9 @@ protected:
   /// Whether the message has an open abuse report, which preserves its
   /// attachments.
   bool is_evidence(const conv_id& conv, message_seq seq);
+  /// Returns the quota of a deleted message's attachments that are kept for
+  /// other users' reports. Otherwise the author would learn of the reports.
+  void refund_evidence(const conv_id& conv, const conv_entry& message);
   /// Erases the emoji or button choice from the conversation event at `seq`.
   /// Returns false if the event is not a reaction or button click.
   bool blank_entry(const conv_id& conv, message_seq seq, unix_ms now_ms);

@@ -142,6 +142,11 @@ struct sweep_row {
   bool by_self = false; // the user deleted their own account
 };
 
+/// Marks a user as erased. All information is in the key.
+struct erased_user_row {
+  static constexpr version_number added_in = 6;
+};
+
 /// The result of the first command with an idempotency key (`cid`), which is
 /// returned to retries.
 struct dedupe_row {

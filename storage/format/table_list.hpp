@@ -133,6 +133,11 @@ CAUCUS_TABLE(72, reserved_name, reserved_name_row, (user_id user),
   .user = erased)
 CAUCUS_TABLE(57, sweep, sweep_row, (user_id user),
   .user = by_sweep)
+// Every shard has these rows. The row with an empty id records that the shard's
+// own users from before cluster version 6 are covered.
+CAUCUS_TABLE(107, erased_user, erased_user_row, (user_id user),
+  .user = kept("hides the user id wherever it is read"),
+  .purge = purged::never)
 CAUCUS_TABLE(22, written, written_row, (user_id user),
   .user = erased,
   .purge = purged::never)
@@ -239,7 +244,7 @@ CAUCUS_TABLE(37, report, report_row,
   .conversation = erased,
   .deleted_message = by_command.except("if the deleting user lacks permission to close reports"),
   .expired_message = by_handler.except("if only the group's own retention period has passed"),
-  .user = by_sweep.except("reports filed by the user, and all reports if users delete their own account"))
+  .user = kept("until an admin closes the report"))
 CAUCUS_TABLE(38, reporter, reporter_row, (user_id user),
   .conversation = kept("until the user's next report"),
   .user = by_handler)

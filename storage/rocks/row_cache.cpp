@@ -26,6 +26,7 @@ cache_unit cache_unit_of(std::string_view key) {
     case data_table::conversation:
     case data_table::member:
     case data_table::deleted:
+    case data_table::erased_user:
     case data_table::job_queue: return cache_unit::row;
     case data_table::user_conversation:
     case data_table::watcher:

@@ -335,7 +335,10 @@ std::optional<conv_entry> state_store::message_for(const conversation_row& conv,
 }
 
 void state_store::redact_for(const conversation_row& conv, const user_id& user,
-                             conv_entry& entry) {
+                             conv_entry& entry,
+                             const erasure_lookup& is_erased) {
+  redact_erased(entry, is_erased ? is_erased : erasures(shard_of(conv.conv)));
+  redact_overwritten(entry, conv);
   if (revealed_seqs(entry).front() >= conv.first_seq)
     return;
   // `conv.first_seq` also covers expired messages, which need no redaction.
@@ -391,6 +394,12 @@ std::optional<user_row> state_store::user(const user_id& user) {
 std::optional<sweep_row> state_store::sweep(shard_id shard,
                                             const user_id& user) {
   return find<data_table::sweep>(shard, user);
+}
+
+erasure_lookup state_store::erasures(shard_id shard) {
+  return [this, shard](const user_id& user) {
+    return find<data_table::erased_user>(shard, user).has_value();
+  };
 }
 
 std::optional<credentials_row> state_store::credentials(const user_id& user) {

@@ -4,6 +4,7 @@
 #include "model/accounts/token_rule.hpp"
 #include "model/cluster/cluster.hpp"
 #include "model/conversations/message.hpp"
+#include "model/conversations/redaction.hpp"
 #include "model/integrations/feed.hpp"
 #include "model/log/command.hpp"
 #include "model/log/job.hpp"
@@ -128,10 +129,12 @@ public:
   /// Like `message`, with `redact_for`. Use it for all that a client receives.
   std::optional<conv_entry> message_for(const conversation_row& conv,
                                         const user_id& user, message_seq seq);
-  /// Removes what `entry` reveals about history that is hidden from the user.
-  /// `conv` is the conversation as visible to that user.
+  /// Removes what `entry` reveals about history that is hidden from the user,
+  /// about erased users and about overwritten settings.
+  /// `conv` is the conversation as visible to that user. `is_erased` defaults
+  /// to the `erasures` of its shard.
   void redact_for(const conversation_row& conv, const user_id& user,
-                  conv_entry& entry);
+                  conv_entry& entry, const erasure_lookup& is_erased = {});
   /// Reads a conversation event of any kind, including edits and reactions.
   std::optional<conv_entry> entry(const conversation_row& conv,
                                   message_seq seq);
@@ -150,6 +153,8 @@ public:
   user_id user_of_identity(const std::string& identity);
   user_sessions sessions_of(const user_id& user);
   std::optional<sweep_row> sweep(shard_id shard, const user_id& user);
+  /// Tells from the tables of `shard` whether a user of any shard is erased.
+  erasure_lookup erasures(shard_id shard);
   /// The conversations that a user is in, sorted by id, starting after `after`.
   std::vector<membership_row> conversations_of(const user_id& user,
                                                std::string_view after,

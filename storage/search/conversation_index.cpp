@@ -41,8 +41,10 @@ bool conversation_index::update() {
     return false;
   bool has_rebuilt = false;
   for (const auto& segment : segments_)
-    if (file_.edits_in(conv_, segment).size() * limits::index_messages_per_edit
-        > segment.weight) {
+    if (segment.has_unlisted_deletions
+        || file_.edits_in(conv_, segment).size()
+               * limits::index_messages_per_edit
+             > segment.weight) {
       if (budget_ == 0)
         return false;
       rebuild(segment);
@@ -99,8 +101,8 @@ bool conversation_index::mark_stale_segments() {
 }
 
 void conversation_index::note_change(const conv_entry& change) {
-  const bool is_edit = change.as<edit_entry>() != nullptr;
-  if (!is_edit && change.as<deletion_entry>() == nullptr)
+  if (change.as<edit_entry>() == nullptr
+      && change.as<deletion_entry>() == nullptr)
     return;
   const auto target = *change.target();
   const auto segment
@@ -110,8 +112,9 @@ void conversation_index::note_change(const conv_entry& change) {
   if (segment == segments_.end() || target <= segment->seqs.after)
     return;
   file_.mark_stale(conv_, *segment);
-  if (is_edit)
-    file_.add_edit(conv_, target);
+  // A deleted message too becomes a candidate for every search. Otherwise the
+  // cost and the cursor of a search would show whether it had the word.
+  file_.add_edit(conv_, target);
 }
 
 /// False if the database has been replaced by an older copy.

@@ -15,6 +15,10 @@ namespace {
 /// An index file with a different format version is rebuilt.
 constexpr std::int64_t index_format = 5;
 
+/// The values of the column `is_stale`, besides 0.
+constexpr std::int64_t stale_before_1_3 = 1;
+constexpr std::int64_t stale_since_1_3 = 2;
+
 /// With these settings, a power loss may lose the last transactions, but does
 /// not corrupt the file.
 constexpr auto index_settings = R"(
@@ -131,8 +135,8 @@ std::vector<segment_info> index_file::segments_of(const conv_id& conv,
       fail("the search index has an invalid segment");
       return {};
     }
-    segments.push_back(
-      {seqs, from_sql(row[2]), row[3] != 0, row[4], row[5], row[6], row[7]});
+    segments.push_back({seqs, from_sql(row[2]), row[3] != 0, row[4], row[5],
+                        row[6], row[7], row[3] == stale_before_1_3});
   }
   return segments;
 }
@@ -157,8 +161,16 @@ lookup index_file::find(const conv_id& conv, seq_range seqs,
     const auto next = segments_of(conv, seqs.after, 1);
     if (next.empty() || next[0].seqs.after > seqs.after)
       break;
-    for (const auto message :
-         read(next[0], &found.bytes).find(terms, edits_in(conv, next[0])))
+    // The blocks that a stale segment reads depend on removed words, so they
+    // must not affect the cost, which decides where a page of results ends.
+    std::size_t bytes = 0;
+    const auto matches
+      = read(next[0], &bytes).find(terms, edits_in(conv, next[0]));
+    found.bytes += next[0].is_stale
+                     ? std::min(from_sql(next[0].block_count), terms.size() + 2)
+                         * 2 * overflow_page_bytes
+                     : bytes;
+    for (const auto message : matches)
       if (message.seq > seqs.after && message.seq <= seqs.last)
         found.candidates.push_back(message);
     seqs.after = next[0].seqs.last;
@@ -246,7 +258,7 @@ segment_info index_file::add(const conv_id& conv, segment_info segment,
   }
   db.run("INSERT INTO segments VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
          {conv.value(), to_sql(segment.seqs.after), to_sql(segment.seqs.last),
-          to_sql(segment.weight), std::int64_t{segment.is_stale},
+          to_sql(segment.weight), segment.is_stale ? stale_since_1_3 : 0,
           segment.oldest_ms, segment.newest_ms, segment.first_block,
           segment.block_count});
   return segment;
@@ -262,8 +274,8 @@ void index_file::extend(const conv_id& conv, segment_info& segment,
 void index_file::mark_stale(const conv_id& conv, segment_info& segment) {
   if (!std::exchange(segment.is_stale, true))
     transaction().run(
-      "UPDATE segments SET is_stale = 1 WHERE conv = ? AND last = ?",
-      {conv.value(), to_sql(segment.seqs.last)});
+      "UPDATE segments SET is_stale = ? WHERE conv = ? AND last = ?",
+      {stale_since_1_3, conv.value(), to_sql(segment.seqs.last)});
 }
 
 void index_file::erase(const conv_id& conv, const segment_info& segment) {

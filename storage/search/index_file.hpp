@@ -27,6 +27,9 @@ struct segment_info {
   unix_ms newest_ms = 0;
   std::int64_t first_block = 0;
   std::int64_t block_count = 0;
+  /// Release 1.2 marked the segment as stale, and did not list its deleted
+  /// messages for `edits_in`.
+  bool has_unlisted_deletions = false;
 };
 
 struct lookup {
@@ -56,7 +59,7 @@ public:
   [[nodiscard]] std::vector<segment_info>
   segments_of(const conv_id& conv, message_seq after = {},
               std::size_t limit = INT64_MAX);
-  /// Returns the messages whose current text is missing from their segment.
+  /// Returns the messages that were edited or deleted after they were indexed.
   [[nodiscard]] std::vector<message_seq> edits_in(const conv_id& conv,
                                                   const segment_info& segment);
   /// Returns the messages in `seqs` that may have all of `pattern::terms`.

@@ -119,12 +119,13 @@ segment_reader::find(std::span<const std::string> terms,
     scan_term(*this, root, term, [&](std::string_view, std::string_view value) {
       decode_postings(base, value, seqs);
     });
-    if (!matches.empty())
+    if (&term != &terms.front())
       std::erase_if(seqs, [&](message_seq seq) {
         return !std::ranges::binary_search(matches, seq);
       });
     matches = std::move(seqs);
-    if (matches.empty())
+    // Stopping early must not depend on the old text of the `extra` messages.
+    if (matches.empty() && extra.empty())
       break;
     std::ranges::sort(matches);
   }

@@ -149,7 +149,11 @@ function groupText(entry, name, earlier) {
     return name
       ? t("{name} changed the group: {state}", { name, state })
       : t("You changed the group: {state}", { state });
-  if (earlier.open === entry.open || earlier.title !== entry.title) return renamingText(entry, name, earlier);
+  // The server omits a title that has been overwritten since.
+  if (!entry.title && earlier.open === entry.open)
+    return name ? t("{name} changed the settings", { name }) : t("You changed the settings");
+  if (entry.title && (earlier.open === entry.open || earlier.title !== entry.title))
+    return renamingText(entry, name, earlier);
   if (entry.open) return name ? t("{name} made the group public", { name }) : t("You made the group public");
   return name ? t("{name} made the group private", { name }) : t("You made the group private");
 }

@@ -1,6 +1,7 @@
 // Applies the visibility rules for directory lookups and message search. The
 // `--directory` option controls which users and groups are visible.
 #include "actors/connection/commands/handlers.hpp"
+#include "model/conversations/redaction.hpp"
 #include "model/limits/directory.hpp"
 #include "model/limits/search.hpp"
 
@@ -23,10 +24,17 @@ bool use_directory_privilege(const command_context& context,
 reply_task run_in_connection(command_context context,
                              frame::profile_get request) {
   request.recent = context.client.recent;
-  if (!context.by.may_find())
-    return context.call_user(context.by.user, std::move(request));
-  return context.call_list(
-    {.query = profiles_query{sorted_unique(request.users)}});
+  const user_id erased{std::string{erased_user_placeholder}};
+  const bool wants_erased = std::erase(request.users, erased) > 0;
+  const read_list list{.query = profiles_query{sorted_unique(request.users)}};
+  auto lookup = context.by.may_find()
+                  ? context.call_list(list)
+                  : context.call_user(context.by.user, std::move(request));
+  auto reply = AWAIT(std::move(lookup));
+  if (wants_erased)
+    get<frame::profile_page>(reply).profiles.push_back(
+      {.user = erased, .removed = true});
+  co_return reply;
 }
 
 reply_task run_in_connection(command_context context,

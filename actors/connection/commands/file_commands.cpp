@@ -153,6 +153,9 @@ reply_task run_in_connection(command_context context,
     wanted.ids.push_back(row.file.id);
   auto second = AWAIT(context.call_list({wanted}));
   auto& page = get<frame::file_page>(second);
+  std::erase_if(page.files, [&](const frame::file_status& row) {
+    return row.file.owner != owner; // only a report keeps the file
+  });
   // Both query results are sorted by file id, so their pagination cursors are
   // interchangeable.
   if (page.next.empty())

@@ -23,6 +23,35 @@ bool has_opinion(const conv_entry& entry) {
 
 } // namespace
 
+sweep_work find_unmarked_erasures(storage::state_store& store, shard_id shard,
+                                  erasure_scan& scan, unix_ms now) {
+  const auto is_marked = store.erasures(shard);
+  scan.has_ended = is_marked({});
+  if (scan.has_ended)
+    return {};
+  sweep_work work;
+  const auto names = store.positions(shard, {storage::data_table::user},
+                                     scan.after, limits::sweep_step_rows / 2);
+  for (const auto& name : names) {
+    if (work.size() == limits::sweep_step_commands)
+      return work;
+    scan.after = name;
+    ++scan.users;
+    work.rows += 2;
+    if (const auto row = store.user(user_id{name});
+        row && row->removal && row->removal->mode == removal_mode::erase
+        && !is_marked(row->user))
+      work.commits.emplace_back(shard, start_sweep{.user = row->user,
+                                                   .mode = removal_mode::erase,
+                                                   .now_ms = now});
+  }
+  scan.has_ended = names.empty();
+  // Repeating a scan of one step is cheaper than a Raft command.
+  if (scan.has_ended && scan.users > limits::sweep_step_rows / 2)
+    work.commits.emplace_back(shard, finish_sweep{});
+  return work;
+}
+
 shard_sweep::shard_sweep(storage::state_store& store, shard_id shard,
                          const user_id& after)
   : store_(&store), shard_(shard) {
@@ -53,7 +82,6 @@ sweep_work shard_sweep::take_step(unix_ms now, bool is_disk_full) {
       case phase::members: sweep_members(work, is_disk_full); break;
       case phase::messages: sweep_messages(work); break;
       case phase::reactions: sweep_reactions(work); break;
-      case phase::reports: sweep_report(work); break;
       case phase::hooks: sweep_hook(work); break;
       case phase::noting:
       case phase::finishing: conclude(work); break;
@@ -98,7 +126,7 @@ void shard_sweep::find_conversation() {
   const auto found = store_->positions(
     shard_, {storage::data_table::conversation}, conv_.value(), 1);
   if (found.empty())
-    return begin_phase(phase::reports);
+    return begin_phase(phase::hooks);
   conv_ = conv_id{found.front()};
   has_read_entries_ = false;
   begin_phase(phase::members);
@@ -238,24 +266,6 @@ void shard_sweep::sweep_reactions(sweep_work& work) {
     if (has_opinion(entry) && erases(entry.from))
       work.commits.emplace_back(shard_, blank_reaction{conv_, seq_, now_});
   }
-}
-
-/// Closes abuse reports about an erased user's messages, unless the user
-/// deleted their own account. A report keeps a copy of the message, even a
-/// deleted one.
-void shard_sweep::sweep_report(sweep_work& work) {
-  const auto found
-    = store_->positions(shard_, {storage::data_table::report}, position_, 1);
-  if (found.empty() || !erases_any_)
-    return begin_phase(phase::hooks);
-  position_ = found.front();
-  const auto report = store_->report(shard_, position_);
-  if (!report)
-    return;
-  if (const auto author = find_author(report->message, work);
-      erases(author) && !users_.at(author).by_self)
-    work.commits.emplace_back(shard_,
-                              close_reports{report->conv, report->seq, now_});
 }
 
 /// Revokes the deleted users' incoming webhooks. This runs after their messages

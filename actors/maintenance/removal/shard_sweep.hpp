@@ -23,6 +23,22 @@ struct sweep_work {
   }
 };
 
+/// The progress of `find_unmarked_erasures`.
+struct erasure_scan {
+  std::string after{}; // the last user that was read
+  std::size_t users = 0;
+  bool has_ended = false;
+};
+
+/// Returns the next commands that repeat the erasures of this shard's users
+/// from before cluster version 6, so that every shard learns to hide their ids.
+/// Call it only between two `shard_sweep` passes, because a pass that is in
+/// progress would finish the repeated erasure without telling the other shards.
+[[nodiscard]] sweep_work find_unmarked_erasures(storage::state_store& store,
+                                                shard_id shard,
+                                                erasure_scan& scan,
+                                                unix_ms now);
+
 /// One pass over a shard for its pending account deletions. Makes blocking
 /// reads and no writes. The position is not persisted: a new leader starts
 /// over, and finds less left to delete.
@@ -56,7 +72,6 @@ private:
     members,
     messages,
     reactions,
-    reports,
     hooks,
     noting,
     finishing,
@@ -70,7 +85,6 @@ private:
   void sweep_members(sweep_work& work, bool is_disk_full);
   void sweep_messages(sweep_work& work);
   void sweep_reactions(sweep_work& work);
-  void sweep_report(sweep_work& work);
   void sweep_hook(sweep_work& work);
   void conclude(sweep_work& work);
 
@@ -94,7 +108,7 @@ private:
   bool has_read_entries_ = false; // a block of `conv_` was not skipped
   unix_ms now_ = 0;
   phase phase_ = phase::accounts;
-  std::string position_; // the last user, report or webhook processed
+  std::string position_; // the last user or webhook processed
   conv_id conv_;
   message_seq seq_; // the last entry of `conv_` that was read
   message_seq end_; // the first seq written after this phase began

@@ -16,8 +16,13 @@ public:
 
   task<pause> step(shard_id shard) override {
     auto& sweep = shards_[shard.value()].sweep;
-    if (!sweep || sweep->has_ended())
-      co_return begin_sweep(shard);
+    if (!sweep || sweep->has_ended()) {
+      if (shards_[shard.value()].scan.has_ended
+          || services_.settings.cluster_version() < version_1_3)
+        co_return begin_sweep(shard);
+      AWAIT(repeat_earlier_erasures(shard));
+      co_return pause{0};
+    }
     const auto before = *sweep;
     const auto work
       = sweep->take_step(services_.now(), services_.status.space_level
@@ -45,10 +50,23 @@ private:
   struct shard_progress {
     std::optional<shard_sweep> sweep{};
     log_index checked{}; // no deletion was pending at this log index
+    erasure_scan scan{};
   };
 
+  task<> repeat_earlier_erasures(shard_id shard) {
+    auto scan = shards_[shard.value()].scan;
+    const auto work
+      = find_unmarked_erasures(store_, shard, scan, services_.now());
+    charge({work.rows, work.size()});
+    std::vector<task<>> parts;
+    for (const auto& [target, change] : work.commits)
+      parts.push_back(commit(target, change, true));
+    AWAIT(when_all_ended(std::move(parts)));
+    shards_[shard.value()].scan = scan;
+  }
+
   pause begin_sweep(shard_id shard) {
-    auto& [sweep, checked] = shards_[shard.value()];
+    auto& [sweep, checked, scan] = shards_[shard.value()];
     const auto applied = store_.applied(shard);
     if (applied == checked)
       return limits::job_poll;

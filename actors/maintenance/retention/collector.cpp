@@ -34,7 +34,8 @@ public:
 
 private:
   task<> collect(shard_id shard, file_row file) {
-    if (!file.sha256.empty()) {
+    // An attached file is kept for a report: see `refund_evidence`.
+    if (!file.sha256.empty() && file.state != file_state::attached) {
       const auto removed = AWAIT_RESULT(
         ask(self_, context_.file_deleter, object_name(file.id, file.sha256)));
       if (!removed) {

@@ -22,6 +22,7 @@ std::optional<frame::report_info> load_row(list_source source,
   const auto conv = report ? store.conversation(report->conv) : std::nullopt;
   if (!conv)
     return std::nullopt;
+  redact_erased(report->reporter, store.erasures(source.shard));
   return frame::report_info{report->conv,     conv->title,
                             report->reporter, report->reason,
                             report->at_ms,    std::move(report->message)};

@@ -121,6 +121,8 @@ std::string event_text(const entry& one, const name_cache& book) {
         return " made " + names(one.members, book) + ' ' + safe_text(one.role);
       if (!one.topic.empty())
         return " set the topic: " + safe_text(one.topic);
+      if (one.title.empty()) // the server omits an overwritten title
+        return " changed the group's settings";
       return " changed the group: \"" + safe_text(one.title) + "\", "
              + (one.open ? "public" : "private");
     default: return " (unsupported event)";

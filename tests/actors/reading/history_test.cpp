@@ -133,8 +133,9 @@ TEST_CASE_FIXTURE(fixture, "any number of edits adds one row to a page") {
   say(20);
   (void)read(newest(10));
   const auto without_edits = rows_read;
-  // The query reads 10 messages, one lookahead row and the conversation's row.
-  CHECK(without_edits == 12);
+  // The query reads 10 messages, one lookahead row, the conversation's row, and
+  // whether the author is erased.
+  CHECK(without_edits == 13);
   edit(20, 300);
   const auto page = read(newest(10));
   // The edits leave a gap in the message seqs, which causes one extra read of

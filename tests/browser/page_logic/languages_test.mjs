@@ -49,7 +49,7 @@ const NOT_SHOWN = [
   "ChromeOS",
   "Linux",
 ];
-const FILES_WITHOUT_TEXTS = ["files/mp4.js", "ui/markdown/code_blocks.js"];
+const FILES_WITHOUT_TEXTS = ["files/matroska.js", "files/mp4.js", "files/mp4_chunks.js", "ui/markdown/code_blocks.js"];
 
 test("the source has no English text outside the catalogue", () => {
   const found = [];

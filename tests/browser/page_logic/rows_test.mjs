@@ -93,6 +93,8 @@ describe("a change to a group", () => {
       ["ben changed the group: “Lunch”, private", { ...updated, title: "Lunch", open: false }],
       ["ben named the group “Dinner”", { ...updated, title: "Dinner", open: false }, { title: "Lunch", open: false }],
       ["ben made the group public", { ...updated, title: "Lunch", open: true }, { title: "Lunch", open: false }],
+      ["ben changed the settings", { ...updated, title: "", open: false }, { title: "Lunch", open: false }],
+      ["ben made the group public", { ...updated, title: "", open: true }, { title: "Lunch", open: false }],
       [
         "ben named the group “Tea” and made it private",
         { ...updated, title: "Tea", open: false },

@@ -19,7 +19,7 @@ import { until } from "../lib/wait.mjs";
 const place = tempDir();
 const backup = join(place, "backup");
 const [erased, expired, kept, inFiles] = [[], [], [], []];
-let cluster, node, key, shop, ann, bob, cat, accounts, group;
+let cluster, node, key, shop, ann, bob, cat, accounts, group, rude;
 
 /// Adds a unique word to `list`, which the test later searches for on disk. The prefix `label`
 /// identifies where the word is used.
@@ -55,7 +55,7 @@ async function fillGroup(conv) {
   const { seq } = await cat.send(conv, word(kept, "cat"));
   await ann.ask("msg.react", { conv, seq, reaction: word(erased, "react") });
   await ann.ask("msg.report", { conv, seq, reason: word(erased, "reason") });
-  const rude = await ann.send(conv, word(erased, "report"));
+  rude = await ann.send(conv, word(erased, "report"));
   await bob.ask("msg.report", { conv, seq: rude.seq });
   await ann.ask("msg.delete", { conv, seq: rude.seq });
 }
@@ -165,9 +165,13 @@ test("an erasure survives the loss of a node, and members are notified", async (
   );
   assert.deepEqual((await shop.ask("invite.list")).invites, []);
   assert.deepEqual(
-    (await shop.ask("report.list")).reports.map(({ seq }) => seq),
-    [2],
+    (await shop.ask("report.list")).reports.map(({ seq, reporter }) => [seq, reporter]),
+    [
+      [2, "~erased"],
+      [rude.seq, "bob"],
+    ],
   );
+  await shop.ask("report.close", { conv: group, seq: rude.seq });
   assert.deepEqual(await bob.ask("contact.remove", { user: "ann" }), {});
 });
 
@@ -219,6 +223,7 @@ test("a restore replays a list of erasures", async t => {
   const { messages } = await client.ask("msg.history", { conv: "a:never", entries: true });
   assert(messages.length > 0 && messages.every(message => !message.body));
   assert(BigInt((await client.send("a:never", "again")).id) > BigInt(messages.at(-1).id));
+  await client.ask("report.close", { conv: group, seq: rude.seq });
   await admin(restored, "purge");
   assert.deepEqual(await wordsIn(data, [...erased, ...kept]), kept);
 });

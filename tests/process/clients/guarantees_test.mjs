@@ -76,9 +76,11 @@ test("reusing the cid of a deleted message reports that nothing was stored", asy
   const first = await bob.send(conv, { text: "yes" }, { cid: "reused" });
   await bob.deleteMessage(conv, first.seq);
   const warn = t.mock.method(console, "warn", () => {});
-  await assert.rejects(bob.send(conv, { text: "no" }, { cid: "reused" }), { code: "conflict" });
-  for (const sender of [client, bob])
-    assert.deepEqual(await sender.send(conv, { text: "yes" }, { cid: "reused" }), { ...first, superseded: true });
+  for (const [sender, text] of [
+    [client, "yes"],
+    [bob, "no"],
+  ])
+    assert.deepEqual(await sender.send(conv, { text }, { cid: "reused" }), { ...first, superseded: true });
   assert.equal(warn.mock.calls.filter(call => /nothing was stored/.test(call.arguments[0])).length, 2);
 });
 

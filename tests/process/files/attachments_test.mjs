@@ -107,7 +107,7 @@ test("a report keeps a deleted image available to admins until the report ends",
     const { seq } = await send(conv, { id });
     await bob.ask("msg.report", { conv, seq });
     await ann.ask("msg.delete", { conv, seq });
-    assert.equal(await ann.rejection("file.cancel", { id }), "conflict");
+    assert.deepEqual(await ann.ask("file.cancel", { id }), {}); // as for any deleted file
     assert.equal(await readersOf(id), "root shop");
     await end(conv, seq);
     await until("the collector", () => !isStored(id));

@@ -32,8 +32,12 @@ bool explains(const operation& op, const json& entry) {
     return false;
   if (entry["reaction"] == "-") // erased with its message
     return true;
+  if (op.args["title"] && op.name != "conv.put"
+      && !entry["title"].text().empty() // see `check_titles`
+      && op.args["title"] != entry["title"])
+    return false;
   for (const auto* key :
-       {"reaction", "on", "reply_to", "thread_only", "members", "title"})
+       {"reaction", "on", "reply_to", "thread_only", "members"})
     if (!op.args[key].raw().starts_with("null") && op.name != "conv.put"
         && op.args[key] != entry[key])
       return false;
@@ -87,6 +91,25 @@ void check_causes(const conversation_log& log) {
     require(has_cause, "rejected or repeated write: expected no entry, saw ",
             entry.stored, "; the closest command is ", candidate);
   }
+}
+
+/// The log shows the current title from the entry that set it on, and no other.
+void check_titles(const conversation_log& log) {
+  std::string current;
+  const operation* rename = nullptr;
+  for (const auto& entry : log.entries) {
+    if (type_of(entry.stored) != "conv.updated" || entry.stored["role"])
+      continue;
+    const auto title = entry.stored["title"].text();
+    require(current.empty() || title == current, "leak: the title of ",
+            log.conv, " was overwritten by ", entry.stored, ", but saw ",
+            current);
+    current = title;
+    if (entry.cause != nullptr && entry.cause->args["title"])
+      rename = entry.cause;
+  }
+  if (rename != nullptr)
+    require(!current.empty(), "lost write: saw no title after ", *rename);
 }
 
 /// Commands that share a connection take effect in the order sent.
@@ -167,6 +190,7 @@ void check_writes(const model& facts) {
   for (const auto& [conv, log] : facts.logs) {
     check_acknowledged(log);
     check_causes(log);
+    check_titles(log);
     check_sequence(log, ids);
     check_pipelining(log);
     check_authors(log);

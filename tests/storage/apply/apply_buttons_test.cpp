@@ -133,6 +133,18 @@ TEST_CASE_FIXTURE(buttons, "an approval keeps its hash until its deletion") {
   CHECK(run(sent).as<duplicate_result>()->superseded);
 }
 
+TEST_CASE_FIXTURE(buttons, "no retry reveals a vote in a deleted poll") {
+  send(message_with(poll));
+  const auto vote = click_of(bob, "yes");
+  auto guess = vote;
+  guess.action = "no";
+  run(vote);
+  CHECK(run(guess).error == errc::conflict);
+  run(delete_message{group, ann, target, next()});
+  CHECK(run(vote).error == errc::none);
+  CHECK(run(guess) == run(vote));
+}
+
 TEST_CASE_FIXTURE(buttons, "each user has one vote, which may change") {
   send(message_with(poll));
   const auto early = click_of(bob, "yes");

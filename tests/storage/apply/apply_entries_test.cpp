@@ -251,7 +251,21 @@ TEST_CASE_FIXTURE(talk, "a late retry of an edit does not undo a newer one") {
   CHECK(again == apply_result{.content = original});
   CHECK(message(1).body == "{\"a\":3}");
   CHECK(edit_as("e2", "{\"a\":4}").error == errc::conflict);
-  CHECK(edit_as("e1", "{\"a\":4}").error == errc::conflict);
+  CHECK(edit_as("e1", "{\"a\":4}") == again); // confirms no guess of the text
+}
+
+TEST_CASE_FIXTURE(talk, "no retry reveals a reaction to a deleted message") {
+  const auto react_as = [this](const char* cid, const char* text) {
+    return run(react_message{group, ann, first, text, true, next(), cid});
+  };
+  REQUIRE(react_as("r1", "yes").fresh);
+  REQUIRE_FALSE(react_as("r2", "yes").fresh); // has a hash, but no entry
+  CHECK(react_as("r1", "no").error == errc::conflict);
+  erase(bob);
+  for (const auto* cid : {"r1", "r2"}) {
+    CHECK(react_as(cid, "yes").error == errc::none);
+    CHECK(react_as(cid, "no") == react_as(cid, "yes"));
+  }
 }
 
 TEST_CASE_FIXTURE(

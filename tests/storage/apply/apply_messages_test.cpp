@@ -104,11 +104,29 @@ TEST_CASE_FIXTURE(chat, "the same cid with another body is a conflict") {
 }
 
 TEST_CASE_FIXTURE(chat, "no retry brings a deleted message back") {
+  cluster_version = version_1_2;
   auto first = test::position_in(run(said(ann, "c1", R"({"a":1})")));
   run(delete_message{group, ann, first.seq, first.id});
   first.superseded = true;
   CHECK(run(said(ann, "c1", R"({"a":1})")) == apply_result{.content = first});
   CHECK(run(said(ann, "c1", R"({"a":2})")).error == errc::conflict);
+}
+
+TEST_CASE_FIXTURE(chat, "no retry confirms a guess of removed text") {
+  for (const auto version : {version_1_2, version_1_3})
+    for (const bool is_edit : {false, true}) {
+      cluster_version = version;
+      const auto cid = std::to_string(index);
+      auto first = test::position_in(run(said(ann, cid, R"({"a":1})")));
+      if (is_edit)
+        run(edit_message{group, ann, first.seq, "{}", first.id});
+      else
+        run(delete_message{group, ann, first.seq, first.id});
+      cluster_version = version_1_3;
+      first.superseded = true;
+      for (const auto* guess : {R"({"a":1})", R"({"a":2})", R"({"a":3})"})
+        CHECK(run(said(ann, cid, guess)) == apply_result{.content = first});
+    }
 }
 
 TEST_CASE_FIXTURE(chat, "each sender has its own cids") {

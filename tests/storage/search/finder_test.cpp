@@ -173,6 +173,40 @@ TEST_CASE_FIXTURE(rig, "a search follows edits and deletions at once") {
   CHECK(index->failures() == 0);
 }
 
+TEST_CASE_FIXTURE(rig,
+                  "a search costs the same for a removed word as for any") {
+  for (int i = 0; i < 600; ++i)
+    say(i == 300 ? "alpha omega" : "filler" + std::to_string(i));
+  run_round();
+  const auto remove = [this] {
+    apply(club, delete_message{club, ann, message_seq{301}, next_id()});
+  };
+  SUBCASE("after a deletion") {
+    remove();
+  }
+  SUBCASE("after an edit") {
+    edit(301, "tea");
+  }
+  SUBCASE("after a deletion that release 1.2 has noted") {
+    remove();
+    run_round();
+    index.reset();
+    search::sqlite_connection{
+      dir.path() / (std::to_string(shard_of(club).value()) + ".sqlite")}
+      .run_script("UPDATE segments SET is_stale = 1 WHERE is_stale;"
+                  "DELETE FROM edits");
+    restart();
+  }
+  run_round();
+  const auto count_work = [this](const char* text) {
+    CHECK(find(text).empty());
+    return last.work.rows;
+  };
+  CHECK(count_work("alpha") == count_work("alphb"));
+  CHECK(count_work("alpha omega") == count_work("alphb omegb"));
+  CHECK(index->failures() == 0);
+}
+
 TEST_CASE_FIXTURE(rig, "only members find a message") {
   say("tea");
   CHECK(find("tea", user_id{"eve"}).empty());

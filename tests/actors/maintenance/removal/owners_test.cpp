@@ -297,7 +297,7 @@ TEST_CASE_FIXTURE(full_tables, "owners: the test has a row in every table") {
   start_long_job();
   const conv_id left{"g:left"};
   run(shard_of(left), delete_conversation{left, alice, true, now});
-  run(shard, start_sweep{user_id{"stranger"}});
+  run(shard, start_sweep{user_id{"stranger"}, removal_mode::erase});
   run(shard, fence_key{"stolen", now});
   run(shard, trim_feed{1});
   run(control_shard, admit_node{"host:1", "http://host:2"});
@@ -344,6 +344,9 @@ TEST_CASE_FIXTURE(full_tables, "owners: messages expire") {
 TEST_CASE_FIXTURE(full_tables, "owners: a user is erased") {
   run(shard_of(alice), remove_user{alice, removal_mode::erase, now});
   finish_work();
+  CHECK(tables_with("secret") == std::set{data_table::report});
+  for (const auto seq : sent)
+    run(shard, close_reports{group, seq, now});
   // Commands that were still in flight must not recreate any rows.
   run(shard_of(alice), count_bytes{alice, 1, 10, 1000});
   filler.membership(alice, group, conv_kind::group);

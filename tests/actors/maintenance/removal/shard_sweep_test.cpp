@@ -244,6 +244,38 @@ TEST_CASE_FIXTURE(
   CHECK(filler.put(links, bind_identity{"1f", eve, bob}).fresh);
 }
 
+TEST_CASE_FIXTURE(scene, "sweep: an erasure of release 1.2 is repeated once") {
+  const auto home = shard_of(ann);
+  const auto scan_users = [&] {
+    std::size_t rows = 0;
+    for (erasure_scan scan; !scan.has_ended;) {
+      const auto work = find_unmarked_erasures(store, home, scan, 1);
+      CHECK(work.size() <= limits::sweep_step_commands);
+      CHECK(work.rows <= limits::sweep_step_rows);
+      rows += work.rows;
+      carry_out(work);
+    }
+    return rows;
+  };
+  filler.version = version_1_2;
+  std::vector<user_id> users;
+  for (std::size_t i = 0; i < limits::sweep_step_rows; ++i)
+    at_home(create_user{users.emplace_back(test::user_in(home, i))});
+  constexpr std::size_t removed = 2 * limits::sweep_step_commands + 4;
+  for (std::size_t i = 0; i < removed; ++i)
+    at_home(remove_user{users[i],
+                        i % 2 == 0 ? removal_mode::erase : removal_mode::keep});
+  sweep_all();
+  CHECK_FALSE(store.erasures(shard_of(group))(users[0]));
+  filler.version = version_1_3;
+  CHECK(scan_users() > 0);
+  sweep_all();
+  for (const auto shard : {home, shard_of(group)})
+    for (std::size_t i = 0; i < users.size(); ++i)
+      CHECK(store.erasures(shard)(users[i]) == (i < removed && i % 2 == 0));
+  CHECK(scan_users() == 0);
+}
+
 TEST_CASE_FIXTURE(scene, "sweep: only a restore removes an operator") {
   const auto shard = shard_of(bob);
   filler.put(shard, create_user{.user = bob, .uses_setup = true});

@@ -105,15 +105,11 @@ TEST_CASE_FIXTURE(fixture, "a retry does not bring an expired message back") {
   CHECK(retry.as<duplicate_result>()->seq == message_seq{1});
   // Unlike a retry, a second import restores the expired message.
   CHECK(fill.put(shard_of(tea), imported).fresh);
-  // Only a checksum of the expired body is left. It rejects nearly all other
-  // bodies, but matches too many to identify the original.
-  int matches = 0;
-  for (int guess = 0; guess < 2000; ++guess) {
+  // Nothing tells the expired body from another one.
+  for (int guess = 0; guess < 10; ++guess) {
     sent.body = std::to_string(guess);
-    matches += fill.put(shard_of(tea), sent).error != errc::conflict;
+    CHECK(fill.put(shard_of(tea), sent) == retry);
   }
-  CHECK(matches > 0);
-  CHECK(matches < 25);
 }
 
 TEST_CASE_FIXTURE(fixture, "a leader's old date does not expire a message") {
