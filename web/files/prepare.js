@@ -5,13 +5,12 @@ import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { readAnimation } from "./animation.js";
 import { boxOf, isAvif, kindOf } from "./kinds.js";
-import { removeMp4Metadata } from "./mp4.js";
 import { encodePreview } from "./preview.js";
+import { isVideo, removeVideoMetadata } from "./video.js";
 
 /** Photos are also detected by extension, because browsers report no MIME type for some of these formats. */
 const PHOTO_NAME = /\.(jpe?g|hei[cf]|tiff?|jxl|dng|cr[23]|nef|arw|orf|raf|rw2)$/i;
 const PHOTO_TYPE = /^image\/(jpeg|a?png|webp|avif|hei[cf]|tiff|jxl)$/;
-const MP4_TYPE = /^video\/(mp4|quicktime|x-m4v|3gpp)$/;
 /** Output formats for input types that support transparency. All other types become JPEG. */
 const OUTPUT_TYPES = { "image/png": "image/png", "image/webp": "image/webp", "image/avif": "image/webp" };
 const QUALITY = 0.86;
@@ -36,7 +35,7 @@ function isPhoto({ type, name }) {
 
 /** Whether the file may contain camera metadata, so that the "Original" option (send the file unchanged) applies. */
 export function mayHaveCameraData(file) {
-  return isPhoto(file) || MP4_TYPE.test(file.type);
+  return isPhoto(file) || isVideo(file);
 }
 
 function rejectCleanup() {
@@ -142,7 +141,7 @@ async function measureVideo(file) {
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);
   if (isPhoto(file) || kindOf(file) === "picture") return preparePicture(file, mustClean);
-  const cleaned = mustClean && (await removeMp4Metadata(file).catch(rejectCleanup));
+  const cleaned = mustClean && (await removeVideoMetadata(file).catch(rejectCleanup));
   return {
     file: cleaned ? new File([cleaned], file.name, { type: file.type }) : file,
     ...(kindOf(file) === "video" && (await measureVideo(file))),

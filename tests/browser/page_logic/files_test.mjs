@@ -5,7 +5,6 @@ import { describe, it } from "node:test";
 
 import { boxOf, fileNameOf, kindOf, sizeText } from "../../../web/files/kinds.js";
 import { FileLinks } from "../../../web/files/links.js";
-import { removeMp4Metadata } from "../../../web/files/mp4.js";
 import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 describe("an untrusted file", () => {
@@ -50,32 +49,5 @@ describe("signed file URLs", () => {
     assert.equal(draw()[0], "http://two/1");
     await settled();
     assert.equal(draw()[0], "http://two/2");
-  });
-});
-
-describe("an MP4 file", () => {
-  const box = (type, content) => `\0\0\0${String.fromCharCode(8 + content.length)}${type}${content}`;
-  const film = tag =>
-    Buffer.from(
-      box("ftyp", "isom") +
-        "\0\0\0\x01mdat\0\0\0\0\0\0\0\x14udta" +
-        box("moov", box("trak", box("tkhd", "size") + tag("meta")) + tag("udta")) +
-        tag("uuid"),
-    );
-  const tagged = film(type => box(type, "Paris"));
-
-  it("loses its metadata, and all offsets stay the same", async () =>
-    assert.deepEqual(
-      Buffer.from(await (await removeMp4Metadata(new Blob([tagged]))).arrayBuffer()),
-      film(() => box("free", "\0".repeat(5))),
-    ));
-
-  it("keeps its size or is rejected, whichever byte is damaged", async () => {
-    for (const index of tagged.keys())
-      for (const byte of [0, 1, 255]) {
-        const damaged = Buffer.from(tagged).fill(byte, index, index + 1);
-        const outcome = await removeMp4Metadata(new Blob([damaged])).catch(error => error);
-        assert.ok(outcome instanceof RangeError || outcome.size === tagged.length);
-      }
   });
 });
