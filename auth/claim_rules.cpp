@@ -3,6 +3,8 @@
 
 #include "support/text.hpp"
 
+#include <algorithm>
+
 namespace caucus::auth {
 
 namespace {
@@ -25,7 +27,45 @@ expected<void> check_domain(const claim_rules& rules, const claim_set& claims) {
                     + "` has a domain that is not allowed on this server."};
 }
 
+bool implies_group(const claim_rules& known, const claim_rules& wanted) {
+  return wanted.group.empty()
+         || (known.group == wanted.group
+             && known.group_claim == wanted.group_claim);
+}
+
+bool implies_domain(const claim_rules& known, const claim_rules& wanted) {
+  if (wanted.domains.empty())
+    return true;
+  const auto allowed = ' ' + wanted.domains + ' ';
+  for (std::string_view rest = known.domains; !rest.empty();)
+    if (const std::string domain{take_part(rest, ' ')};
+        !domain.empty() && allowed.find(' ' + domain + ' ') == allowed.npos)
+      return false;
+  return !known.domains.empty() && known.domain_claim == wanted.domain_claim
+         && (wanted.trusts_email || !known.trusts_email);
+}
+
 } // namespace
+
+bool claim_rules::implies(const claim_rules& other) const {
+  const auto is_implied = [&](auto test) {
+    return test(*this, other)
+           || std::ranges::any_of(inherited, [&](const claim_rules& more) {
+                return test(more, other);
+              });
+  };
+  return is_implied(implies_group) && is_implied(implies_domain)
+         && std::ranges::all_of(
+           other.inherited, [this](const auto& more) { return implies(more); });
+}
+
+std::string claim_rules::to_text() const {
+  auto text = domains + ',' + domain_claim + ',' + group + ',' + group_claim
+              + (trusts_email ? ",trusting;" : ";");
+  for (const auto& more : inherited)
+    text += more.to_text();
+  return text;
+}
 
 void claim_rules::inherit(claim_rules other) {
   other.inherited.clear();

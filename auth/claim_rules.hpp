@@ -37,6 +37,12 @@ struct claim_rules {
   [[nodiscard]] bool restricts_users() const {
     return !group.empty() || !domains.empty() || !inherited.empty();
   }
+
+  /// Whether every user who satisfies these rules also satisfies `other`.
+  [[nodiscard]] bool implies(const claim_rules& other) const;
+
+  /// Returns a text that differs if the restrictions differ.
+  [[nodiscard]] std::string to_text() const;
 };
 
 /// Parses `NAME=VALUE,...` into `fields` and `rules`.

@@ -52,19 +52,40 @@ nlohmann::json json_in(json_of_token read, const jwt_ptr& token,
               : nlohmann::json{};
 }
 
+/// The `audience` of an issuer whose tokens have no `aud`.
+constexpr std::string_view no_audience = "none";
+
+/// Fingerprints everything in the settings that has let a token in.
+std::uint64_t mark_of(const issuer& who, const issuer_key& key) {
+  auto text = who.name + '\n' + who.audience + '\n' + who.user_claim + '\n'
+              + who.rules.to_text() + '\n' + key.bytes;
+  if (who.lacks_audience() && who.requires_audience)
+    text += "\nclosed";
+  if (who.sso)
+    text += '\n' + who.sso->client_id + '\n' + who.sso->admin_claim + '\n'
+            + who.sso->admin_value;
+  return stable_hash(text) | 1;
+}
+
+struct opened_token {
+  jwt_ptr token{}; // null if the token was rejected
+  const issuer* who = nullptr;
+  const issuer_key* key = nullptr;
+};
+
 /// Without an `audience`, any `aud` names another recipient (RFC 7519, 4.1.3).
 bool is_for(const jwt_ptr& token, const std::string& audience) {
   const auto found = json_in(&jwt_get_grants_json, token, "aud");
-  if (audience.empty())
+  if (audience.empty() || audience == no_audience)
     return found.is_null();
   return found == audience
          || (found.is_array()
              && std::find(found.begin(), found.end(), audience) != found.end());
 }
 
-/// Returns the token if one of the issuer's keys has signed it, else null.
-jwt_ptr open_with(const issuer& who, std::string_view token,
-                  const jwt_ptr& unchecked, token_rejection& rejection) {
+/// Opens the token if one of the issuer's keys has signed it.
+opened_token open_with(const issuer& who, std::string_view token,
+                       const jwt_ptr& unchecked, token_rejection& rejection) {
   rejection = {token_fault::signature,
                "no key of issuer " + who.name
                  + " matches the token's `alg` and `kid`; check that the "
@@ -79,13 +100,13 @@ jwt_ptr open_with(const issuer& who, std::string_view token,
       continue;
     auto found = decode_jwt(token, key.bytes, token.size());
     if (found && kind_named(jwt_alg_str(jwt_get_alg(found.get()))) == key.kind)
-      return found;
+      return {std::move(found), &who, &key};
     rejection.why = "the key of issuer " + who.name
                     + " does not match the token's signature";
   }
   if (kind && kind != signature_kind::hs256) // a JWKS URL has only public keys
     rejection.jwks_url = who.jwks_url;
-  return nullptr;
+  return {};
 }
 
 /// Converts a time claim from (possibly fractional) seconds to milliseconds
@@ -104,10 +125,15 @@ token_rejection rejection_of_signed(const jwt_ptr& token, const issuer& who,
   const auto its_token = "a token from " + who.name;
   const auto& audience
     = who.audience.empty() && who.sso ? who.sso->client_id : who.audience;
+  if (who.lacks_audience() && who.requires_audience)
+    return {token_fault::audience,
+            "jwt-issuer " + who.name
+              + " has no audience=; if its tokens have no `aud`, and only "
+                "this application receives them, set audience=none"};
   if (!is_for(token, audience))
     return {token_fault::audience,
             its_token
-              + (audience.empty()
+              + (audience.empty() || audience == no_audience
                    ? " has an `aud`, but jwt-issuer has no audience="
                    : " does not have the audience " + audience)};
   if (time_in(token, "nbf") > now + in_ms(limits::jwt_clock_skew))
@@ -121,11 +147,6 @@ token_rejection rejection_of_signed(const jwt_ptr& token, const issuer& who,
     return {token_fault::expired, its_token + " has expired, or has no `exp`"};
   return {};
 }
-
-struct opened_token {
-  jwt_ptr token{}; // null if the token was rejected
-  const issuer* who = nullptr;
-};
 
 /// Verifies an external token, except for its user claim.
 opened_token open_external(std::span<const issuer> issuers,
@@ -155,11 +176,10 @@ opened_token open_external(std::span<const issuer> issuers,
     return reject(token_fault::malformed,
                   "the token has an unsupported `crit` header");
   auto found = open_with(*who, token, unchecked, rejection);
-  if (!found)
+  if (!found.token)
     return {};
-  rejection = rejection_of_signed(found, *who, now);
-  return rejection.why.empty() ? opened_token{std::move(found), &*who}
-                               : opened_token{};
+  rejection = rejection_of_signed(found.token, *who, now);
+  return rejection.why.empty() ? std::move(found) : opened_token{};
 }
 
 /// A shared secret must be at least as long as an HS256 signature (RFC 7518,
@@ -334,6 +354,13 @@ expected<void> read_keys(const issuer_options& options, const std::string& text,
 
 } // namespace
 
+bool issuer::lacks_audience() const {
+  const auto is_public
+    = [](const issuer_key& key) { return key.kind != signature_kind::hs256; };
+  return audience.empty() && !sso
+         && (!jwks_url.empty() || std::ranges::any_of(keys, is_public));
+}
+
 // -- tokens -------------------------------------------------------------------
 
 /// The expected types come from section 4.1 of RFC 7519 and of RFC 7515.
@@ -358,7 +385,7 @@ expected<void> check_claim_types(const jwt_ptr& token) {
 
 errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
                      unix_ms now, claims& out, token_rejection& rejection) {
-  const auto [found, who]
+  const auto [found, who, key]
     = open_external(issuers, token, limits::token_bytes_max, now, rejection);
   if (!found)
     return rejection.fault == token_fault::expired ? errc::token_expired
@@ -384,6 +411,7 @@ errc verify_external(const std::vector<issuer>& issuers, std::string_view token,
          time_in(found, "exp"),
          {hash_of(token), 0, time_in(found, "iat"), issuer_hash(who->name)}};
   out.issuer = who->name;
+  out.issuer_mark = mark_of(*who, *key);
   out.subject = fields.text("sub");
   out.may_create_account = who->may_create_accounts();
   out.may_claim_account = who->may_claim_accounts();
@@ -440,15 +468,28 @@ void issuer_registry::set(std::vector<issuer> issuers) {
   issuers_ = std::make_shared<const std::vector<issuer>>(std::move(issuers));
 }
 
-void issuer_registry::set_keys(const std::string& jwks_url,
+bool issuer_registry::set_keys(const std::string& jwks_url,
                                const std::vector<issuer_key>& keys) {
   check_invariant(!jwks_url.empty(), "fetched keys never replace a key file");
   std::lock_guard guard{mutex_};
   auto issuers = *issuers_;
+  bool has_removed = false;
   for (auto& one : issuers)
     if (one.jwks_url == jwks_url)
-      one.keys = keys;
+      for (const auto& old : std::exchange(one.keys, keys))
+        has_removed
+          |= std::ranges::count(keys, old.bytes, &issuer_key::bytes) == 0;
   issuers_ = std::make_shared<const std::vector<issuer>>(std::move(issuers));
+  return has_removed;
+}
+
+bool issuer_registry::has_mark(std::uint64_t mark) const {
+  const auto issuers = get();
+  for (const auto& one : *issuers)
+    for (const auto& key : one.keys)
+      if (mark_of(one, key) == mark)
+        return true;
+  return false;
 }
 
 std::set<std::string> issuer_registry::jwks_urls() const {

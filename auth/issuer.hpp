@@ -22,7 +22,7 @@ namespace caucus::auth {
 /// The parsed value of one `--jwt-issuer` option.
 struct issuer_options {
   std::string issuer;             // the expected `iss` claim
-  std::string audience;           // required in `aud`
+  std::string audience;           // required in `aud`; `none`: no `aud`
   std::string user_claim = "sub"; // the claim that holds the user id
   /// Key file paths. Exactly one of the four, or `jwks_url`, must be set.
   std::string key;      // a public key in PEM: RSA or EC P-256
@@ -54,6 +54,14 @@ struct issuer {
   std::string jwks_url{}; // the source of `keys`; empty: a key file
   /// The `oidc` setting, if this issuer is also the SSO provider.
   std::optional<oidc::options> sso{};
+  /// False below cluster version 6, where all nodes must agree with release
+  /// 1.2.
+  bool requires_audience = true;
+
+  /// Whether tokens for any application could be taken for ours. A provider
+  /// signs them all with one key pair, whereas a shared secret is made for one
+  /// recipient (RFC 8725, section 3.9).
+  [[nodiscard]] bool lacks_audience() const;
 
   /// The operator's own application decides who gets a JWT, so only an
   /// explicit `invite=true` restricts them.
@@ -102,9 +110,13 @@ public:
   /// Keeps the fetched keys of each `jwks_url` that stays in use.
   void set(std::vector<issuer> issuers);
 
-  /// Replaces the keys of all issuers with this `jwks_url`.
-  void set_keys(const std::string& jwks_url,
+  /// Replaces the keys of all issuers with this `jwks_url`. Returns true if
+  /// that has removed a key.
+  bool set_keys(const std::string& jwks_url,
                 const std::vector<issuer_key>& keys);
+
+  /// Whether the key and the rules behind a `claims::issuer_mark` still apply.
+  [[nodiscard]] bool has_mark(std::uint64_t mark) const;
 
   [[nodiscard]] std::set<std::string> jwks_urls() const;
 

@@ -89,6 +89,11 @@ errc key_registry::find(std::string_view text, unix_ms now, service_key& out) {
   return errc::none;
 }
 
+bool key_registry::contains(const token_facts& key) const {
+  std::lock_guard lock{mutex_};
+  return std::ranges::count(keys_, key, facts_of) > 0;
+}
+
 std::vector<service_key> key_registry::used() const {
   std::lock_guard lock{mutex_};
   std::vector<service_key> result;

@@ -44,6 +44,9 @@ public:
   /// errc::none and fills `out`, or returns bad_token or token_expired.
   [[nodiscard]] errc find(std::string_view text, unix_ms now, service_key& out);
 
+  /// Whether the API key with these `facts_of` exists.
+  [[nodiscard]] bool contains(const token_facts& key) const;
+
   /// Returns the API keys whose last use on this node is more recent than the
   /// day recorded in the cluster metadata.
   [[nodiscard]] std::vector<service_key> used() const;

@@ -68,11 +68,13 @@ std::string key_ring::encode_if_rotated() const {
   return file.size() > key_bytes ? file : std::string{};
 }
 
-std::optional<std::string>
-key_ring::with_new_key(unix_ms now, std::chrono::seconds overlap) const {
+std::optional<std::string> key_ring::with_new_key(unix_ms now,
+                                                  std::chrono::seconds overlap,
+                                                  bool replaces_root) const {
   const bool ends_older = overlap.count() == 0;
+  const auto at_once = replaces_root ? token_key::is_new_root : 0;
   token_key key{std::max(now, newest().id + 1),
-                ends_older ? 0 : now + in_ms(overlap),
+                ends_older ? at_once : now + in_ms(overlap),
                 std::string(key_bytes, '\0')};
   randombytes_buf(key.bytes.data(), key.bytes.size());
   auto file = encode();
@@ -81,6 +83,14 @@ key_ring::with_new_key(unix_ms now, std::chrono::seconds overlap) const {
       || (!ends_older && valid(now).size() > limits::old_secrets_max))
     return std::nullopt;
   return file;
+}
+
+token_key key_ring::root() const {
+  std::lock_guard lock{mutex_};
+  const auto found
+    = std::ranges::find(keys_.rbegin(), keys_.rend(), token_key::is_new_root,
+                        &token_key::older_end_ms);
+  return found == keys_.rend() ? keys_.at(0) : *found;
 }
 
 token_key key_ring::first() const {

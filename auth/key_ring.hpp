@@ -17,9 +17,12 @@ namespace caucus::auth {
 struct token_key {
   /// The creation time, or 0 for the initial key. Later keys have higher ids.
   unix_ms id = 0;
-  /// When all older keys expire. 0 means immediately, regardless of clock skew.
+  /// When all older keys expire. 0 and `is_new_root` mean immediately,
+  /// regardless of clock skew.
   unix_ms older_end_ms = 0;
   std::string bytes{};
+
+  static constexpr unix_ms is_new_root = -1; // see `key_ring::root`
 
   auto operator<=>(const token_key&) const = default;
 };
@@ -52,12 +55,14 @@ public:
 
   /// Returns the encoded ring plus a new random key, or nothing if there are
   /// too many keys. Older keys stay valid for at most `overlap`; 0 expires them
-  /// immediately.
+  /// immediately. The new key then becomes the `root`, if `replaces_root`.
   [[nodiscard]] std::optional<std::string>
-  with_new_key(unix_ms now, std::chrono::seconds overlap) const;
+  with_new_key(unix_ms now, std::chrono::seconds overlap,
+               bool replaces_root = false) const;
 
-  /// The cluster's initial signing key. Values that must survive a rotation are
-  /// derived from it: the Web Push key and group ids.
+  /// The source of the values that must survive a routine rotation, but not a
+  /// leak: the Web Push key and group ids.
+  [[nodiscard]] token_key root() const;
   [[nodiscard]] token_key first() const;
   [[nodiscard]] token_key newest() const;
 

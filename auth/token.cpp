@@ -5,7 +5,6 @@
 #include "auth/issuer.hpp"
 #include "auth/jwt.hpp"
 #include "auth/key_registry.hpp"
-#include "model/accounts/sessions.hpp"
 #include "model/limits.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/file.hpp"
@@ -132,9 +131,17 @@ unix_ms token_authority::newest_key_id() const {
 
 unix_ms token_authority::expiry_of(const token_facts& token,
                                    unix_ms expires_ms) const {
-  if (token.serial == 0 || !session_max_age_)
+  if (token.serial == 0 || !session_limit_)
     return expires_ms;
-  return cap_expiry(expires_ms, token.issued_ms, session_max_age_());
+  return session_limit_(expires_ms, token.issued_ms);
+}
+
+bool token_authority::has_issuer_changed(std::uint64_t issuer_mark) const {
+  return issuer_mark != 0 && !(others_ && others_->has_mark(issuer_mark));
+}
+
+bool token_authority::is_api_key_gone(const token_facts& key) const {
+  return !keys_ || !keys_->contains(key);
 }
 
 bool token_authority::has_key_ended(std::optional<unix_ms> key_id,
@@ -400,9 +407,9 @@ std::string token_authority::sign(const grants& grants, unix_ms now) const {
     jwt_add_grant(raw, "sid", std::to_string(grants.session_id).c_str());
     jwt_add_grant_int(raw, "serial", static_cast<long>(grants.serial));
   }
-  // `iat` has whole seconds, too coarse to show whether the activation link was
-  // issued before or after the account was reset.
-  if (grants.role == activation_role)
+  // `iat` has whole seconds, too coarse to show whether an activation link was
+  // issued before the account was reset, or a session before `oidc` changed.
+  if (grants.role == activation_role || grants.serial != 0)
     jwt_add_grant_int(raw, "iat_ms", static_cast<long>(now % 1000));
   jwt_add_grant_int(raw, "iat", static_cast<long>(now / 1000));
   jwt_add_grant_int(raw, "exp", static_cast<long>(grants.expires_ms / 1000));

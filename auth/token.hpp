@@ -72,6 +72,9 @@ struct claims {
   /// Set only with errc::unavailable, if no cached key of the token's issuer
   /// matches. Call `refresh_jwks`, then verify with `issuer_keys::refreshed`.
   std::string stale_jwks_url{};
+  /// Identifies the issuer's key and rules that admitted an external JWT. 0 for
+  /// other tokens.
+  std::uint64_t issuer_mark = 0;
 
   [[nodiscard]] bool is_key() const noexcept {
     return token.issuer == key_issuer();
@@ -115,9 +118,13 @@ public:
   [[nodiscard]] unix_ms newest_key_id() const;
   [[nodiscard]] const key_ring& signing_keys() const { return *ring_; }
 
-  /// Sets the source of `session-max-age`. Call it before sharing this object.
-  void limit_sessions(std::function<std::chrono::seconds()> max_age) {
-    session_max_age_ = std::move(max_age);
+  /// Returns when a session token with this stated expiry and issue time
+  /// expires under the current settings.
+  using session_limit = std::function<unix_ms(unix_ms, unix_ms)>;
+
+  /// Call this before sharing this object.
+  void limit_sessions(session_limit limit) {
+    session_limit_ = std::move(limit);
   }
 
   /// When a token that states `expires_ms` really expires. That is earlier for
@@ -129,6 +136,13 @@ public:
   /// an asynchronous wait.
   [[nodiscard]] bool has_key_ended(std::optional<unix_ms> key_id,
                                    unix_ms now) const;
+
+  /// Whether the key or the rules behind `claims::issuer_mark` have changed
+  /// since `verify`.
+  [[nodiscard]] bool has_issuer_changed(std::uint64_t issuer_mark) const;
+
+  /// Whether the API key with these facts has been removed since `verify`.
+  [[nodiscard]] bool is_api_key_gone(const token_facts& key) const;
 
   /// Creates a unique token for `who.user` that is valid only while the user's
   /// revocation counter equals `who.token.epoch`. It expires at
@@ -207,7 +221,7 @@ private:
 
   std::shared_ptr<const key_ring> ring_;
   std::function<bool()> is_cut_off_;
-  std::function<std::chrono::seconds()> session_max_age_; // may be null
+  session_limit session_limit_; // may be null
   std::shared_ptr<const issuer_registry> others_;
   std::shared_ptr<token_rejections> rejections_;
   std::shared_ptr<key_registry> keys_;

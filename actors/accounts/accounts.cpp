@@ -254,9 +254,12 @@ private:
         co_return error_with(tokens.reject(code_of(resolved)));
       who = *resolved;
     }
+    AWAIT(catch_up_after_pause(steps_, who.user, mono_now(self_)));
     const auto credentials = AWAIT_RESULT(steps_.require_credentials(who.user));
     if (!credentials)
       co_return error_with(tokens.reject(code_of(credentials)));
+    if (has_oidc_ended_session(*services_, *credentials, who.token))
+      co_return error_with(tokens.reject(errc::bad_token));
     if (!credentials->tokens.allows(who.token))
       co_return error_with(tokens.reject(
         credentials->tokens.issuer == who.token.issuer ? errc::bad_token

@@ -155,15 +155,19 @@ task<> end_own_session(account_steps& steps, auth::claims who,
 }
 
 std::vector<session_state>
-select_listed_sessions(user_sessions found, const auth::token_authority& tokens,
+select_listed_sessions(user_sessions found, bool is_sso_account,
+                       const auth::token_authority& tokens,
                        const node_services& services) {
   const auto now = services.now();
-  const auto max_age = services.settings.get().session_max_age;
+  const auto settings = services.settings.get();
+  const auto sso_ms = is_sso_account ? settings.cutoffs.sso_ms_at(now) : 0;
   for (auto& [session, has_pushes] : found.all) {
     session.expires_ms
       = tokens.has_key_ended(session.key_id, now)
+            || is_sso_session_ended(session.renewed_ms, sso_ms)
           ? session.renewed_ms
-          : cap_expiry(session.expires_ms, session.renewed_ms, max_age);
+          : session_expiry(session.expires_ms, session.renewed_ms,
+                           settings.session_max_age, settings.cutoffs);
     // Time 0 finds only the keys that a forced rotation has revoked.
     has_pushes = has_pushes && !tokens.has_key_ended(session.key_id, 0);
   }
@@ -175,13 +179,32 @@ select_listed_sessions(user_sessions found, const auth::token_authority& tokens,
   return {found.all.rbegin(), found.all.rend()};
 }
 
+bool has_oidc_ended_session(const node_services& services,
+                            const storage::credentials_row& row,
+                            const token_facts& token) {
+  return !row.identity.empty() && token.serial != 0
+         && is_sso_session_ended(
+           token.issued_ms,
+           services.settings.get().cutoffs.sso_ms_at(services.now()));
+}
+
+task<> catch_up_after_pause(account_steps& steps, user_id user, mono_ms now) {
+  if (steps.services().settings.pauses.was_paused_lately(now)) {
+    const auto passed
+      = AWAIT_RESULT(steps.ask_router(read_barrier{shard_of(user)}));
+    // A full disk rejects the barrier, but must not prevent logins.
+    if (!passed && to_errc(passed.error()) != errc::overloaded)
+      AWAIT(failed_task(passed.error()));
+  }
+}
+
 account_task read_sessions(account_steps& steps, auth::claims who,
                            storage::credentials_row row, net::caller from) {
   AWAIT(require_listed(steps, who, row, from));
   auto found = AWAIT(steps.ask_router(read_user_sessions{who.user}));
   auto response = account_success(who.user);
-  response.sessions = select_listed_sessions(std::move(found), steps.tokens(),
-                                             steps.services());
+  response.sessions = select_listed_sessions(
+    std::move(found), !row.identity.empty(), steps.tokens(), steps.services());
   response.own_session = who.token.hash;
   co_return response;
 }

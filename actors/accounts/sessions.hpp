@@ -8,8 +8,18 @@ namespace caucus {
 /// Returns the stored sessions that a session list shows, most recently renewed
 /// first.
 [[nodiscard]] std::vector<session_state>
-select_listed_sessions(user_sessions found, const auth::token_authority& tokens,
+select_listed_sessions(user_sessions found, bool is_sso_account,
+                       const auth::token_authority& tokens,
                        const node_services& services);
+
+/// Whether a change of the `oidc` setting has ended the token's session.
+[[nodiscard]] bool has_oidc_ended_session(const node_services& services,
+                                          const storage::credentials_row& row,
+                                          const token_facts& token);
+
+/// If this process was paused lately, waits until a quorum has confirmed the
+/// leader of the user's shard, so that the next read sees every revocation.
+task<> catch_up_after_pause(account_steps& steps, user_id user, mono_ms now);
 
 // In the functions below, the token `who` must already be validated against
 // `row`, the user's stored credentials.

@@ -126,6 +126,7 @@ void client_authenticator::check_account(auth::claims claims) {
   client_.token = claims.token;
   client_.login_ms = claims.login_ms;
   client_.key_id = claims.key_id;
+  issuer_mark_ = claims.issuer_mark;
   client_.token_created_by = std::move(claims.created_by);
   client_.role = claims.role;
   client_.provenance = std::move(claims.keys);
@@ -154,9 +155,13 @@ bool client_authenticator::wants_events() const {
 }
 
 caf::message client_authenticator::make_token_check(const user_id& user) const {
-  return caf::make_message(check_token{user, client_.token, wants_events(),
-                                       client_.has_key,
-                                       client_.node().settings.two_factor()});
+  return caf::make_message(
+    check_token{user, client_.token, wants_events(), client_.has_key,
+                client_.node().settings.two_factor(), sso_cutoff_ms()});
+}
+
+unix_ms client_authenticator::sso_cutoff_ms() const {
+  return client_.node().settings.get().cutoffs.sso_ms_at(client_.node().now());
 }
 
 /// Subscribes to the user's events, then calls `next`. This precedes the
@@ -182,29 +187,30 @@ void client_authenticator::check_first_token() {
 /// Sends a request to the user's shard that must succeed for `hello` to
 /// succeed.
 void client_authenticator::check_hello(caf::message request) {
-  auto then
-    = [this, request](const frame::reply* reply, const caf::error& why) {
-        // Verify the token again if the 2FA setting has changed meanwhile. Only
-        // authenticated connections are notified of such a change.
-        if (request.match_elements<check_token>()
-            && request.get_as<check_token>(0).two_factor
-                 != client_.node().settings.two_factor())
-          return check_first_token();
-        if (reply == nullptr)
-          return on_hello_check_failed(to_errc(why), text_of(why));
-        if (const auto* own = get_if<frame::user_reply>(reply)) {
-          hello_->units = presence_units(own->row.conversations.all);
-          if (const auto& reset = own->row.last_reset;
-              reset
-              && client_.node().now() - reset->at_ms
-                   < in_ms(limits::reset_notice_time))
-            hello_->last_reset = reset;
-          hello_->large_groups = own->large_groups;
-          hello_->units += reading{.rows = own->large_groups.size()}.units();
-        }
-        apply_user_row(*reply);
-        finish_hello();
-      };
+  auto then = [this, request](const frame::reply* reply,
+                              const caf::error& why) {
+    // Verify the token again if a setting has changed meanwhile. Only
+    // authenticated connections are notified of such a change.
+    if (request.match_elements<check_token>()
+        && (request.get_as<check_token>(0).two_factor
+              != client_.node().settings.two_factor()
+            || request.get_as<check_token>(0).sso_cutoff_ms != sso_cutoff_ms()))
+      return check_first_token();
+    if (reply == nullptr)
+      return on_hello_check_failed(to_errc(why), text_of(why));
+    if (const auto* own = get_if<frame::user_reply>(reply)) {
+      hello_->units = presence_units(own->row.conversations.all);
+      if (const auto& reset = own->row.last_reset;
+          reset
+          && client_.node().now() - reset->at_ms
+               < in_ms(limits::reset_notice_time))
+        hello_->last_reset = reset;
+      hello_->large_groups = own->large_groups;
+      hello_->units += reading{.rows = own->large_groups.size()}.units();
+    }
+    apply_user_row(*reply);
+    finish_hello();
+  };
   calls_.begin({}, {std::move(request), {}, then});
 }
 
@@ -505,14 +511,15 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
     return renew_key(ref, std::move(claims));
   renewal_ = std::make_unique<token_facts>(claims.token);
   auto then = [this, ref, expires_ms = claims.expires_ms,
-               key_id = claims.key_id, login_ms = claims.login_ms,
-               created_by = claims.created_by](const frame::reply* reply,
-                                               const caf::error& why) {
+               key_id = claims.key_id, mark = claims.issuer_mark,
+               login_ms = claims.login_ms, created_by = claims.created_by](
+                const frame::reply* reply, const caf::error& why) {
     const auto token = std::exchange(renewal_, nullptr);
     if (reply == nullptr)
       return commands_.fail(
         ref, {client_.services->tokens->reject(to_errc(why)), text_of(why)});
     client_.key_id = key_id;
+    issuer_mark_ = mark;
     close_if_key_ended();
     if (client_.closing)
       return;
@@ -530,7 +537,8 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
   };
   const check_token check{.user = client_.user,
                           .token = claims.token,
-                          .two_factor = client_.node().settings.two_factor()};
+                          .two_factor = client_.node().settings.two_factor(),
+                          .sso_cutoff_ms = sso_cutoff_ms()};
   calls_.begin({}, {caf::make_message(check), ref, then});
 }
 
@@ -571,12 +579,37 @@ void client_authenticator::close_if_key_ended() {
       && client_.services->tokens->has_key_ended(client_.key_id,
                                                  client_.node().now()))
     client_.close(net::close_code::unauthorized);
+  // The JWT is not kept, and may still be valid. The next `hello` decides.
+  if (!client_.closing
+      && client_.services->tokens->has_issuer_changed(issuer_mark_))
+    client_.close(net::close_code::going_away);
+}
+
+/// API key revocations arrive through the cluster map, which a pause outdates.
+void client_authenticator::await_current_keys(mono_ms deadline) {
+  const auto now = mono_now(client_.self);
+  const bool knows_keys = client_.node().settings.knows_keys(now);
+  awaits_quorum_ = !knows_keys && now < deadline;
+  if (client_.closing)
+    return;
+  if (awaits_quorum_)
+    return delay(client_.self, limits::command_retry_min)
+      .then([this, deadline](const caf::expected<void>&) {
+        await_current_keys(deadline);
+        client_.request_dispatch();
+      });
+  if (!knows_keys)
+    client_.close(net::close_code::internal);
+  else if (client_.services->tokens->is_api_key_gone(client_.token))
+    client_.close(net::close_code::unauthorized);
 }
 
 void client_authenticator::recheck_token_with_quorum() {
-  // API key revocations arrive through the cluster map.
-  if (client_.has_key || std::exchange(awaits_quorum_, true))
+  if (std::exchange(awaits_quorum_, true))
     return;
+  if (client_.has_key)
+    return await_current_keys(mono_now(client_.self)
+                              + in_ms(limits::command_retry_time));
   auto then = [this](const frame::reply* reply, const caf::error& why) {
     awaits_quorum_ = false;
     // A full disk rejects the barrier, but must not prevent reads.

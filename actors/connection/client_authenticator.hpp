@@ -71,6 +71,8 @@ private:
   void retry_with_new_keys(command_ref ref, const frame::token_renew& request,
                            const std::string& jwks_url);
   void close_if_key_ended();
+  void await_current_keys(mono_ms deadline);
+  [[nodiscard]] unix_ms sso_cutoff_ms() const;
   struct pending_hello;
 
   [[nodiscard]] bool wants_events() const;
@@ -100,6 +102,7 @@ private:
   std::unique_ptr<pending_hello> hello_; // set while `hello` is verified
   std::unique_ptr<token_facts> renewal_; // a new token that is being verified
   std::string push_endpoint_;            // from `hello`
+  std::uint64_t issuer_mark_ = 0;        // see `auth::claims`
   std::uint32_t rechecks_ = 0; // used to ignore stale `check_token` responses
   bool awaits_quorum_ = false; // in `recheck_token_with_quorum`
   bool awaits_rights_ = false;

@@ -104,9 +104,11 @@ struct check_token {
   bool is_key = false;
   // The server's 2FA setting, as seen by the sending node.
   two_factor_rule two_factor{};
+  unix_ms sso_cutoff_ms = 0; // see `session_cutoffs`; also the sender's
 
   static constexpr std::tuple added_fields{
-    added_field{&check_token::two_factor, 3}};
+    added_field{&check_token::two_factor, 3},
+    added_field{&check_token::sso_cutoff_ms, 6}};
 };
 
 /// Some of the user's tokens were revoked. A connection is closed if `rule`

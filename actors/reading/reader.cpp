@@ -237,6 +237,9 @@ caf::result<frame::reply> validate_token(storage::state_store& store,
     return reject_removed_user(*user.removal);
   if (!row->tokens.allows(request.token))
     return reject_ended_token(user, request.token);
+  if (!row->identity.empty() && request.token.serial != 0
+      && is_sso_session_ended(request.token.issued_ms, request.sso_cutoff_ms))
+    return caf::make_error(errc::bad_token);
   if (!row->two_factor
       && storage::needs_two_factor(request.two_factor, user, *row))
     return caf::make_error(errc::bad_token,

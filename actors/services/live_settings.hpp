@@ -2,6 +2,7 @@
 #pragma once
 
 #include "actors/messages/cluster_messages.hpp"
+#include "actors/services/pause_tracker.hpp"
 #include "model/accounts/issuer_settings.hpp"
 #include "model/settings/server_settings.hpp"
 #include "model/version.hpp"
@@ -51,6 +52,7 @@ struct live_settings : synchronized<server_settings> {
   /// When the cluster map becomes stale (see limits::map_lease). 0 if the node
   /// has had no contact with the leading controller since startup.
   std::atomic<mono_ms> map_lease_end{INT64_MAX};
+  pause_tracker pauses; // the controller writes it
 
   /// The highest format version that may be stored or sent. During bootstrap, a
   /// cluster has no version yet and consists of only this node, so the local
@@ -66,6 +68,12 @@ struct live_settings : synchronized<server_settings> {
   /// False if the node may have missed a settings change. Check before `get()`.
   [[nodiscard]] bool are_current(mono_ms time) const noexcept {
     return time < map_lease_end;
+  }
+
+  /// False after a restart or a pause, until this node has learnt which keys
+  /// were revoked meanwhile.
+  [[nodiscard]] bool knows_keys(mono_ms time) const {
+    return map_lease_end != 0 && pauses.trusts_map(time);
   }
 
   [[nodiscard]] two_factor_rule two_factor() const noexcept {

@@ -93,11 +93,12 @@ void set_memory_limits(node_services& services, const config& options) {
 std::shared_ptr<node_settings>
 make_settings(const config& options, node_id self,
               std::shared_ptr<const auth::token_authority> tokens,
-              cluster_map map) {
+              cluster_map map, unix_ms now) {
   return std::make_shared<node_settings>(
     node_settings::machine{self, options.cluster.listen.has_value(),
                            net::is_loopback(options.host), std::move(tokens),
-                           options.initial_registration},
+                           options.initial_registration, options.is_exposed(),
+                           now},
     options.settings, std::move(map));
 }
 
@@ -136,8 +137,11 @@ void node_core::load_keys(const std::string& secret) {
     = [this] { return !services_->settings.are_current(mono_now(system_)); };
   const auto tokens = std::make_shared<auth::token_authority>(
     services_->token_keys, is_cut_off, issuers_, stats_.rejections, keys_);
-  tokens->limit_sessions(
-    [this] { return services_->settings.get().session_max_age; });
+  tokens->limit_sessions([this](unix_ms expires_ms, unix_ms issued_ms) {
+    const auto settings = services_->settings.get();
+    return session_expiry(expires_ms, issued_ms, settings.session_max_age,
+                          settings.cutoffs);
+  });
   tokens_ = tokens;
 }
 
@@ -148,7 +152,7 @@ void node_core::load_settings() {
   const bool is_ahead
     = applied.version > identity_.map.version && !applied.settings.empty();
   settings_ = make_settings(options_, *identity_.node, tokens_,
-                            is_ahead ? applied : identity_.map);
+                            is_ahead ? applied : identity_.map, outside_.now());
 }
 
 void node_core::start_rollback_detector() {
@@ -445,10 +449,10 @@ void node_core::start_relays() {
       = [engine = std::mt19937_64{outside_.random()}]() mutable {
           return connection_id{engine() >> 1}; // fits a signed 64-bit integer
         };
-    shared->new_group = [secret = services_->token_keys->first().bytes](
-                          const user_id& user, const std::string& cid) {
+    shared->new_group = [keys = services_->token_keys](const user_id& user,
+                                                       const std::string& cid) {
       return cid.empty() ? auth::new_group_id()
-                         : auth::group_id_for(secret, user, cid);
+                         : auth::group_id_for(keys->root().bytes, user, cid);
     };
     acceptors_.push_back(
       std::make_shared<connection_spawner>(*unit, std::move(shared)));
@@ -463,12 +467,15 @@ void node_core::start_accounts() {
   connection_services clients;
   clients.node_services = services_;
   clients.users = user_quotas_;
-  const auto first_key = services_->token_keys->first().bytes;
-  outside_.frontend->open(
-    {services_, accounts_, tokens_, outside_.metrics, stats_.pushes,
-     outbound::request_maker{{first_key, {}, {}, {}}}.public_key(), settings_,
-     outside_.page_url(), store_monitor_, make_file_service(services_, tokens_),
-     make_hook_poster(std::move(clients))});
+  const auto push_key = [keys = services_->token_keys] {
+    return outbound::request_maker{{keys->root().bytes, {}, {}, {}}}
+      .public_key();
+  };
+  outside_.frontend->open({services_, accounts_, tokens_, outside_.metrics,
+                           stats_.pushes, push_key, settings_,
+                           outside_.page_url(), store_monitor_,
+                           make_file_service(services_, tokens_),
+                           make_hook_poster(std::move(clients)), system_});
 }
 
 void node_core::start_disk_guard() {
@@ -509,6 +516,7 @@ void node_core::start_cluster() {
   deps.cluster = identity_.cluster;
   deps.cluster_name = options_.cluster.name;
   deps.keep_token_keys = outside_.store_token_keys;
+  deps.on_new_root_key = std::bind_front(&node_settings::repeat, settings_);
   deps.address = outside_.own_address;
   deps.attempt = join_attempt(db_->node());
   deps.high_water_mark_ms = high_water_mark_ms_;
@@ -556,7 +564,7 @@ void node_core::start_store_monitor() {
 void node_core::apply_settings(const parsed_settings& values,
                                const setting_rows& changed) {
   auto accounts = values.push_accounts;
-  accounts.secret = services_->token_keys->first().bytes;
+  accounts.secret = services_->token_keys->root().bytes;
   if (accounts.contact.empty()) { // Apple rejects a VAPID token without `sub`
     const auto url = outside_.page_url();
     accounts.contact = "https://" + printable_authority(url);
@@ -588,7 +596,8 @@ void node_core::apply_settings(const parsed_settings& values,
     caf::anon_send(services_->actors.outbox_worker, caf::tick_atom_v);
   // Permission changes must also reach idle connections.
   if (find_row(changed, "deny") || find_row(changed, "second-factor")
-      || find_row(changed, "session-max-age")
+      || find_row(changed, "session-max-age") || find_row(changed, "oidc")
+      || find_row(changed, "jwt-issuer") || find_row(changed, "issuer-moves")
       || find_row(changed, "group-notifications"))
     for (const auto& relay : services_->actors.relays)
       caf::anon_send(relay, resync_clients{});

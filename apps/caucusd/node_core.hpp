@@ -65,7 +65,7 @@ struct core_stats {
 [[nodiscard]] std::shared_ptr<node_settings>
 make_settings(const config& options, node_id self,
               std::shared_ptr<const auth::token_authority> tokens,
-              cluster_map map);
+              cluster_map map, unix_ms now = 0);
 
 /// A node without its sockets. Use it only on the main thread.
 class node_core {

@@ -2,6 +2,7 @@
 // (decision 0016).
 #pragma once
 
+#include "model/accounts/session_cutoffs.hpp"
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
@@ -23,6 +24,24 @@ inline constexpr std::uint64_t earlier_sessions_id = 0;
                                         std::chrono::seconds max_age) {
   return max_age.count() == 0 ? expires_ms
                               : std::min(expires_ms, since_ms + in_ms(max_age));
+}
+
+/// Like `cap_expiry`, but a session that has reached an earlier
+/// `session-max-age` stays expired.
+[[nodiscard]] inline unix_ms session_expiry(unix_ms expires_ms,
+                                            unix_ms renewed_ms,
+                                            std::chrono::seconds max_age,
+                                            const session_cutoffs& cutoffs) {
+  if (renewed_ms < cutoffs.renewed_ms)
+    expires_ms = std::min(expires_ms, cutoffs.renewed_ms);
+  return cap_expiry(expires_ms, renewed_ms, max_age);
+}
+
+/// Whether a change of `oidc` at `cutoff_ms` has ended a session of an SSO
+/// account. Such a session is never renewed, so `issued_ms` is its login.
+[[nodiscard]] inline bool is_sso_session_ended(unix_ms issued_ms,
+                                               unix_ms cutoff_ms) {
+  return issued_ms != 0 && issued_ms < cutoff_ms;
 }
 
 /// A login session. It starts with a password or SSO login, and survives token

@@ -3,6 +3,7 @@
 
 #include "model/accounts/directory_mode.hpp"
 #include "model/accounts/invite.hpp"
+#include "model/accounts/session_cutoffs.hpp"
 #include "model/accounts/two_factor.hpp"
 #include "model/conversations/link_preview.hpp"
 #include "model/limits.hpp"
@@ -35,6 +36,7 @@ struct server_settings {
   two_factor_rule two_factor = two_factor_rule::optional;
   std::chrono::seconds session_lifetime = limits::session_lifetime_default;
   std::chrono::seconds session_max_age{}; // 0: no limit
+  session_cutoffs cutoffs{};
   server_default_level group_level = server_default_level::all;
   bool restricts_provider_users = false;
   bool has_issuers = false;

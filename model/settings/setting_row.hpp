@@ -2,8 +2,10 @@
 // (docs/internals/decisions/0080-settings-and-options.md).
 #pragma once
 
+#include "model/accounts/session_cutoffs.hpp"
 #include "support/version_marks.hpp"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,6 +38,10 @@ struct stored_settings {
   /// options that were ignored at that time must stay ignored after the cluster
   /// shrinks to one node or is restored.
   bool is_clustered = false;
+  std::optional<session_cutoffs> cutoffs{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&stored_settings::cutoffs, 6}};
 
   bool operator==(const stored_settings&) const = default;
 };

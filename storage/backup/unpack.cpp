@@ -518,7 +518,7 @@ public:
                     ? "all its data"
                     : "the changes after " + describe_restored_time());
     }
-    if (!sources_.empty())
+    if (!sources_.empty() && !run_.uploads.empty())
       unpack_files();
   }
 
@@ -692,7 +692,8 @@ unpack_losses unpack(repository& from, const manifest& backup,
                      const damage_handlers& on_damage,
                      std::span<repository> others) {
   stop_on_error(storage::save_format(db.node(), backup.format));
-  std::filesystem::create_directory(uploads);
+  if (!uploads.empty())
+    std::filesystem::create_directory(uploads);
   unpack_run run{{&from}, backup, db, uploads, on_damage};
   for (auto& other : others)
     run.places.push_back(&other);
@@ -715,7 +716,8 @@ unpack_losses unpack(repository& from, const manifest& backup,
   for (auto& thread : threads)
     thread.get();
   report_repairs(run);
-  mark_uploads(db.state(), uploads);
+  if (!uploads.empty())
+    mark_uploads(db.state(), uploads);
   return run.losses;
 }
 

@@ -33,8 +33,9 @@ struct unpack_losses {
 };
 
 /// Restores a replica of each Raft group into the empty `db`, with all Raft log
-/// entries applied, and writes the uploaded files to the directory `uploads`.
-/// The caller must check that this binary supports `backup.format`.
+/// entries applied, and writes the uploaded files to the directory `uploads`,
+/// unless that is empty. The caller must check that this binary supports
+/// `backup.format`.
 ///
 /// Whatever is damaged comes from the earlier backups in `from`, or from the
 /// same cluster's backups in `others`, if any of them has it. A group's log is

@@ -150,6 +150,42 @@ TEST_CASE("another claim can name the user, and the audience is optional") {
   CHECK(out.user == user_id{"bob"});
 }
 
+TEST_CASE("an issuer with public keys needs an audience, or `none`") {
+  auto who = with({{"", signature_kind::es256, ec().pem(false)}});
+  auto without_aud = signed_by(ec(), JWT_ALG_ES256);
+  without_aud.claims = R"({"iss":"idp","sub":"bob","exp":1800000060})";
+  who.audience.clear();
+  CHECK(verify_token(who, without_aud) == errc::bad_token);
+  who.requires_audience = false;
+  CHECK(verify_token(who, without_aud) == errc::none);
+  who.requires_audience = true;
+  who.audience = "none";
+  CHECK(verify_token(who, without_aud) == errc::none);
+  CHECK(verify_token(who, signed_by(ec(), JWT_ALG_ES256)) == errc::bad_token);
+}
+
+TEST_CASE("a token's mark ends with its key, or with its issuer's rules") {
+  const issuer_key used{"", signature_kind::hs256, shared};
+  const issuer_key other{"", signature_kind::hs256, std::string(32, 'o')};
+  auto who = with({other, used});
+  who.jwks_url = "https://id.example/keys";
+  claims out;
+  token_rejection why;
+  REQUIRE(verify_external({who}, token_text{}.make(), now, out, why)
+          == errc::none);
+  issuer_registry issuers;
+  issuers.set({who});
+  CHECK_FALSE(issuers.set_keys(who.jwks_url, {used, other}));
+  CHECK(issuers.set_keys(who.jwks_url, {used}));
+  CHECK(issuers.has_mark(out.issuer_mark));
+  CHECK(issuers.set_keys(who.jwks_url, {other}));
+  CHECK_FALSE(issuers.has_mark(out.issuer_mark));
+  issuers.set_keys(who.jwks_url, {used});
+  who.rules.group = "chat";
+  issuers.set({who});
+  CHECK_FALSE(issuers.has_mark(out.issuer_mark));
+}
+
 TEST_CASE("a token with critical headers is refused") {
   token_text token;
   token.critical = R"({"crit":["b64"]})";

@@ -89,7 +89,9 @@ private:
       co_return unexpected{
         report(url, "jwks_url: the response is not a JWK set")};
     const auto keys = auth::oidc::read_public_keys(response.text);
-    deps_.issuers->set_keys(url, keys);
+    if (deps_.issuers->set_keys(url, keys))
+      for (const auto& relay : deps_.services->actors.relays)
+        self_->send(relay, resync_clients{}); // connections recheck their key
     sources_.at(url).stale_at = mono_now(self_) + in_ms(limits::jwks_age_max);
     if (keys.empty())
       report(url, "jwks_url has no key for RS256 or ES256");

@@ -73,6 +73,9 @@ private:
     if (ended_)
       return;
     const auto now = mono_now(self_);
+    // After a pause, another node may lead, and may have revoked keys.
+    if (deps_.link_manager && deps_.services->settings.pauses.tick(now))
+      caught_up_ = false;
     if (report_at_ == 0)
       share_map_here(); // on the first tick, publish the map from disk
     watch_absences(now);
@@ -144,6 +147,7 @@ private:
     if (deps_.link_manager)
       deps_.services->settings.map_lease_end
         = mono_now(self_) + in_ms(limits::map_lease);
+    deps_.services->settings.pauses.confirm_map(mono_now(self_));
   }
 
   /// Passes the cluster map to this node's actors.

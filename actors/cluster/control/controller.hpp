@@ -28,6 +28,8 @@ struct controller_deps {
   std::function<expected<void>(const cluster_map&)> keep;
   /// Writes the token signing keys to `token.key`. Blocks.
   std::function<expected<void>(const std::string&)> keep_token_keys;
+  /// Optional. Called when `auth::key_ring::root` has changed.
+  std::function<void()> on_new_root_key;
   /// The number of client connections now. Thread safe.
   std::function<std::uint32_t()> connections;
   /// Called with each status report of this node and the current cluster map.

@@ -14,10 +14,16 @@ signing_key_manager::signing_key_manager(controller_core& core)
 task<std::vector<node_id>> signing_key_manager::rotate(bool ends_older) {
   const auto& actors = core_.services().actors;
   // The older signing keys must outlast every token that they have signed.
+  const auto& settings = core_.services().settings;
+  const auto now = core_.services().now();
+  const std::chrono::milliseconds last_expiry{
+    settings.get().cutoffs.last_expiry_ms - now};
   const auto overlap = std::max<std::chrono::seconds>(
-    core_.services().settings.session_lifetime(), limits::token_lifetime);
-  const auto file = ring_.with_new_key(
-    core_.services().now(), ends_older ? std::chrono::seconds{0} : overlap);
+    {settings.session_lifetime(), limits::token_lifetime,
+     std::chrono::ceil<std::chrono::seconds>(last_expiry)});
+  const auto file
+    = ring_.with_new_key(now, ends_older ? std::chrono::seconds{0} : overlap,
+                         settings.cluster_version() >= version_1_3);
   if (!file)
     co_return error_with(
       errc::too_large,
@@ -55,6 +61,9 @@ caf::error signing_key_manager::take(const std::string& file) {
     actors.links.each([&](node_id, const link_actor& link) {
       core_.self()->send(link, store_token_keys{merged});
     });
+    if (auth::key_ring{before}.root() != ring_.root()
+        && core_.deps().on_new_root_key)
+      core_.deps().on_new_root_key();
     // Check whether an operator has revoked a signing key. Passing time 0
     // ignores keys that have merely expired.
     if (auth::key_ring{before}.oldest_valid_id(0) != ring_.oldest_valid_id(0))

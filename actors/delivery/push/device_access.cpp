@@ -74,10 +74,13 @@ device_access device_rules::check_session(const session_info& session) const {
   const auto key_id = session.key_id.value_or(session.renewed_ms);
   if (key_id < first_unrevoked_key)
     return {access_state::revoked};
-  const auto end
-    = key_id < first_valid_key
-        ? std::min(session.expires_ms, now_ms)
-        : cap_expiry(session.expires_ms, session.renewed_ms, session_max_age);
+  const auto end = key_id < first_valid_key
+                       || (is_sso_account
+                           && is_sso_session_ended(session.renewed_ms,
+                                                   cutoffs.sso_ms_at(now_ms)))
+                     ? std::min(session.expires_ms, now_ms)
+                     : session_expiry(session.expires_ms, session.renewed_ms,
+                                      session_max_age, cutoffs);
   return {now_ms < end ? access_state::valid : access_state::session_expired,
           end};
 }

@@ -38,6 +38,8 @@ struct device_rules {
   unix_ms now_ms = 0;
   std::chrono::seconds lease{};
   std::chrono::seconds session_max_age{};
+  session_cutoffs cutoffs{};
+  bool is_sso_account = false;
   std::uint64_t key_ring = 0; // `auth::key_ring::fingerprint`
   /// Signing keys with a lower id were revoked by a forced rotation.
   unix_ms first_unrevoked_key = 0;

@@ -777,7 +777,8 @@ private:
   /// False until this node has learnt which keys were revoked while it was
   /// down.
   [[nodiscard]] bool knows_keys() const {
-    return deps_.settings.map_lease_end != 0 && deps_.settings.map.get();
+    return deps_.settings.knows_keys(mono_now(self_))
+           && deps_.settings.map.get();
   }
 
   /// Reads only the user's shard and this node's memory.
@@ -786,15 +787,20 @@ private:
     const auto settings = deps_.settings.get();
     const auto& keys = deps_.tokens->signing_keys();
     const auto now = deps_.now();
-    const device_rules rules{.now_ms = now,
-                             .lease = settings.session_lifetime,
-                             .session_max_age = settings.session_max_age,
-                             .key_ring = keys.fingerprint(),
-                             .first_unrevoked_key = keys.oldest_valid_id(0),
-                             .first_valid_key = keys.oldest_valid_id(now),
-                             .map = deps_.settings.map.get(),
-                             .is_map_current
-                             = deps_.settings.are_current(mono_now(self_))};
+    const auto account = settings.cutoffs.sso_ms != 0 && device.session != 0
+                           ? deps_.state->credentials(user)
+                           : std::nullopt;
+    const device_rules rules{
+      .now_ms = now,
+      .lease = settings.session_lifetime,
+      .session_max_age = settings.session_max_age,
+      .cutoffs = settings.cutoffs,
+      .is_sso_account = account && !account->identity.empty(),
+      .key_ring = keys.fingerprint(),
+      .first_unrevoked_key = keys.oldest_valid_id(0),
+      .first_valid_key = keys.oldest_valid_id(now),
+      .map = deps_.settings.map.get(),
+      .is_map_current = deps_.settings.are_current(mono_now(self_))};
     if (device.session != 0)
       return rules.check(device, deps_.state->sessions_of(user), {});
     return rules.check(device, {},

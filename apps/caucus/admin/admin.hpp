@@ -78,6 +78,7 @@ struct admin_options {
   std::vector<std::string> from{};
   std::string cluster{}; // cluster ID in hex
   std::string backup{};
+  bool restores_credentials = false;
   std::string backup_key_file{};
   std::string erasures{};                 // a file; empty: none
   std::vector<std::string> erasures_of{}; // cluster IDs

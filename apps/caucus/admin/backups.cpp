@@ -6,6 +6,7 @@
 #include "apps/caucus/admin/local_node.hpp"
 #include "apps/caucus/commands.hpp"
 #include "apps/caucusd/clock.hpp"
+#include "apps/caucusd/restore/offline_sizing.hpp"
 #include "apps/caucusd/restore/signing_key.hpp"
 #include "apps/caucusd/restore/unpack_backup.hpp"
 #include "auth/key_ring.hpp"
@@ -270,6 +271,35 @@ unpack_and_report(std::vector<backups::repository>& places,
   return losses;
 }
 
+/// Unpacks the rows of the newest backup in any of `places` into `to`, for its
+/// revocations. Returns `to`, or an empty path if `chosen` is the newest.
+std::filesystem::path unpack_newest(std::vector<backups::repository>& places,
+                                    const backups::manifest& chosen,
+                                    const std::filesystem::path& to) {
+  auto newest = chosen;
+  backups::repository* from = nullptr;
+  for (auto& place : places)
+    if (auto one = place.load_newest(place.list_manifests());
+        one && one->began_ms() > newest.began_ms()) {
+      newest = std::move(*one);
+      from = &place;
+    }
+  if (from == nullptr)
+    return {};
+  stop_on_error(check_compatibility(this_program(), newest.format),
+                "without --restore-credentials, backup " + newest.name()
+                  + " is read too: this binary ");
+  const auto pin = try_pin(*from, newest.name());
+  print_progress("fetching backup " + newest.name() + " for its revocations");
+  const auto db
+    = storage::database::open(node::fit_to_memory({.dir = to})).value();
+  const auto ignore = [](const auto&) {};
+  if (!backups::unpack(*from, newest, *db, {}, {ignore, ignore}).empty())
+    print_progress("warning: that backup is damaged, so some access that was "
+                   "revoked before it may work again");
+  return to;
+}
+
 } // namespace
 
 CLI::Option* add_backup_options(CLI::App& command, admin_options& into) {
@@ -450,6 +480,9 @@ void fetched_backup::download(const admin_options& options,
       "the backup is damaged or incomplete. Add another location with --from, "
       "or restore with --give-up-shards to accept the losses that are listed "
       "above"};
+  if (purpose != fetch_purpose::verify && !options.restores_credentials)
+    newest_directory
+      = unpack_newest(places, backup, directory_->path() / "newest");
 }
 
 } // namespace caucus::cli

@@ -37,6 +37,8 @@ public:
 
   std::vector<std::filesystem::path> directories;
   std::optional<node::unpacked_origin> origin; // of the first directory
+  /// The newest backup without its uploads, if `--backup` chose an older one.
+  std::filesystem::path newest_directory;
   /// Account deletions to replay: those stored with the backups of the cluster
   /// and its successors, plus those in `--erasures`.
   std::vector<remove_user> erasures;

@@ -27,7 +27,8 @@ node::recovery make_recovery(const admin_options& options,
           .has_lost_file_store = options.has_lost_file_store,
           .progress = print_progress,
           .origin = backup.origin,
-          .doubts = backup.doubts};
+          .doubts = backup.doubts,
+          .newest_backup = backup.newest_directory};
 }
 
 void print_counts(const node::restored_counts& counts) {
@@ -104,6 +105,9 @@ void add_new_cluster_options(CLI::App& command, admin_options& into) {
   command.add_flag("--give-up-signing-key", into.gives_up_signing_key,
                    "Continue without token.key, and lose all sessions, 2FA "
                    "secrets and webhook secrets");
+  command.add_flag("--restore-credentials", into.restores_credentials,
+                   "With --backup, also restore the passwords, sessions and "
+                   "API keys that a later backup shows as revoked");
   command
     .add_option("--erasures-of", into.erasures_of,
                 "Also apply the account deletions of this cluster, whose "

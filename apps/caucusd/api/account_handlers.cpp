@@ -64,9 +64,11 @@ task<net::account_response> serve(api_context at, user_session_list op) {
                            "only operators may list an operator's sessions");
   }
   auto stored = AWAIT(at.ask_router(read_user_sessions{op.user}));
+  const auto account = AWAIT_RESULT(at.ask_router(read_credentials{op.user}));
   net::account_response response;
-  response.sessions = select_listed_sessions(std::move(stored),
-                                             *at.parts->tokens, at.services());
+  response.sessions = select_listed_sessions(
+    std::move(stored), account && !account->identity.empty(), *at.parts->tokens,
+    at.services());
   co_return response;
 }
 
@@ -122,7 +124,7 @@ node_urls serve(const api_context& at, const node_fallbacks&) {
 }
 
 public_push_key serve(const api_context& at, const push_key&) {
-  return {at.parts->push_key};
+  return {at.parts->push_key()};
 }
 
 } // namespace caucus::http_ops

@@ -2,6 +2,7 @@
 // audit log, handler, JSON encoding.
 #include "apps/caucusd/api/http_frontend.hpp"
 
+#include "actors/runtime/actor_clock.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/health/health_check.hpp"
 #include "auth/key_registry.hpp"
@@ -47,12 +48,15 @@ errc check_privilege(api_context& at, std::string_view token, access needed) {
   const auto now = at.services().now();
   const bool is_key = token.starts_with(auth::key_prefix);
   // The API key or the signing key may have been revoked while this node was
-  // down. Operators may still read, to find out why there is no quorum. Check
-  // first, because the revocation may arrive during the verification.
-  const bool is_read
-    = !at.request || at.request->declared.does == effect::reads;
+  // down or paused. Operators may still read the status, to find out why there
+  // is no quorum. Check first, because the revocation may arrive during the
+  // verification.
+  const bool is_status
+    = needed == access::admin_keys
+      && (!at.request || at.request->declared.does == effect::reads);
   const bool must_wait
-    = at.services().settings.map_lease_end == 0 && (is_key || !is_read);
+    = !at.services().settings.knows_keys(mono_now(at.parts->system))
+      && (is_key || !is_status);
   auto code = is_key && needed == access::service_keys
                 ? errc::none
                 : tokens.verify_admin(token, now);

@@ -33,12 +33,13 @@ struct frontend_parts {
   std::shared_ptr<const auth::token_authority> tokens;
   std::function<std::string()> metrics;
   std::shared_ptr<const push_stats> pushes{};
-  std::string push_key{};
+  std::function<std::string()> push_key{};
   std::shared_ptr<const node_settings> settings{};
   std::string page_url{}; // web client URL, without a trailing slash
   store_monitor_actor store_monitor{};
   std::shared_ptr<net::file_service> transfers{};
   hook_poster post_to_hook{};
+  caf::actor_system* system = nullptr; // for its clock
 };
 
 struct sso_parts {

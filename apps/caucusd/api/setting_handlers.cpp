@@ -201,7 +201,12 @@ task<shown_settings> serve(api_context at, setting_put op) {
     co_return error_with(errc::conflict,
                          describe_removal(change->removal->kind, found));
   }
-  const auto bytes = encode_settings(with_choices(*stored, {change->row}));
+  // A single node may not have stored its options yet, with their cut-offs.
+  auto chosen = here.is_single ? here.options : setting_rows{};
+  chosen.push_back(change->row);
+  const auto bytes = encode_settings(at.parts->settings->apply_change(
+    decode_settings(cluster.settings).value_or(stored_settings{}), chosen,
+    cluster.format.version, at.services().now()));
   if (bytes.size() > limits::setting_value_bytes_max)
     co_return error_with(errc::too_large,
                          "the combined size of all settings is too large");

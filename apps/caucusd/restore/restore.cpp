@@ -4,6 +4,7 @@
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/data_directory/identity.hpp"
 #include "apps/caucusd/restore/copy_groups.hpp"
+#include "apps/caucusd/restore/later_revocations.hpp"
 #include "apps/caucusd/restore/offline_sizing.hpp"
 #include "apps/caucusd/restore/replay_erasures.hpp"
 #include "apps/caucusd/restore/restore_plan.hpp"
@@ -241,6 +242,10 @@ public:
     copy_shards(dir);
     const auto db = open(dir);
     storage::offline_store store{*db};
+    if (!request_.newest_backup.empty())
+      repeat_revocations(*open(request_.newest_backup, true), store,
+                         request_.survivors.empty() ? &control_ : nullptr,
+                         request_.progress);
     const auto key = request_.is_store_only ? signing_key_copies::choice{}
                                             : keys_.choose(store, control_);
     if (!key.key.empty())
@@ -549,7 +554,7 @@ restored_counts recover(const recovery& request) {
     throw;
   }
   request.progress(
-    "warning: access that was revoked after this copy was made works again: "
+    "warning: access that was revoked after the newest copy works again: "
     "disabled users, revoked API keys and webhooks, old passwords, and "
     "sessions that were logged out. Before clients connect, check `caucus "
     "admin key list`, and repeat these changes from the old cluster's audit "

@@ -59,6 +59,8 @@ struct recovery {
   std::optional<unpacked_origin> origin{}; // of the first of `backups`
   /// The restore stops if one of these names an account that it would keep.
   std::span<const doubtful_erasures> doubts{};
+  /// A newer unpacked backup, whose revocations are repeated. Empty: none.
+  std::filesystem::path newest_backup{};
 };
 
 /// What a new data directory contains, without deleted accounts and messages.

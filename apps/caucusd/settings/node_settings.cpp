@@ -1,6 +1,7 @@
 // Applies and logs changes to the cluster-wide settings on a running node.
 #include "apps/caucusd/settings/node_settings.hpp"
 
+#include "apps/caucusd/settings/setting_cutoffs.hpp"
 #include "support/codec.hpp"
 #include "support/encoding/json_writer.hpp"
 
@@ -92,6 +93,40 @@ void node_settings::listen(listener on_change) {
   on_change_ = std::move(on_change);
   if (on_change_)
     on_change_(state_.values, state_.obeyed);
+}
+
+void node_settings::repeat() {
+  std::lock_guard lock{mutex_};
+  if (on_change_)
+    on_change_(state_.values, {});
+}
+
+parsed_settings
+node_settings::read_usable(const stored_settings& stored) const {
+  parsed_settings values;
+  for (const auto& row : find_obeyed(stored, {}))
+    try {
+      read_row(row, values);
+    } catch (const bad_setting&) {
+      continue; // `update` reports it
+    }
+  values.share_issuer_rules();
+  values.cutoffs = stored.cutoffs.value_or(session_cutoffs{});
+  return values;
+}
+
+stored_settings node_settings::apply_change(const stored_settings& settings,
+                                            const setting_rows& chosen,
+                                            version_number version,
+                                            unix_ms now) const {
+  auto next = with_choices(settings, chosen);
+  if (version < version_1_3 || next.rows == settings.rows)
+    return next;
+  if (const auto cutoffs
+      = find_cutoffs(read_usable(settings), read_usable(next), now);
+      cutoffs != session_cutoffs{})
+    next.cutoffs = cutoffs;
+  return next;
 }
 
 void node_settings::take_map(const cluster_map& map) {
@@ -199,7 +234,8 @@ void node_settings::update() {
       && !find_row(next.options, "group-notifications"))
     next.options.push_back({"group-notifications", "team"});
   if (next.is_single)
-    next.stored = with_choices(known, next.options);
+    next.stored = apply_change(known, next.options, map_.format.version,
+                               here_.started_ms);
   if (next.stored)
     next.stored->is_clustered = !next.is_single;
   next.obeyed = find_obeyed(next.stored, next.options);
@@ -212,13 +248,19 @@ void node_settings::update() {
       read_row(row, next.values);
     }
   next.values.share_issuer_rules();
+  next.values.cutoffs
+    = next.stored.value_or(known).cutoffs.value_or(session_cutoffs{});
+  next.version = map_.format.version;
+  for (auto& issuer : next.values.issuers)
+    issuer.requires_audience = next.version == 0 || next.version >= version_1_3;
   auto& is_mode_default = next.values.invites.is_mode_default;
   is_mode_default = next.stored && !find_row(next.stored->rows, "registration");
   next.warnings = find_setting_warnings(next.values);
   // Choosing the default registration mode changes no row.
   if (const auto changed = rows_without(next.obeyed, state_.obeyed);
       on_change_
-      && (!changed.empty()
+      && (!changed.empty() || next.version != state_.version
+          || next.values.cutoffs != state_.values.cutoffs
           || is_mode_default != state_.values.invites.is_mode_default))
     on_change_(next.values, changed);
   log_settings(state_, next);

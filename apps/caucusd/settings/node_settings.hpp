@@ -28,6 +28,7 @@ public:
     /// The value to assume for `--registration` until the cluster has stored
     /// that setting.
     std::string initial_registration{};
+    unix_ms started_ms = 0; // when the startup options took effect
   };
 
   /// Receives all values and the changed settings. Calls never overlap.
@@ -46,6 +47,7 @@ public:
     /// node falls back to its own startup option, or to the default.
     std::map<std::string, std::string> problems{};
     std::vector<node_problem> warnings{}; // see `find_setting_warnings`
+    version_number version = 0; // the cluster version; 0 if not known yet
   };
 
   /// Throws `bad_setting`.
@@ -55,7 +57,17 @@ public:
   /// Pass null to unsubscribe.
   void listen(listener on_change);
 
+  /// Calls the listener again, with no changed settings.
+  void repeat();
+
   void take_map(const cluster_map& map);
+
+  /// Returns `settings` after a change at the time `now`, with the cut-offs for
+  /// the sessions that the change ends.
+  [[nodiscard]] stored_settings apply_change(const stored_settings& settings,
+                                             const setting_rows& chosen,
+                                             version_number version,
+                                             unix_ms now) const;
 
   /// Reloads the credential files named in startup options. On failure, throws
   /// `bad_setting` and keeps the previous credentials.
@@ -82,6 +94,8 @@ private:
   [[nodiscard]] bool is_single(const stored_settings& stored) const;
   [[nodiscard]] given_settings find_usable_options() const;
   void update();
+  [[nodiscard]] parsed_settings
+  read_usable(const stored_settings& stored) const;
   void read_row(const setting_row& row, parsed_settings& into) const;
 
   const machine here_;

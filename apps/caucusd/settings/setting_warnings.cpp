@@ -17,6 +17,8 @@ void add_issuer_warnings(const auth::issuer& issuer,
   const auto& sso = issuer.sso;
   if (issuer.audience.empty() && sso)
     found.push_back(make_problem("jwt_audience_required", named));
+  else if (issuer.lacks_audience())
+    found.push_back(make_problem("jwt_audience_missing", named));
   else if (issuer.audience.empty())
     advise("set audience=; without it, JWTs that have an `aud` are rejected");
   if (issuer.user_claim != "sub")

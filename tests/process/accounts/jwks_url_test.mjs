@@ -22,19 +22,26 @@ function newKey(kid = randomUUID()) {
 
 let node;
 let published = newKey();
+let kept = [];
 let status = 200;
 const issuer = createServer((_, response) =>
-  response.writeHead(status, { connection: "close" }).end(JSON.stringify({ keys: [published.jwk] })),
+  response.writeHead(status, { connection: "close" }).end(JSON.stringify({ keys: [published.jwk, ...kept] })),
 );
 
-/// Replaces the issuer's key, and returns a token for the new key.
-function rotate(kid) {
+/// Replaces the issuer's key, and returns a token for the new key. `oldKeys` stay published.
+function rotate(kid, ...oldKeys) {
+  kept = oldKeys;
   published = newKey(kid);
   return published.token;
 }
 
 const configure = () =>
-  adminAt(node, "settings", "jwt-issuer", `issuer=id,jwks_url=http://127.0.0.1:${issuer.address().port}/keys`);
+  adminAt(
+    node,
+    "settings",
+    "jwt-issuer",
+    `issuer=id,audience=none,jwks_url=http://127.0.0.1:${issuer.address().port}/keys`,
+  );
 const statusOf = async (token, path = "sync") =>
   (await fetch(`${node.http}/api/v1/${path}`, { headers: { authorization: `Bearer ${token}` } })).status;
 
@@ -49,7 +56,7 @@ test("the first token with a new key is accepted, and the removed key is rejecte
   const client = await Client.connect(node);
   const old = rotate("reused");
   await Promise.all(client.askTogether([{ op: "hello", token: old }, { op: "sync" }]));
-  const token = rotate("reused");
+  const token = rotate("reused", published.jwk);
   const [, ...statuses] = await Promise.all([
     client.ask("token.renew", { token }),
     statusOf(token),
@@ -57,8 +64,9 @@ test("the first token with a new key is accepted, and the removed key is rejecte
   ]);
   assert.deepEqual(statuses, [200, 403]); // 403: authenticated, but a JWT user has no session list
   assert.doesNotMatch(node.said, /token_refused/);
+  assert.equal(await statusOf(rotate()), 200);
   assert.equal(await statusOf(old), 401);
-  await client.close();
+  await client.end(); // its key is gone too
 });
 
 test("while the issuer is down, known keys work and unknown keys get a retryable error", async () => {

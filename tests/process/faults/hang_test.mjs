@@ -9,7 +9,8 @@ import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
 import { allThreadsStopped } from "../lib/faults/pause.mjs";
 import { Node } from "../lib/node.mjs";
-import { rest } from "../lib/wait.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { rest, until } from "../lib/wait.mjs";
 
 const hangMs = 31000; // exceeds `limits::hang_time_max`, after which a node discards buffered client input
 const stallMs = 4100; // exceeds `limits::stall_time_max`
@@ -84,7 +85,7 @@ test("after a short stall, a node runs only the commands of clients that still w
   assert.equal((await call(node, shop.token, "GET", "users/eve")).body.disabled, true);
 });
 
-test("a resumed node runs no waiting command of a user who lost access meanwhile", async t => {
+test("a resumed node runs no waiting command of a user or API key that lost access meanwhile", async t => {
   const cluster = new Cluster();
   t.after(() => cluster.remove());
   for (let i = 0; i < 3; ++i) await cluster.launch({ expect: 3 });
@@ -101,6 +102,10 @@ test("a resumed node runs no waiting command of a user who lost access meanwhile
   await run("conv.put", { conv });
   await run("conv.add", { conv, members: [stays, ...accounts].map(({ user }) => user) });
   const [patient, ...revoked] = await Promise.all([stays, ...accounts].map(account => Client.open(node, account)));
+  const keys = [];
+  for (const role of ["service", "admin"]) keys.push({ user: role, token: await addKey(node, role, role) });
+  const programs = await Promise.all(keys.map(key => Client.open(node, key)));
+  const validKey = await addKey(node, "valid");
   const message = text => ({ op: "msg.send", conv, cid: text, body: { text } });
   const post = ({ token }, text) => call(node, token, "POST", "commands", message(text));
 
@@ -113,23 +118,32 @@ test("a resumed node runs no waiting command of a user who lost access meanwhile
       ...leavers.map(({ user }) => run("user.logout", { user })),
       ...[admin, eve].map(({ user }) => run("user.put", { user, disabled: true })),
     ]);
+    for (const { user } of keys)
+      await until(
+        "the key's removal",
+        async () => (await call(other, adminToken(other), "DELETE", `admin/keys/${user}`)).status === 200,
+      );
+    for (const client of programs) client.raw(JSON.stringify({ op: "user.put", user: eve.user, disabled: false }));
     revoked[0].raw(JSON.stringify({ op: "user.put", user: eve.user, disabled: false }));
     for (const client of revoked) client.raw(JSON.stringify(message(`socket-${client.user}`)));
     pending = Promise.all([
       patient.send(conv, "valid"),
       post(stays, "valid"),
-      ...accounts.map(account => post(account, `http-${account.user}`)),
+      post({ token: validKey }, "valid"),
+      ...[...accounts, ...keys].map(account => post(account, `http-${account.user}`)),
+      ...accounts.map(async ({ token }) => assert.notEqual((await call(node, token, "GET", "logins")).status, 200)),
+      call(node, keys[0].token, "GET", "webhooks").then(({ status }) => assert.notEqual(status, 200)),
     ]);
     await rest(stallMs / 4); // the pause continues, with the requests in the node's sockets
   } finally {
     process.kill(node.pid, "SIGCONT");
   }
 
-  await Promise.all([pending, ...revoked.map(client => client.end())]);
+  await Promise.all([pending, ...[...revoked, ...programs].map(client => client.end())]);
   const { messages } = await patient.ask("msg.history", { conv, linearizable: true });
   assert.deepEqual(
     messages.flatMap(({ body }) => body?.text ?? []),
-    ["valid", "valid"],
+    ["valid", "valid", "valid"],
   );
   assert.equal((await shop("GET", `users/${eve.user}`)).disabled, true);
 });

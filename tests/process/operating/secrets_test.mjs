@@ -77,7 +77,7 @@ before(async () => {
   ({ conv } = await ann.ask("conv.create", { kind: "group", members: ["bob"] }));
   file = await upload(first, logins[0].token, "Soup", { conv, filename: "menu.txt" });
   address = await addressOf(first, logins[0].token, file);
-  // The devices of an API key survive every rotation below.
+  // The devices of an API key survive every rotation of the signing key.
   const billing = await Client.open(first, { user: "billing", token: key });
   for (const device of [phone.webhook(), phone.browser()]) await billing.ask("push.register", { as: "cat", ...device });
   await billing.close();
@@ -95,6 +95,9 @@ test("both API keys of a service work until the old one is retired", () =>
     const renewed = await Client.open(second, { user: "billing", token });
     assert.equal(await statusOf(second, key), 200);
     await old.ask("conv.list");
+    await askWebhooks(second, token, "PUT", "/crm", { url: crm.url });
+    for (const device of [phone.webhook(), phone.browser()])
+      await renewed.ask("push.register", { as: "cat", ...device });
     await follow("key retire billing");
     await old.end();
     assert.equal(await statusOf(first, key), 401);
@@ -110,7 +113,9 @@ test("a webhook's receiver can use either secret until the old one is retired", 
 
 test("a planned signing key rotation logs nobody out", async () => {
   const old = keyOf(first);
+  const vapid = await call(first, "", "GET", "push/key");
   await whileTalking(() => follow("token-key rotate"));
+  assert.deepEqual(await call(first, "", "GET", "push/key"), vapid);
   for (const node of cluster.nodes) assert.notDeepEqual(keyOf(node), old);
   await Client.open(third, logins[0]);
   await Client.open(third, await first.login("ann"));
@@ -141,5 +146,6 @@ test("after a leak the old keys are retired, also on a node that was down, and a
     await ann.send(direct.conv, "Lunch?");
     for (const device of ["hook", "web"]) await phone.hears("a push", () => true, device);
   });
-  assert.equal(phone.vapid, vapid);
+  assert.notEqual(phone.vapid, vapid, "the Web Push key derives from the leaked key");
+  for (const node of cluster.nodes) assert.equal((await call(node, "", "GET", "push/key")).body.key, phone.vapid);
 });

@@ -1,0 +1,23 @@
+// Keeps the restore of an older backup from reviving revoked credentials.
+#pragma once
+
+#include "apps/caucusd/restore/restore.hpp"
+#include "apps/caucusd/restore/restored_control.hpp"
+#include "storage/restore/offline_store.hpp"
+
+namespace caucus::node {
+
+/// Ends every credential in `restored` and `control` that `later`, a newer
+/// backup of the same cluster, shows as ended or replaced. It never takes a
+/// replacement that lets anyone in, because an intruder may have made it, and
+/// that may be the reason for the restore.
+///
+/// `control` is null if it comes from surviving nodes, which are newer still.
+/// Call this before any other commit to `restored`. Reports whatever the
+/// operator must set up again. Throws std::runtime_error.
+void repeat_revocations(storage::database& later,
+                        storage::offline_store& restored,
+                        restored_control* control,
+                        const restore_progress& report);
+
+} // namespace caucus::node
