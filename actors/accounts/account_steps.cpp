@@ -1,6 +1,8 @@
 // Reads and changes accounts in their shards.
 #include "actors/accounts/account_steps.hpp"
 
+#include "actors/accounts/account_grants.hpp"
+
 namespace caucus {
 
 task<storage::credentials_row>
@@ -26,7 +28,7 @@ task<user_row> account_steps::read_user(user_id user) {
 
 task<apply_result> account_steps::commit(shard_id shard, const command& command,
                                          retry_kind kind) {
-  return require_applied(ask_router(make_proposal(shard, command), kind));
+  return commit_with_audit(*this, shard, command, kind);
 }
 
 task<bool> account_steps::create_account(create_user row) {

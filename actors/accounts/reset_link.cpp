@@ -5,6 +5,7 @@
 // state machine repeats all other checks.
 #include "actors/accounts/reset_link.hpp"
 
+#include "actors/services/audit_steps.hpp"
 #include "auth/password.hpp"
 #include "auth/signed_codes.hpp"
 #include "storage/apply/access_rules.hpp"
@@ -60,13 +61,14 @@ task<storage::credentials_row> commit_reset(account_steps& steps,
                                             finish_reset change,
                                             net::address_key address) {
   const auto user = change.link.user;
-  audited_request audit{steps.services().audit,
-                        {.by = change.link.by.value(),
-                         .role = "link",
-                         .action = "op=password.reset user=" + user.value(),
-                         .address = net::address_text(address)}};
+  const audit_event event{.by = change.link.by.value(),
+                          .role = "link",
+                          .action = "op=password.reset user=" + user.value(),
+                          .address = net::address_text(address)};
+  const auto audit
+    = AWAIT(record_grant(steps.links().self, steps.services(), event));
   const auto changed = AWAIT_RESULT(steps.revoke(user, change));
-  audit.finish(code_of(changed));
+  audit->finish(code_of(changed));
   if (!changed)
     co_return changed.error();
   co_return *changed;

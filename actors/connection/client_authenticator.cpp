@@ -221,6 +221,7 @@ void client_authenticator::apply_user_row(const frame::reply& reply) {
     client_.status = own->row.chosen;
     client_.role = own->row.role;
     client_.is_operator = own->row.is_operator;
+    client_.password_key = find_password_key(own->row);
     client_.author.reset();
     // Recipients must load a bot's full profile, which marks it as a bot.
     if (!own->row.is_bot && !own->row.name.empty()
@@ -526,6 +527,8 @@ void client_authenticator::renew_with(command_ref ref, auth::claims claims) {
     const bool is_new = std::exchange(client_.token, *token) != *token;
     client_.login_ms = login_ms;
     client_.token_created_by = created_by;
+    if (const auto* own = get_if<frame::user_reply>(reply))
+      client_.password_key = find_password_key(own->row);
     // Update the list of API keys that granted this client its access, because
     // a different key may have issued the new token.
     if (const auto* own = get_if<frame::user_reply>(reply);

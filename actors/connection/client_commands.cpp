@@ -53,8 +53,11 @@ audit_event client_commands::make_audit_event(const frame::op& op,
                                               const user_id& as) const {
   return {client_.user.value(),
           client_.is_operator ? "operator" : to_string(client_.role),
-          audit_text(op, as), name_credential(client_.token),
-          net::address_text(client_.out ? client_.out->address() : 0)};
+          audit_text(op, as),
+          name_credential(client_.token),
+          net::address_text(client_.out ? client_.out->address() : 0),
+          client_.key_behind_token().value(),
+          audit_kind_of(client_.role, op)};
 }
 
 void client_commands::audit_denial(const frame::command& command) const {
@@ -66,29 +69,34 @@ void client_commands::audit_denial(const frame::command& command) const {
                                 + event.by);
 }
 
-bool client_commands::should_audit_grant(command_ref ref,
-                                         const audit_event& event) const {
-  // An admin's second attempt, with admin permissions, is already logged.
-  for (const auto& entry : audited_)
-    if (entry.first == ref.ticket)
-      return false;
-  const auto& user = client_.user.value();
-  if (client_.role != user_role::member
-      || client_.node().audit.admit_grant(event, stable_hash(user),
-                                          client_.now()))
-    return true;
-  client_.node().events.add(log_level::warning, "audit_grants_dropped", {},
-                            "too many access grants, the last from " + user);
-  return false;
+const audited_request& client_commands::begin_audit(command_ref ref,
+                                                    const audit_event& event) {
+  return audited_
+    .emplace_front(std::piecewise_construct, std::tie(ref.ticket),
+                   std::tie(client_.node().audit, event))
+    .second;
 }
 
 void client_commands::audit(command_ref ref, const frame::op& op,
                             const user_id& as) {
-  const auto event = make_audit_event(op, as);
-  if (grants_access(op) && !should_audit_grant(ref, event))
-    return;
-  audited_.emplace_front(std::piecewise_construct, std::tie(ref.ticket),
-                         std::tie(client_.node().audit, event));
+  // An admin's second attempt, with admin permissions, is already logged.
+  if (is_audited_for_everyone(audit_rule_of(op)))
+    for (const auto& entry : audited_)
+      if (entry.first == ref.ticket)
+        return;
+  begin_audit(ref, make_audit_event(op, as));
+}
+
+expected<audit_receipt_ptr, frame::failure>
+client_commands::audit_at_start(command_ref ref,
+                                const frame::command& command) {
+  const auto event = make_audit_event(command.op, command.as);
+  if (event.kind == audit_kind::grant)
+    if (const auto why = client_.node().audit.admit_grant(event, client_.now());
+        why.code != errc::none)
+      return unexpected{
+        frame::failure{why.code, std::string{why.text}, why.retry_after_ms}};
+  return begin_audit(ref, event).receipt();
 }
 
 void client_commands::respond(command_ref ref, const frame::reply& reply) {

@@ -4,6 +4,7 @@
 #include "actors/connection/client_context.hpp"
 #include "actors/connection/command_order.hpp"
 #include "actors/connection/rights.hpp"
+#include "support/expected.hpp"
 
 #include <forward_list>
 
@@ -68,7 +69,13 @@ public:
 
   /// Writes the command to the audit log. Its result is logged when it
   /// finishes. `as` is the user on whose behalf the command runs, or empty.
+  /// Start a command that may be a grant with `audit_at_start` instead.
   void audit(command_ref ref, const frame::op& op, const user_id& as);
+
+  /// Like `audit`, but first applies the limits on access grants. If the result
+  /// `is_awaited`, the command must wait for that record.
+  [[nodiscard]] expected<audit_receipt_ptr, frame::failure>
+  audit_at_start(command_ref ref, const frame::command& command);
 
   /// Logs a command that the caller's server role does not allow. These lines
   /// are rate-limited, because any user can trigger them.
@@ -93,8 +100,7 @@ public:
 private:
   [[nodiscard]] audit_event make_audit_event(const frame::op& op,
                                              const user_id& as) const;
-  [[nodiscard]] bool should_audit_grant(command_ref ref,
-                                        const audit_event& event) const;
+  const audited_request& begin_audit(command_ref ref, const audit_event& event);
   [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
   void end_command(command_ref ref, errc code, std::size_t response_bytes);
 

@@ -55,6 +55,12 @@ struct client_context {
            && !auth::is_recent_login(login_ms, token, node().now());
   }
 
+  /// The API key that issued the user's token, or that set the password behind
+  /// their login. Empty if there is none.
+  [[nodiscard]] const user_id& key_behind_token() const noexcept {
+    return login_ms != 0 ? password_key : token_created_by;
+  }
+
   [[nodiscard]] bool is_node_overloaded() const {
     return node().status.overload.is_active(in_ms(now()));
   }
@@ -119,6 +125,7 @@ struct client_context {
   unix_ms login_ms = 0;            // from `auth::claims`
   std::optional<unix_ms> key_id{}; // from `auth::claims`
   user_id token_created_by{};      // from `auth::claims`
+  user_id password_key{};          // from `find_password_key`
   /// The API keys that granted an API client or an admin its access. Empty
   /// for ordinary users.
   key_list provenance{};

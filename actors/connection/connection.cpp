@@ -21,6 +21,7 @@
 #include "actors/connection/rights.hpp"
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/audit_steps.hpp"
 #include "actors/services/event_frames.hpp"
 #include "actors/services/messaging.hpp"
 #include "model/limits.hpp"
@@ -262,15 +263,38 @@ private:
     if (by.user == client_.user)
       by.hidden = client_.status == presence_status::invisible;
     by.needs_role = declared.sender != user_role::member;
-    switch (audit_of(client_.role, command)) {
-      case audit_step::none: break;
-      case audit_step::count: ++client_.node().audit.ordinary; break;
-      case audit_step::log: commands_.audit(ref, command.op, command.as); break;
-    }
+    const auto step = audit_of(client_.role, command);
+    if (step == audit_step::log)
+      return start_audited(ref, queued);
+    if (step == audit_step::count)
+      ++client_.node().audit.ordinary;
+    check_and_route(ref, queued);
+  }
+
+  /// Routes a grant only once its audit record is on disk.
+  void start_audited(command_ref ref, queued_command& queued) {
+    const auto receipt = commands_.audit_at_start(ref, queued.command);
+    if (!receipt)
+      return commands_.fail(ref, receipt.error());
+    if (!is_awaited(*receipt))
+      return check_and_route(ref, queued);
+    wait_for_record(client_.self, client_.node(), *receipt)
+      .then([this, ref, waiting = std::move(queued)](
+              const caf::expected<void>& stored) mutable {
+        if (!stored)
+          commands_.pass_error(ref, stored.error());
+        else if (client_.closing) // the token may have been revoked
+          commands_.fail(ref, {errc::unavailable, {}});
+        else
+          check_and_route(ref, waiting);
+      });
+  }
+
+  void check_and_route(command_ref ref, queued_command& queued) {
     if (auto why = check_at_start(queued); why.code != errc::none)
       return commands_.fail(ref, std::move(why));
-    visit([&](auto& request) { route(ref, std::move(by), request); },
-          command.op);
+    visit([&](auto& request) { route(ref, std::move(queued.by), request); },
+          queued.command.op);
   }
 
   /// Checks the conditions that may have changed while the command was queued.

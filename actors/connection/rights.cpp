@@ -2,6 +2,7 @@
 #include "actors/connection/rights.hpp"
 
 #include "model/rights/needed_rights.hpp"
+#include "support/encoding/json_writer.hpp"
 #include "support/parsed_url.hpp"
 
 namespace caucus {
@@ -74,14 +75,19 @@ bool changes_own_membership(const frame::op& op) {
          || holds_alternative<frame::conv_leave>(op);
 }
 
-/// Appends `key=value` pairs, omitting absent values. Ids contain no whitespace
-/// or quotes, so a client cannot forge a log line.
+/// Appends `key=value` pairs, omitting absent values. Quotes a value that could
+/// otherwise pass for further fields.
 struct audit_fields {
   std::string& out;
 
   void operator()(std::string_view key, std::string_view value) const {
-    if (!value.empty())
-      out.append(" ").append(key).append("=").append(value);
+    if (value.empty())
+      return;
+    out.append(" ").append(key).append("=");
+    if (value.find_first_of(" \"") == std::string_view::npos)
+      out.append(value);
+    else
+      append_string(out, value);
   }
   template <class Tag>
   void operator()(std::string_view key,
@@ -314,27 +320,42 @@ bool is_group_dm(const frame::reply& info) {
   return summary != nullptr && summary->conv.is_group_dm;
 }
 
-bool grants_access(const frame::op& op) {
-  if (const auto* update = get_if<frame::conv_update>(&op))
-    return update->open.value_or(false) || update->policy.has_value();
-  return holds_alternative<frame::conv_add>(op)
-         || holds_alternative<frame::conv_roles>(op)
-         || holds_alternative<frame::conv_unban>(op)
-         || holds_alternative<frame::invite_create>(op)
-         || holds_alternative<frame::invite_accept>(op)
-         || holds_alternative<frame::hook_create>(op)
-         || holds_alternative<frame::hook_adopt>(op);
+user_id find_password_key(const user_row& row) {
+  const auto grant
+    = std::ranges::find(row.grants, grant_kind::password, &key_grant::kind);
+  return grant == row.grants.end() ? user_id{} : user_id{grant->key.name};
+}
+
+audited audit_rule_of(const frame::op& op) {
+  return visit(
+    [](const auto& command) {
+      if constexpr (requires { command.audit_rule(); })
+        return command.audit_rule();
+      return command.declared.audit;
+    },
+    op);
+}
+
+audit_kind audit_kind_of(user_role role, const frame::op& op) {
+  switch (audit_rule_of(op)) {
+    case audited::grant:
+    case audited::service_grant: return audit_kind::grant;
+    case audited::login: return audit_kind::login;
+    case audited::unless_service:
+      // A backend relays its users' chat. A click may decide an approval.
+      return role == user_role::service
+                 && !holds_alternative<frame::msg_act>(op)
+               ? audit_kind::routine
+               : audit_kind::event;
+    default: return audit_kind::event;
+  }
 }
 
 audit_step audit_of(user_role role, const frame::command& command) {
   const auto& declared = frame::declaration_of(command.op);
   if (declared.audit == audited::never)
     return audit_step::none;
-  // Audit the deletion of one's own account: it needs no privilege, but cannot
-  // be undone.
-  if (holds_alternative<frame::account_remove>(command.op))
-    return audit_step::log;
-  if (grants_access(command.op))
+  if (is_audited_for_everyone(audit_rule_of(command.op)))
     return audit_step::log;
   if (role != user_role::service)
     return declared.sender == user_role::member ? audit_step::none

@@ -2,6 +2,7 @@
 // docs/reference/permissions.md lists the resulting permissions.
 #pragma once
 
+#include "actors/runtime/audit_log.hpp"
 #include "model/frames/frame.hpp"
 #include "model/rights/user_rights.hpp"
 #include "model/version.hpp"
@@ -92,9 +93,19 @@ inline constexpr const char* direct_for_services_text
   = "only services may do that to a direct conversation or a group direct "
     "message";
 
-/// Whether the command can grant access that outlasts the caller's session.
-/// Such commands are audited for every role, to trace a stolen token's use.
-[[nodiscard]] bool grants_access(const frame::op& op);
+/// The API key that set the account's password, or an empty id. Its holder may
+/// be behind any login, even after a password change.
+[[nodiscard]] user_id find_password_key(const user_row& row);
+
+/// The command's declared audit rule, refined by its fields.
+[[nodiscard]] audited audit_rule_of(const frame::op& op);
+
+[[nodiscard]] constexpr bool is_audited_for_everyone(audited rule) noexcept {
+  return rule == audited::everyone || rule == audited::grant;
+}
+
+/// How much depends on the record, if the command has one.
+[[nodiscard]] audit_kind audit_kind_of(user_role role, const frame::op& op);
 
 enum class audit_step : std::uint8_t { none, count, log };
 

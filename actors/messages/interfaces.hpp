@@ -53,6 +53,9 @@
 // PUSHER sends push notifications. WEBHOOKS sends events to backends.
 #include "actors/messages/interfaces/push.hpp"
 
+// AUDIT WRITER stores audit records. AUDIT ARCHIVE copies and searches them.
+#include "actors/messages/interfaces/audit.hpp"
+
 // MAILER sends email.
 #include "actors/messages/interfaces/mailer.hpp"
 

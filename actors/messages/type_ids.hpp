@@ -1,6 +1,7 @@
 // Registers our message types and error codes with CAF.
 #pragma once
 
+#include "actors/messages/interfaces/audit.hpp"
 #include "actors/messages/interfaces/checker.hpp"
 #include "actors/messages/interfaces/jwks_fetcher.hpp"
 #include "actors/messages/interfaces/link.hpp"
@@ -123,6 +124,8 @@ CAF_BEGIN_TYPE_ID_BLOCK(caucus, caucus::wire_ids_end)
   CAF_ADD_TYPE_ID(caucus, (caucus::push_done))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_call))
   CAF_ADD_TYPE_ID(caucus, (caucus::check_verdict))
+  CAF_ADD_TYPE_ID(caucus, (caucus::search_audit))
+  CAF_ADD_TYPE_ID(caucus, (caucus::audit_findings))
   CAF_ADD_TYPE_ID(caucus, (caucus::fetch_jwks))
   CAF_ADD_TYPE_ID(caucus, (caucus::fetch_link))
   CAF_ADD_TYPE_ID(caucus, (caucus::fetched_link))

@@ -1,5 +1,8 @@
-// Formats and rate-limits the lines of the audit log.
+// Formats and rate-limits the records of the audit log.
 #include "actors/runtime/audit_log.hpp"
+
+#include "actors/runtime/audit_queue.hpp"
+#include "model/limits/audit.hpp"
 
 #include <utility>
 
@@ -11,14 +14,15 @@ std::string format_audit_event(const audit_event& event) {
   std::string text;
   const auto append = [&text](std::string_view key, std::string_view value) {
     if (!value.empty())
-      text.append(" ").append(key).append(value);
+      text.append(text.empty() ? "" : " ").append(key).append(value);
   };
   append("by=", event.by);
   append("role=", event.role);
   append("", event.action);
   append("credential=", event.credential);
+  append("via=", event.via);
   append("address=", event.address);
-  return text;
+  return storage::escape_audit_text(text);
 }
 
 std::string format_audit_outcome(errc outcome) {
@@ -37,9 +41,18 @@ std::string name_credential(const token_facts& token) {
   return token.serial != 0 ? "login:" + std::to_string(token.hash) : "token";
 }
 
-void audit_log::add(const audit_event& event, errc outcome) const {
-  sink("msg=audit" + format_audit_event(event)
-       + " outcome=" + format_audit_outcome(outcome));
+audit_receipt_ptr audit_log::write(const std::string& fields,
+                                   audit_kind kind) const {
+  const auto disk = queue.get();
+  auto receipt = disk ? disk->add(fields, kind) : nullptr;
+  sink("msg=audit " + fields);
+  return receipt;
+}
+
+audit_receipt_ptr audit_log::add(const audit_event& event, errc outcome) const {
+  return write(format_audit_event(event)
+                 + " outcome=" + format_audit_outcome(outcome),
+               event.kind);
 }
 
 bool audit_log::add_limited(const audit_event& event, errc outcome,
@@ -47,23 +60,59 @@ bool audit_log::add_limited(const audit_event& event, errc outcome,
   constexpr auto limit = rate::per_minute(limits::audit_failures_per_minute);
   if (buckets_[source % buckets_.size()].take(limit, now) != 0)
     return false;
-  add(event, outcome);
+  auto failure = event;
+  failure.kind = audit_kind::event;
+  add(failure, outcome);
   return true;
 }
 
-bool audit_log::admit_grant(const audit_event& event, std::uint64_t source,
-                            rate_bucket::time now) const {
-  constexpr auto limit = rate::per_minute(limits::audit_grants_per_minute);
-  const auto cost = 1 + event.action.size() / limits::audit_grant_bytes;
-  auto& bucket = grant_buckets_[source % grant_buckets_.size()];
-  return bucket.take(limit, now, static_cast<std::uint32_t>(cost)) == 0;
+std::uint32_t audit_log::take_grant(const std::string& caller,
+                                    const rate& limit, std::size_t bytes,
+                                    rate_bucket::time now) const {
+  const std::lock_guard lock{grants_mutex_};
+  if (grant_buckets_.size() > sweep_size_) {
+    std::erase_if(grant_buckets_,
+                  [now](const auto& one) { return one.second.is_full(now); });
+    sweep_size_ = 2 * grant_buckets_.size() + 64;
+  }
+  const auto cost = 1 + bytes / limits::audit_grant_bytes;
+  return grant_buckets_[caller].take(limit, now,
+                                     static_cast<std::uint32_t>(cost));
+}
+
+audit_refusal audit_log::admit_grant(const audit_event& event,
+                                     rate_bucket::time now) const {
+  using storage::audit_room;
+  constexpr std::chrono::hours hour{1};
+  constexpr auto usual = rate::per_minute(limits::audit_grants_per_minute);
+  constexpr auto slow
+    = rate::of(limits::audit_grants_per_hour_over_quota, hour, hour);
+  const auto fields = format_audit_event(event);
+  const auto caller = storage::find_audit_caller(fields);
+  const auto disk = queue.get();
+  const auto room = disk ? disk->find_room(caller) : audit_room::enough;
+  audit_refusal refusal;
+  if (room == audit_room::none)
+    refusal
+      = {errc::rate_limited, "the audit log has no room for more access grants",
+         static_cast<std::uint32_t>(in_ms(hour))};
+  else if (room == audit_room::over_quota)
+    refusal = {errc::rate_limited,
+               "your access grants have filled your quota in the audit log",
+               take_grant(caller.name + '!', slow, fields.size(), now)};
+  else if (event.role == "member")
+    refusal = {errc::rate_limited, "too many access grants",
+               take_grant(caller.name, usual, fields.size(), now)};
+  if (refusal.retry_after_ms == 0)
+    return {};
+  add_limited(event, refusal.code, stable_hash(event.by), now);
+  return refusal;
 }
 
 audited_request::audited_request(const audit_log& log, const audit_event& event)
-  : log_(log), fields_(format_audit_event(event)
-                       + " request=" + std::to_string(++log.last_request_)) {
-  log_.sink("msg=audit" + fields_);
-}
+  : log_(log), request_("request=" + std::to_string(++log.last_request_)),
+    fields_(format_audit_event(event) + ' ' + request_),
+    receipt_(log.write(fields_, event.kind)) {}
 
 audited_request::~audited_request() {
   write_outcome("unknown");
@@ -74,9 +123,12 @@ void audited_request::finish(errc outcome) {
 }
 
 void audited_request::write_outcome(std::string_view outcome) {
-  if (!fields_.empty())
-    log_.sink("msg=audit_result" + std::exchange(fields_, {})
-              + " outcome=" + std::string{outcome});
+  if (fields_.empty())
+    return;
+  const auto result = " outcome=" + std::string{outcome};
+  if (receipt_)
+    log_.queue.get()->add_result(receipt_, request_ + result);
+  log_.sink("msg=audit_result " + std::exchange(fields_, {}) + result);
 }
 
 } // namespace caucus

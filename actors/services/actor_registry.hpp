@@ -1,6 +1,7 @@
 // The handles of a node's long-lived actors.
 #pragma once
 
+#include "actors/messages/interfaces/audit.hpp"
 #include "actors/messages/interfaces/broker.hpp"
 #include "actors/messages/interfaces/checker.hpp"
 #include "actors/messages/interfaces/control.hpp"
@@ -53,6 +54,8 @@ struct actor_handles {
   purger_actor purger;
   purge_coordinator_actor purge_coordinator;
   scrubber_actor scrubber;
+  audit_writer_actor audit_writer;   // null without a data directory
+  audit_archive_actor audit_archive; // null without a data directory
   std::vector<reader_actor> readers;
   /// The disk reader for recovery and for work that no client waits for.
   reader_actor background_reader;

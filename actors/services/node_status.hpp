@@ -106,6 +106,8 @@ struct node_status {
   overload_signal overload;
   deferral_clock deferral;
   peer_clocks clocks;
+  /// A recent time from the `retention_clock`, or 0.
+  std::atomic<unix_ms> retention_now{0};
 
   /// Detects a rolled-back data directory and quarantines the node, which
   /// closes its cluster links and pauses its replicas.

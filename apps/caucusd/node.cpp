@@ -9,6 +9,7 @@
 
 #include "actors/backup/erasure_recorder.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/audit_queue.hpp"
 #include "actors/runtime/scheduler.hpp"
 #include "apps/caucusd/clock.hpp"
 #include "apps/caucusd/config/config_checks.hpp"
@@ -66,6 +67,9 @@ void configure_actors(caf::actor_system_config& cfg, const config& settings) {
 /// peers can cause any number of them.
 class handshake_log {
 public:
+  explicit handshake_log(std::weak_ptr<node_services> services = {})
+    : services_(std::move(services)) {}
+
   void operator()(const std::string& peer, const std::string& reason) {
     const auto now = std::chrono::steady_clock::now();
     if (now < next_line_)
@@ -74,11 +78,17 @@ public:
     spdlog::warn("msg=handshake_failed address={} reason=\"the peer does not "
                  "have this node's cluster secret or CA\" tls=\"{}\"",
                  peer, reason);
-    write_audit("msg=audit role=node op=node.connect address=" + peer
-                + " outcome=forbidden");
+    const auto fields
+      = "role=node op=node.connect address=" + peer + " outcome=forbidden";
+    write_audit("msg=audit " + fields);
+    // The cluster port opens before the audit log does.
+    if (const auto services = services_.lock())
+      if (const auto queue = services->audit.queue.get())
+        queue->add(fields, audit_kind::event);
   }
 
 private:
+  std::weak_ptr<node_services> services_;
   std::chrono::steady_clock::time_point next_line_{};
 };
 
@@ -169,6 +179,7 @@ node::node(config options, std::unique_ptr<storage::database> db)
       make_server_options(), frontend_, [this](std::string_view path) {
         return find_asset(path, services_->settings);
       })) {
+  remoting_.on_handshake_failure = handshake_log{services_};
   configure_actors(caf_config_, options_);
   if (options_.cluster.listen)
     remoting_configured_ = configure_remoting(caf_config_, remoting_);

@@ -19,6 +19,8 @@
 #include "actors/files/transfers.hpp"
 #include "actors/integrations/checks/checker.hpp"
 #include "actors/integrations/webhooks/webhooks.hpp"
+#include "actors/maintenance/audit/audit_archive.hpp"
+#include "actors/maintenance/audit/audit_writer.hpp"
 #include "actors/maintenance/jobs/purge_coordinator.hpp"
 #include "actors/maintenance/jobs/purger.hpp"
 #include "actors/maintenance/maintenance.hpp"
@@ -40,6 +42,8 @@
 #include "apps/caucusd/health/health_monitor.hpp"
 #include "apps/caucusd/log.hpp"
 #include "auth/group_id.hpp"
+#include "model/limits/audit.hpp"
+#include "storage/audit/audit_store.hpp"
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "storage/rocks/stop_on_error.hpp"
@@ -97,8 +101,7 @@ make_settings(const config& options, node_id self,
   return std::make_shared<node_settings>(
     node_settings::machine{self, options.cluster.listen.has_value(),
                            net::is_loopback(options.host), std::move(tokens),
-                           options.initial_registration, options.is_exposed(),
-                           now},
+                           options.initial_registration, now},
     options.settings, std::move(map));
 }
 
@@ -190,6 +193,7 @@ void node_core::start() {
   fill_services();
   const bool is_empty = std::ranges::all_of(
     logs_, [](const auto& log) { return log.replica == replica_id{}; });
+  start_audit_log();
   start_disk();
   start_backups();
   start_search();
@@ -242,6 +246,7 @@ void node_core::send_first_ticks() {
   caf::anon_send(services_->actors.maintenance, caf::tick_atom_v);
   caf::anon_send(services_->actors.purger, caf::tick_atom_v);
   caf::anon_send(services_->actors.scrubber, caf::tick_atom_v);
+  caf::anon_send(services_->actors.audit_archive, caf::tick_atom_v);
 }
 
 std::uint32_t node_core::random_seed() const {
@@ -256,9 +261,28 @@ std::unique_ptr<outbound::sender> node_core::start_provider_sender() const {
                                    .has_operator_urls = true});
 }
 
+void node_core::start_audit_log() {
+  services_->audit.sink = write_audit;
+  if (!outside_.has_data_directory)
+    return;
+  const auto store = std::make_shared<storage::audit_store>(
+    options_.data / storage::audit_directory, services_->actors.node,
+    options_.audit_bytes, outside_.random());
+  const auto floor
+    = std::min(outside_.min_free_bytes / 4, limits::audit_free_bytes_min);
+  // Not `free_disk_bytes`, which can wait for a lock of the database.
+  const auto has_free_space = [data = options_.data, floor] {
+    std::error_code ignored; // an unknown size is the largest value
+    return std::filesystem::space(data, ignored).available >= floor;
+  };
+  services_->actors.audit_writer
+    = keep(spawn_audit_writer(*system_, services_, store, has_free_space));
+  services_->actors.audit_archive
+    = keep(spawn_audit_archive(*system_, services_, store));
+}
+
 void node_core::start_disk() {
   auto& db = *db_;
-  services_->audit.sink = write_audit;
   // Write log events on a dedicated thread, because the log file may be on a
   // stalled disk.
   keep(spawn_blocking<event_writer_impl>(*system_, &services_->events,

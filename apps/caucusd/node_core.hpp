@@ -34,7 +34,8 @@ struct environment {
   /// Stops the node, which may no longer be part of its cluster.
   std::function<void(std::string_view event, std::string_view reason)> leave{};
 
-  /// Without a data directory, there is no search index and no file store.
+  /// Without a data directory, there is no search index and no file store, and
+  /// audit records go only to the log.
   bool has_data_directory = true;
   std::function<expected<void>(const std::string&)> store_token_keys{};
   std::function<std::optional<std::uint64_t>()> free_disk_bytes{};
@@ -104,6 +105,7 @@ private:
   void load_logs();
   void start_rollback_detector();
   void fill_services();
+  void start_audit_log();
   void start_disk();
   void start_backups();
   void start_search();

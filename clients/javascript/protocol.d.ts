@@ -48,7 +48,8 @@ export interface Action {
 }
 
 /** How the user who decided the approval was authenticated: a password or SSO `login`, a
- * `token` from a backend or an external issuer, or an API `key`. */
+ * `token` from a backend or an external issuer, or an API `key`. A login also counts as
+ * `key` if an API key has set the password. */
 export type CredentialKind = "login" | "token" | "key";
 
 /** The outcome of an approval request (a message with `once`), decided by the first button
@@ -61,7 +62,8 @@ export interface Decision<B = Body> {
   /** Unix time in milliseconds. Imported messages keep their original timestamps. */
   ts: number;
   /** How the user who decided the approval was authenticated: a password or SSO `login`, a
-   * `token` from a backend or an external issuer, or an API `key`. */
+   * `token` from a backend or an external issuer, or an API `key`. A login also counts as
+   * `key` if an API key has set the password. */
   credential?: CredentialKind;
   /** The API key or service through which the approval was decided: it either sent the button
    * click or issued the token used for it. */
@@ -403,7 +405,8 @@ export interface MessageActedEvent {
   /** True if this click decided an approval (a message with `once`). */
   once?: true;
   /** How the user who decided the approval was authenticated: a password or SSO `login`, a
-   * `token` from a backend or an external issuer, or an API `key`. */
+   * `token` from a backend or an external issuer, or an API `key`. A login also counts as
+   * `key` if an API key has set the password. */
   credential?: CredentialKind;
   /** The API key or service through which the approval was decided: it either sent the button
    * click or issued the token used for it. */
@@ -4436,6 +4439,49 @@ export interface ActivationPage {
 export interface UserLoginsFields {
   /** A case-sensitive user id. `.` and `..` are not allowed. */
   user: string;
+}
+
+/** Lists the audit records of all nodes, oldest first. */
+export interface AuditListFields {
+  /** Omits records before this Unix time in milliseconds. */
+  since?: number;
+  /** Omits records at or after this Unix time in milliseconds. */
+  until?: number;
+  /** Only records in which this user or API key acts or is affected. */
+  user?: string;
+  /** The pagination cursor: the `next` value from the previous page. */
+  after?: string;
+}
+
+/** One audited action, and its outcome. */
+export interface AuditRecord {
+  /** Unix time in milliseconds. */
+  time: number;
+  node: number;
+  /** The operation, such as `conv.add`. */
+  op: string;
+  /** The acting user or API key. */
+  by?: string;
+  /** `ok`, an error code, or `unknown`. */
+  outcome: string;
+  /** All fields, as `key=value` pairs. */
+  text: string;
+}
+
+/** A reason why records may be missing. */
+export interface AuditGap {
+  node: number;
+  /** In English. */
+  reason: string;
+}
+
+/** A page of audit records, sorted by time. An empty page can still have a `next` cursor. */
+export interface AuditPage {
+  records: AuditRecord[];
+  /** Nodes that did not respond, and files that are damaged. */
+  gaps: AuditGap[];
+  /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
+  next?: string;
 }
 
 /** The events that can appear in the event feed. */

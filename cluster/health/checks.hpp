@@ -258,8 +258,14 @@ inline constexpr health_check rows[]{
    "check the identity provider, and jwks_url in `caucus admin settings jwt-issuer`"},
   {"claim_missing", ok, "an identity provider has omitted a claim",
    "configure {issuer} to always send the claim `{claim}`; without it, {effect}"},
-  {"log_blocked", warning, "log output is blocked, so log and audit lines may be lost",
+  {"log_blocked", warning, "log output is blocked, so log lines may be lost",
    "check the process that reads stderr"},
+  {"audit_records_lost", warning, "audit records were lost ({count} since the node started): {cause}",
+   "free disk space, or repair the disk; until then, this node grants no access\n"
+   "find the lost records in the node's stderr; this warning ends a day after the last loss"},
+  {"audit_log_filling", warning, "the audit log is filling up, which will limit access grants: {cause}",
+   "look for a flood of grants with `caucus admin audit --since 1h`\n"
+   "if the grants are legitimate, increase --audit-size on every node"},
 
   // -- settings and upgrades --------------------------------------------------
   {"settings_missing", warning, "the cluster has no settings yet, so message retention is paused",

@@ -5091,7 +5091,7 @@ components:
         - login
         - token
         - key
-      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
+      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`. A login also counts as `key` if an API key has set the password."
     Cursor:
       type: string
       maxLength: 2048

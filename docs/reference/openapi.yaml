@@ -2500,7 +2500,7 @@ paths:
         sender: operators
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters: []
       requestBody:
         required: true
@@ -2863,7 +2863,7 @@ paths:
         sender: operators
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters: []
       requestBody:
         required: true
@@ -2970,7 +2970,7 @@ paths:
         sender: operators
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: name
           in: path
@@ -3257,7 +3257,7 @@ paths:
         sender: operators
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: user
           in: path
@@ -3353,7 +3353,7 @@ paths:
         sender: service_keys
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: name
           in: path
@@ -3465,7 +3465,7 @@ paths:
         sender: service_keys
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: name
           in: path
@@ -3943,7 +3943,7 @@ paths:
         sender: operators
         effect: takes_away
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: user
           in: path
@@ -3998,7 +3998,7 @@ paths:
         sender: operators
         effect: stores
         price: request
-        audit: "yes"
+        audit: grant
       parameters:
         - name: user
           in: path
@@ -4574,7 +4574,7 @@ paths:
         sender: operators
         effect: signals
         price: request
-        audit: "yes"
+        audit: grant
       parameters: []
       requestBody:
         required: false
@@ -4639,6 +4639,85 @@ paths:
             application/json:
               schema:
                 $ref: "#/components/schemas/LoginList"
+        "400":
+          $ref: "#/components/responses/Problem"
+        "401":
+          $ref: "#/components/responses/Unauthorized"
+        "403":
+          $ref: "#/components/responses/Problem"
+        "404":
+          $ref: "#/components/responses/Problem"
+        "409":
+          $ref: "#/components/responses/Problem"
+        "410":
+          $ref: "#/components/responses/Problem"
+        "413":
+          $ref: "#/components/responses/Problem"
+        "429":
+          $ref: "#/components/responses/TryAgain"
+        "500":
+          $ref: "#/components/responses/Problem"
+        "503":
+          $ref: "#/components/responses/TryAgain"
+        "504":
+          $ref: "#/components/responses/Problem"
+  /api/v1/admin/audit:
+    get:
+      operationId: auditLog
+      tags:
+        - operators
+      summary: Lists the audit records of all nodes, oldest first.
+      description: The request for the first page fetches the newest records from the other nodes. Repeat the filters for each page.
+      security:
+        - operator: []
+      x-caucus:
+        name: audit.list
+        sender: operators
+        effect: reads
+        price: request
+        audit: "yes"
+      parameters:
+        - name: since
+          in: query
+          required: false
+          description: Omits records before this Unix time in milliseconds.
+          schema:
+            type: integer
+            minimum: 0
+            description: Omits records before this Unix time in milliseconds.
+            format: int64
+        - name: until
+          in: query
+          required: false
+          description: Omits records at or after this Unix time in milliseconds.
+          schema:
+            type: integer
+            minimum: 0
+            description: Omits records at or after this Unix time in milliseconds.
+            format: int64
+        - name: user
+          in: query
+          required: false
+          description: Only records in which this user or API key acts or is affected.
+          schema:
+            $ref: "#/components/schemas/UserId"
+            description: Only records in which this user or API key acts or is affected.
+        - name: after
+          in: query
+          required: false
+          description: "The pagination cursor: the `next` value from the previous page."
+          schema:
+            type: string
+            maxLength: 128
+            pattern: ^[^\u0000-\u001f\u007f]*$
+            description: "The pagination cursor: the `next` value from the previous page."
+      responses:
+        "200":
+          description: Success.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/AuditPage"
         "400":
           $ref: "#/components/responses/Problem"
         "401":
@@ -4973,6 +5052,70 @@ components:
       maxLength: 64
       pattern: ^(?!\.{1,2}$)[A-Za-z0-9._@|+=~-]+$
       description: The user on whose behalf a service acts, with only that user's permissions. Only services may set this field.
+    AuditGap:
+      type: object
+      description: A reason why records may be missing.
+      required:
+        - node
+        - reason
+      properties:
+        node:
+          type: integer
+          minimum: 0
+          format: int64
+        reason:
+          type: string
+          description: In English.
+    AuditPage:
+      type: object
+      description: A page of audit records, sorted by time. An empty page can still have a `next` cursor.
+      required:
+        - records
+        - gaps
+      properties:
+        records:
+          type: array
+          maxItems: 1000
+          items:
+            $ref: "#/components/schemas/AuditRecord"
+        gaps:
+          type: array
+          items:
+            $ref: "#/components/schemas/AuditGap"
+          description: Nodes that did not respond, and files that are damaged.
+        next:
+          $ref: "#/components/schemas/Next"
+    AuditRecord:
+      type: object
+      description: One audited action, and its outcome.
+      required:
+        - time
+        - node
+        - op
+        - outcome
+        - text
+      properties:
+        time:
+          type: integer
+          minimum: 0
+          description: Unix time in milliseconds.
+          format: int64
+        node:
+          type: integer
+          minimum: 0
+          format: int64
+        op:
+          type: string
+          description: The operation, such as `conv.add`.
+        by:
+          type: string
+          description: The acting user or API key.
+        outcome:
+          type: string
+          description: "`ok`, an error code, or `unknown`."
+        text:
+          type: string
+          description: All fields, as `key=value` pairs.
     Author:
       type: string
       minLength: 1
@@ -6487,7 +6630,7 @@ components:
         - login
         - token
         - key
-      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`."
+      description: "How the user who decided the approval was authenticated: a password or SSO `login`, a `token` from a backend or an external issuer, or an API `key`. A login also counts as `key` if an API key has set the password."
     Cursor:
       type: string
       maxLength: 2048

@@ -140,7 +140,8 @@ inline constexpr auto clicked_action
 inline constexpr auto credential = by_type.named(
   "CredentialKind",
   "How the user who decided the approval was authenticated: a password or SSO "
-  "`login`, a `token` from a backend or an external issuer, or an API `key`.");
+  "`login`, a `token` from a backend or an external issuer, or an API `key`. "
+  "A login also counts as `key` if an API key has set the password.");
 inline constexpr auto vote_counts = number(0).list(1, limits::actions_max);
 inline constexpr auto closed_status
   = all_but({stream_status::open})

@@ -4,6 +4,7 @@
 #include "model/accounts/token_rule.hpp"
 #include "model/conversations/entry.hpp"
 #include "model/conversations/message.hpp"
+#include "model/frames/audit_rules.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "model/ids.hpp"
@@ -44,7 +45,7 @@ struct user_put {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct user_reply;
 
   void describe(auto& d) {
@@ -105,6 +106,15 @@ struct user_put {
     if (!origin.empty())
       return "`origin`";
     return role == user_role::service ? "the role `service`" : "";
+  }
+
+  [[nodiscard]] audited audit_rule() const {
+    const bool grants
+      = role.value_or(user_role::member) != user_role::member
+        || is_operator == true || disabled == false || restricted == false
+        || is_guest == false || !password_hash.value_or("").empty()
+        || !email.value_or("").empty() || (rights && may_permit(*rights));
+    return grants ? audited::grant : audited::always;
   }
 };
 
@@ -176,7 +186,7 @@ struct user_token {
                                         .does = effect::signals,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::login};
   using response = struct token_made;
 
   void describe(auto& d) {
@@ -215,7 +225,7 @@ struct user_reset {
                                         .does = effect::signals,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct reset_made;
 
   void describe(auto& d) {
@@ -285,7 +295,7 @@ struct conv_put {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct conv_created;
 
   void describe(auto& d) {
@@ -349,6 +359,12 @@ struct conv_put {
                                   + (topic ? topic->size() : 0)
                                   + limits::data_bytes_max
                                   + member_bytes * members.size()};
+  }
+
+  [[nodiscard]] audited audit_rule() const {
+    const bool grants = !members.empty() || open == true || is_public
+                        || (policy ? may_permit(*policy) : is_direct(conv));
+    return grants ? audited::grant : audited::always;
   }
 };
 

@@ -254,7 +254,7 @@ struct push_register {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::service_grant};
   using response = struct done;
 
   void describe(auto& d) {

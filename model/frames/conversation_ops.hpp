@@ -1,6 +1,7 @@
 // Commands for conversations and their members.
 #pragma once
 
+#include "model/frames/audit_rules.hpp"
 #include "model/frames/cost.hpp"
 #include "model/frames/declaration.hpp"
 #include "support/type_list.hpp"
@@ -38,7 +39,7 @@ struct conv_create {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::everyone};
   using response = struct conv_created;
 
   void describe(auto& d) {
@@ -86,6 +87,10 @@ struct conv_create {
             row_bytes + title.size() + topic.size() + data.size()
               + member_bytes * (1 + members.size())};
   }
+
+  [[nodiscard]] audited audit_rule() const {
+    return kind == conv_kind::group ? audited::everyone : audited::always;
+  }
 };
 
 struct conv_add {
@@ -101,7 +106,7 @@ struct conv_add {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct entry_made;
 
   void describe(auto& d) {
@@ -188,7 +193,7 @@ struct conv_join {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::everyone};
   using response = struct entry_made;
 
   void describe(auto& d) {
@@ -257,7 +262,7 @@ struct conv_update {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct entry_made;
 
   void describe(auto& d) {
@@ -310,6 +315,12 @@ struct conv_update {
               + (title ? title->size() : limits::title_bytes_max)
               + (data ? data->size() : limits::data_bytes_max)};
   }
+
+  [[nodiscard]] audited audit_rule() const {
+    if (open == true || (policy && may_permit(*policy)))
+      return audited::grant;
+    return policy ? audited::everyone : audited::always;
+  }
 };
 
 struct conv_roles {
@@ -326,7 +337,7 @@ struct conv_roles {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   /// A `conv.update` request that has a `role` field decodes to this struct
   /// instead of `conv_update`.
   static constexpr std::string_view chosen_by = "role";
@@ -350,6 +361,10 @@ struct conv_roles {
             role == member_role::member
               ? 0
               : entry_bytes(conv) + name_bytes(members)};
+  }
+
+  [[nodiscard]] audited audit_rule() const {
+    return role == member_role::member ? audited::everyone : audited::grant;
   }
 };
 

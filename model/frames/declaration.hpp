@@ -69,8 +69,11 @@ enum class overlaps : std::uint8_t {
   last = not_even_marks,
 };
 
-/// When a command's use of admin or service privileges is audit-logged.
+/// When a command is audit-logged. A command whose fields decide that declares
+/// its strictest rule, and also defines `audited audit_rule() const`.
 enum class audited : std::uint8_t {
+  /// Audit-logged whenever it uses admin or service privileges. Not for a
+  /// command that grants access.
   always,
   /// Audit-logged, except for an API client's reads and its actions on its own
   /// behalf, which only increment a metric.
@@ -78,7 +81,14 @@ enum class audited : std::uint8_t {
   /// Never audit-logged. For commands that read no user data and that clients
   /// poll automatically.
   never,
-  last = never,
+  everyone, // audit-logged for every role
+  /// Grants access that outlasts the caller's session. Audit-logged for every
+  /// role, and runs only once its record is on disk.
+  grant,
+  service_grant, // like `grant`, but only if a service acts for a user
+  /// Logs a user in. Waits for its record, but also works on a full disk.
+  login,
+  last = login,
 };
 
 /// The static metadata of a client command. No field has a default, so the

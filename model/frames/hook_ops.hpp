@@ -21,7 +21,7 @@ struct hook_create {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct hook_info;
 
   void describe(auto& d) {
@@ -119,7 +119,7 @@ struct hook_adopt {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct hook_info;
 
   void describe(auto& d) {

@@ -30,7 +30,7 @@ struct invite_create {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct invite_info;
 
   void describe(auto& d) {
@@ -144,7 +144,7 @@ struct invite_accept {
                                         .does = effect::stores,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   /// The group is unknown until the invite has been read.
   static constexpr bool is_barrier = true;
   using response = struct invite_accepted;

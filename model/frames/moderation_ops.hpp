@@ -24,7 +24,7 @@ struct conv_mute {
                                         .does = effect::takes_away,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct entry_made;
 
   void describe(auto& d) {
@@ -46,6 +46,10 @@ struct conv_mute {
   /// it counts against the daily write quota.
   [[nodiscard]] quota_cost cost() const {
     return {1, entry_bytes(conv) + user.value().size()};
+  }
+
+  [[nodiscard]] audited audit_rule() const {
+    return until_ms == 0 ? audited::grant : audited::always;
   }
 };
 
@@ -96,7 +100,7 @@ struct conv_unban {
                                         .does = effect::signals,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::grant};
   using response = struct done;
 
   void describe(auto& d) {

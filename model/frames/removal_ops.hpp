@@ -56,7 +56,7 @@ struct account_remove {
                                         .does = effect::takes_away,
                                         .is_paged = false,
                                         .overlap = overlaps::never,
-                                        .audit = audited::always};
+                                        .audit = audited::everyone};
   using response = struct user_reply;
 
   void describe(auto& d) {

@@ -84,13 +84,6 @@ inline constexpr std::size_t wrong_passwords_max = 64 * 1024;
 inline constexpr std::uint32_t audit_failures_per_minute = 20;
 inline constexpr std::size_t audit_buckets = 31;
 
-/// Rate limit on audited access grants per member, so that members cannot flood
-/// the log. Members are hashed into `audit_buckets` buckets. Further grants
-/// still run, and the node logs the warning `audit_grants_dropped`.
-inline constexpr std::uint32_t audit_grants_per_minute = 600;
-/// A grant counts once more per this many bytes, because a list of members can
-/// fill a whole frame.
-inline constexpr std::size_t audit_grant_bytes = 256;
 /// Default and maximum lifetime of an activation link, which lets its recipient
 /// claim a specific username or imported account.
 inline constexpr auto activation_default = std::chrono::days{7};

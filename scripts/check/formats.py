@@ -24,6 +24,7 @@ HEADERS = [
     "model/limits/*.hpp",
     "model/integrations/webhook.hpp",
     "model/files/upload_part.hpp",
+    "model/cluster/audit_files.hpp",
     "cluster/raft/message.hpp",
     "storage/format/*s.hpp",
     "storage/backup/format.hpp",

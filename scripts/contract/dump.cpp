@@ -1,6 +1,7 @@
 // Prints the API's operations, events, errors and schemas as one JSON object,
 // from which the reference and the SDKs are generated.
 #include "apps/caucusd/api/access_responses.hpp"
+#include "apps/caucusd/api/audit_responses.hpp"
 #include "apps/caucusd/api/cluster_responses.hpp"
 #include "apps/caucusd/api/diagnosis_responses.hpp"
 #include "apps/caucusd/api/scrub_responses.hpp"
@@ -103,7 +104,9 @@ json declaration_json(const declaration& declared) {
   add(result, "overlap",
       name_of(declared.overlap, "never with_reads with_sends with_appends "
                                 "with_later_commands not_even_marks"));
-  add(result, "audit", name_of(declared.audit, "always unless_service never"));
+  add(result, "audit",
+      name_of(declared.audit, "always unless_service never everyone grant "
+                              "service_grant login"));
   return result;
 }
 
@@ -127,7 +130,7 @@ json declaration_json(const http_ops::declaration& declared) {
               "accounts accounts accounts operators operators webhooks")},
      {"effect", effect_json(declared.does)},
      {"price", name_of(declared.cost, "request login sign_on")},
-     {"audit", name_of(declared.audit, "no yes by_handler afterwards")}});
+     {"audit", name_of(declared.audit, "no yes by_handler afterwards grant")}});
 }
 
 json method_json(const std::string& signature, description& request) {

@@ -134,6 +134,8 @@ const WORDS = {
   not_even_marks: "none (also waits for receipts)",
   always: "logged",
   unless_service: "counted",
+  everyone: "logged for everyone",
+  service_grant: "grant, with `as`",
 };
 const words = name => WORDS[name] ?? name.replace(/^with_/, "").replaceAll("_", " ");
 
@@ -169,7 +171,7 @@ export function rightsPage({ declarations, commands }, page) {
           "Effect",
           "Paginated",
           "Runs concurrently with",
-          "Service calls",
+          "Audit log",
         ],
         rows,
       ),

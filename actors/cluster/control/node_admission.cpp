@@ -1,6 +1,7 @@
 // Admits nodes to the cluster.
 #include "actors/cluster/control/node_admission.hpp"
 
+#include "actors/services/audit_steps.hpp"
 #include "cluster/map_rules.hpp"
 #include "support/encoding/json_writer.hpp"
 
@@ -70,11 +71,13 @@ task<join_response> node_admission::admit(join_request request) {
                          "the new cluster map is not stored yet; try again");
   // Audit only new nodes. Existing members repeat the join request for as long
   // as a peer is down.
-  if (!request.is_member)
-    core_.services().audit.add(
-      make_join_event("op=node.join node=" + std::to_string(node.value()),
-                      request),
-      errc::none);
+  if (!request.is_member) {
+    auto event = make_join_event(
+      "op=node.join node=" + std::to_string(node.value()), request);
+    event.kind = audit_kind::grant; // the response has the signing keys
+    AWAIT(wait_for_record(core_.self(), core_.services(),
+                          core_.services().audit.add(event, errc::none)));
+  }
   co_return join_response{node, core_.deps().cluster,
                           core_.services().token_keys->encode(), core_.map()};
 }

@@ -92,6 +92,9 @@ link_target to_actor_of_node(const actor_registry& actors,
     case caf::type_id_v<scrub_call>:
     case caf::type_id_v<advance_hash>:
     case caf::type_id_v<replica_compared>: return to(actors.scrubber);
+    case caf::type_id_v<list_audit_files>:
+    case caf::type_id_v<read_audit_file>:
+    case caf::type_id_v<copy_audit_files>: return to(actors.audit_archive);
     case caf::type_id_v<fan_out>:
     case caf::type_id_v<revoke_connections>:
     case caf::type_id_v<resync_clients>: return {nullptr, true};

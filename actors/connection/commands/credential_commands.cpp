@@ -6,13 +6,18 @@ namespace caucus {
 
 void run_in_connection(const command_context& context, frame::msg_act request) {
   const auto& client = context.client;
-  request.credential = client.is_api_client() ? credential_kind::key
-                       : client.login_ms != 0 ? credential_kind::login
-                                              : credential_kind::token;
-  if (client.is_api_client())
-    request.key = client.user;
-  else if (request.credential == credential_kind::token)
-    request.key = client.token_created_by;
+  request.key
+    = client.is_api_client() ? client.user : client.key_behind_token();
+  if (client.is_api_client()) {
+    request.credential = credential_kind::key;
+  } else if (client.login_ms == 0) {
+    request.credential = credential_kind::token;
+  } else if (request.key.value().empty()) {
+    request.credential = credential_kind::login;
+  } else { // the key's holder may have logged in with the password that it set
+    request.credential = credential_kind::key;
+    context.audit(request);
+  }
   request.by_bot = client.is_bot();
   context.calls.call_conversation(context.ref, context.by, request.conv,
                                   request);

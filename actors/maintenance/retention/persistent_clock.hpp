@@ -31,6 +31,8 @@ public:
     if (!has_past_)
       follow_shards(steady);
     const auto behind = context_.services->now() - context_.trusted_now();
+    if (has_past_)
+      context_.services->status.retention_now = context_.trusted_now();
     const bool has_jumped
       = has_past_ && behind > in_ms(limits::clock_jump_wait);
     if (const auto problem = find_problem(has_jumped))

@@ -8,6 +8,7 @@
 #include "actors/messages/push_messages.hpp"
 #include "actors/messages/retention_messages.hpp"
 #include "actors/messages/scrub_messages.hpp"
+#include "model/cluster/audit_files.hpp"
 #include "model/files/upload_part.hpp"
 #include "model/integrations/webhook.hpp"
 
@@ -63,6 +64,10 @@ using link_actor = caf::typed_actor<
   caf::result<scrub_report>(scrub_call),
   caf::result<storage::shard_hash>(advance_hash),
   caf::result<void>(replica_compared),
+  // Forwarded to the peer node's audit archive.
+  caf::result<audit_listing>(list_audit_files),
+  caf::result<audit_chunk>(read_audit_file),
+  caf::result<void>(copy_audit_files),
   // Forwarded to the peer node's relay actors, which pass them to clients.
   caf::result<void>(fan_out), caf::result<void>(resync_clients),
   caf::result<void>(revoke_connections),

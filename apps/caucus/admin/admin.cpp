@@ -1,6 +1,7 @@
 // `caucus admin`: manages a cluster through any node.
 #include "apps/caucus/admin/admin.hpp"
 
+#include "apps/caucus/admin/audit.hpp"
 #include "apps/caucus/admin/backups.hpp"
 #include "apps/caucus/admin/convert.hpp"
 #include "apps/caucus/admin/diagnosis.hpp"
@@ -12,7 +13,6 @@
 #include "apps/caucus/admin/recover.hpp"
 #include "apps/caucus/admin/requests.hpp"
 #include "apps/caucus/admin/responses.hpp"
-#include "apps/caucus/admin/revocation.hpp"
 #include "apps/caucus/admin/scrub.hpp"
 #include "apps/caucus/admin/settings.hpp"
 #include "apps/caucus/admin/sso.hpp"
@@ -266,134 +266,6 @@ int finish_upgrade(const admin_options& options) {
   else
     std::cout << "the cluster was upgraded from version " << before << " to "
               << after << '\n';
-  return 0;
-}
-
-// -- API keys -----------------------------------------------------------------
-
-constexpr const char* keys_path = "/api/v1/admin/keys";
-
-/// Parses a duration such as `90d` or `12h`. An empty string means 0.
-seconds read_life(const std::string& text) {
-  static const std::regex form{"([1-9][0-9]{0,4})([dh])"};
-  std::smatch found;
-  if (text.empty())
-    return {};
-  if (!std::regex_match(text, found, form))
-    throw wrong_options{"--expires must be a duration, such as 90d or 12h"};
-  const std::chrono::hours count{std::stoi(found[1])};
-  return found[2] == "d" ? 24 * count : count;
-}
-
-void check_name(const std::string& key) {
-  if (!valid_own_name(key))
-    throw wrong_options{"an API key name must be 1 to 64 characters from a-z "
-                        "0-9 _ . - and start with a letter or a digit"};
-}
-
-std::string describe_key_role(const std::string& role) {
-  if (role == "member")
-    return "has access only to its own conversations";
-  if (role == "admin")
-    return "manages users, groups and nodes, and can read every group, but not "
-           "other users' direct messages";
-  return "can read and write every conversation, including direct messages, "
-         "and can act as any user";
-}
-
-/// Prints only the key to stdout, because scripts capture it.
-int add_key(const admin_options& options) {
-  check_name(options.name);
-  const auto response = ask(options, "POST", keys_path,
-                            {{"name", options.name},
-                             {"role", options.role},
-                             {"expires_s", read_life(options.life).count()}});
-  std::cout << json::parse(response).at("key").get<std::string>() << std::endl;
-  std::cerr << "  save this API key: it cannot be shown again\n"
-            << "  role " << options.role << ": this key "
-            << describe_key_role(options.role) << '\n'
-            << (options.life.empty()
-                  ? "  it never expires; --expires sets a lifetime\n"
-                  : "  it expires in " + options.life + '\n');
-  if (options.role != "member")
-    std::cerr << "  for a bot or an AI agent, remove this key and add one with "
-                 "--role member and a new name\n";
-  return 0;
-}
-
-int rotate_key(const admin_options& options) {
-  check_name(options.name);
-  const auto response = ask(
-    options, "POST", std::string{keys_path} + '/' + options.name + "/rotate",
-    {{"expires_s", read_life(options.life).count()}});
-  std::cout << json::parse(response).at("key").get<std::string>() << std::endl;
-  std::cerr
-    << "  switch your API client to this key, and register its webhooks "
-       "and push devices again\n  then run `caucus admin key retire "
-    << options.name << "`\n";
-  return 0;
-}
-
-int retire_key(const admin_options& options) {
-  check_name(options.name);
-  (void)ask(options, "POST",
-            std::string{keys_path} + '/' + options.name + "/retire");
-  std::cout << "key " << options.name << ": the old secrets are retired\n";
-  return 0;
-}
-
-int list_keys(const admin_options& options) {
-  print(options, ask(options, "GET", keys_path), table_of_keys);
-  return 0;
-}
-
-int remove_key(const admin_options& options) {
-  check_name(options.name);
-  (void)ask(options, "DELETE", std::string{keys_path} + '/' + options.name);
-  std::cout << "key " << options.name << " is removed\n";
-  return 0;
-}
-
-/// Runs `key trace` or `key revoke`, and prints the webhooks and accounts that
-/// are traced to the API key. Returns whether there were any.
-bool print_trace(const admin_options& options, std::string_view method,
-                 const std::string& verb) {
-  check_name(options.name);
-  const auto path = std::string{keys_path} + '/' + options.name + '/' + verb;
-  bool has_found = false;
-  std::string after;
-  do {
-    const auto response = ask(options, method, path + "?after=" + after);
-    const auto page = json::parse(response);
-    print(options, response, lines_of_trace);
-    has_found = has_found || !lines_of_trace(page).empty();
-    after = page.value("next", "");
-  } while (!after.empty());
-  return has_found;
-}
-
-int trace_key(const admin_options& options) {
-  if (!print_trace(options, "GET", "trace"))
-    std::cerr << "  found nothing that API key " << options.name
-              << " has created\n";
-  return 0;
-}
-
-/// Revokes an API key and the access that it granted. Repeats until a pass
-/// finds nothing left to revoke, because a node may briefly accept the API key
-/// after its deletion.
-int revoke_key(const admin_options& options) {
-  check_name(options.name);
-  confirm_revocation(options);
-  constexpr int passes_max = 10;
-  for (int pass = 1; print_trace(options, "POST", "revoke"); ++pass)
-    if (pass == passes_max)
-      throw std::runtime_error{"the API key is still in use; run `caucus admin "
-                               "status` to check that all nodes are connected"};
-  std::cerr << "  key " << options.name
-            << " is removed, and the access that it granted is revoked.\n  Its "
-               "other changes remain: search the logs for `msg=audit by="
-            << options.name << "`\n";
   return 0;
 }
 
@@ -749,6 +621,21 @@ void add_diagnosis(CLI::App& admin, admin_options& into) {
   explain.add_option("seq", into.seq, "Sequence number of the message")
     ->required();
   explain.add_option("--user", into.user, "Show only this member");
+  auto& audit = add_query(admin, into, "audit", print_audit_log,
+                          "Show the audit log of all nodes, oldest first. Exit "
+                          "codes: 0 complete, 1 records may be missing");
+  audit
+    .add_option("--since", into.since,
+                "Start at this UTC time, such as 2026-12-20T18:30, or this "
+                "long ago, such as 30m, 12h or 7d")
+    ->type_name("TIME");
+  audit
+    .add_option("--until", into.until, "End before this time, as in --since")
+    ->type_name("TIME");
+  audit
+    .add_option("--user", into.user,
+                "Show only what this user or API key did, or was done to them")
+    ->type_name("NAME");
 }
 
 void add_settings(CLI::App& admin, admin_options& into) {

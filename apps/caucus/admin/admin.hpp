@@ -30,6 +30,8 @@ struct admin_options {
   // -- options of `explain`, which also uses `user`
   std::string conv{};
   std::uint64_t seq = 0;
+  // -- options of `audit`, which also uses `since` and `user`
+  std::string until{};
   // -- options of `token` and `invite`
   long minutes = limits::admin_token_default.count();
   std::string user{};

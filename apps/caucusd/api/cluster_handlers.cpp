@@ -37,6 +37,8 @@ task<cluster_state> show_cluster(api_context at, admin_call call) {
 task<cluster_state> retire_node(api_context at, admin_op op,
                                 guarded_node_change change) {
   const admin_call call{op, change.node};
+  if (op == admin_op::remove)
+    AWAIT(spread_audit_records(at));
   if (change.is_forced)
     co_return AWAIT(show_cluster(at, call));
   const admin_call list;

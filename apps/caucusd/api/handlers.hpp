@@ -4,6 +4,7 @@
 
 #include "actors/services/requests.hpp"
 #include "apps/caucusd/api/access_responses.hpp"
+#include "apps/caucusd/api/audit_responses.hpp"
 #include "apps/caucusd/api/cluster_responses.hpp"
 #include "apps/caucusd/api/diagnosis_responses.hpp"
 #include "apps/caucusd/api/http_frontend.hpp"
@@ -23,8 +24,8 @@ struct api_context {
   caf::scheduled_actor* self = nullptr; // set only if `serve` is a coroutine
   /// The request's audit log record, shared by all copies of this context.
   /// Empty until `audit` is called.
-  std::shared_ptr<std::optional<audited_request>> audited
-    = std::make_shared<std::optional<audited_request>>();
+  std::shared_ptr<std::shared_ptr<audited_request>> audited
+    = std::make_shared<std::shared_ptr<audited_request>>();
 
   node_services& services() const { return *parts->services; }
   const actor_registry& actors() const { return services().actors; }
@@ -41,12 +42,20 @@ struct api_context {
   /// Writes a line to the audit log. The outcome is logged when the response is
   /// sent.
   void audit(std::string action) const;
+  /// Like `audit`, but completes when the record is on disk. Do not grant the
+  /// access if this fails.
+  task<> audit_grant(std::string action) const;
 };
 
 // Each handler returns its operation's `response` type, or a base class of it.
 // Handlers that return a task run in their own actor. The others run on the I/O
 // thread, so they respond even if the actors are stuck. They must be cheap and
 // must not use actor handles.
+
+// Defined in audit_handlers.cpp.
+task<audit_page> serve(api_context, audit_list);
+/// Has all nodes copy each other's newest audit records, as far as they can.
+task<> spread_audit_records(api_context);
 
 // Defined in scrub_handlers.cpp.
 task<cluster_scrub> serve(const api_context&, const scrub_start&);

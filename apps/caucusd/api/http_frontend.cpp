@@ -3,6 +3,7 @@
 #include "apps/caucusd/api/http_frontend.hpp"
 
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/services/audit_steps.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/health/health_check.hpp"
 #include "auth/key_registry.hpp"
@@ -11,14 +12,36 @@
 #include <algorithm>
 #include <utility>
 
-void caucus::http_ops::api_context::audit(std::string action) const {
-  audited->emplace(
-    services().audit,
-    audit_event{sender.user.value(),
-                sender.is_key() ? to_string(sender.role) : "operator",
-                std::move(action), name_credential(sender.token),
-                net::address_text(request->from.address)});
+namespace caucus::http_ops {
+
+namespace {
+
+audit_event make_request_event(const api_context& at, std::string action) {
+  const auto& sender = at.sender;
+  return {sender.user.value(),
+          sender.is_key() ? to_string(sender.role) : "operator",
+          std::move(action), name_credential(sender.token),
+          net::address_text(at.request->from.address)};
 }
+
+task<> record_request_grant(api_context at, audit_event event) {
+  const auto record = AWAIT(record_grant(at.self, at.services(), event));
+  *at.audited = record;
+}
+
+} // namespace
+
+void api_context::audit(std::string action) const {
+  *audited = std::make_shared<audited_request>(
+    services().audit, make_request_event(*this, std::move(action)));
+}
+
+task<> api_context::audit_grant(std::string action) const {
+  return record_request_grant(*this,
+                              make_request_event(*this, std::move(action)));
+}
+
+} // namespace caucus::http_ops
 
 namespace caucus::node {
 
@@ -133,8 +156,8 @@ void audit_denial(api_context at, errc code) {
 }
 
 /// Logs a login, or a change that users make to their own account.
-void audit_account_request(api_context at,
-                           const net::account_response& response) {
+audit_receipt_ptr audit_account_request(api_context at,
+                                        const net::account_response& response) {
   const auto& services = at.services();
   const auto& call = *at.request;
   const auto& tokens = *at.parts->tokens;
@@ -151,39 +174,54 @@ void audit_account_request(api_context at,
   const audit_event event{.action = line.text,
                           .credential
                           = has_token ? name_credential(at.sender.token) : "",
-                          .address = net::address_text(call.from.address)};
+                          .address = net::address_text(call.from.address),
+                          .kind = audit_kind::login};
   if (is_authenticated)
-    services.audit.add(event, response.error);
-  else
-    audit_failure(at, event, response.error);
+    return services.audit.add(event, response.error);
+  audit_failure(at, event, response.error);
+  return nullptr;
 }
 
-/// Updates the audit log and the metrics.
-void record_outcome(const api_context& at,
-                    const net::account_response& response) {
+/// Updates the audit log and the metrics. Returns the record that the response
+/// should wait for, if any.
+audit_receipt_ptr record_outcome(const api_context& at,
+                                 const net::account_response& response) {
   if (at.request->declared.cost != http_ops::rate_class::request) {
     auto& metrics = at.parts->services->metrics;
     ++metrics.logins;
     metrics.login_errors += is_server_error(response.error) ? 1 : 0;
   }
   if (at.request->declared.audit == http_ops::logged::afterwards)
-    audit_account_request(at, response);
-  else if (auto& request = *at.audited)
+    return audit_account_request(at, response);
+  if (const auto& request = *at.audited)
     request->finish(response.error);
+  return nullptr;
+}
+
+/// Holds back a new token until the record of its login is on disk.
+void send_after_record(const api_context& at, const audit_receipt_ptr& receipt,
+                       const on_response& done, net::http_response response) {
+  if (!is_awaited(receipt) || at.self == nullptr)
+    return done(std::move(response));
+  wait_for_record(at.self, at.services(), receipt)
+    .then([done, response](const auto&) { done(response); });
 }
 
 template <class Response, class Result>
 void send_result(Result result, const api_context& at,
                  const on_response& done) {
+  audit_receipt_ptr receipt;
   if constexpr (std::is_same_v<Result, net::account_response>) {
-    record_outcome(at, result);
+    receipt = record_outcome(at, result);
     if (result.error != errc::none)
       return done(http_ops::make_rejection(result));
   } else {
     record_outcome(at, {});
   }
-  done(http_ops::make_success(at.request->status,
-                              net::encode_object(Response{std::move(result)})));
+  send_after_record(
+    at, receipt, done,
+    http_ops::make_success(at.request->status,
+                           net::encode_object(Response{std::move(result)})));
 }
 
 /// Responds when `work` completes. During shutdown, unprivileged requests get
@@ -213,6 +251,22 @@ bool must_log_in_again(const api_context& at) {
                                    at.services().now());
 }
 
+template <class Op>
+concept served_by_task = requires(api_context at, Op op) {
+  serve(at, op).detach();
+};
+
+void run_handler(const api_context& at, const on_response& done) {
+  visit(
+    [&]<class Op>(const Op& op) {
+      static_assert(Op::declared.audit != http_ops::logged::grant
+                      || served_by_task<Op>,
+                    "a grant needs an actor, to wait for its audit record");
+      send_result<typename Op::response>(serve(at, op), at, done);
+    },
+    at.request->op);
+}
+
 void serve_call(const api_context& at, const on_response& done) {
   const auto& call = *at.request;
   if (call.mistake)
@@ -224,17 +278,15 @@ void serve_call(const api_context& at, const on_response& done) {
   }
   if (call.declared.audit == http_ops::logged::yes)
     at.audit(call.line.text);
-  visit(
-    [&]<class Op>(const Op& op) {
-      send_result<typename Op::response>(serve(at, op), at, done);
-    },
-    call.op);
+  if (call.declared.audit != http_ops::logged::grant)
+    return run_handler(at, done);
+  at.audit_grant(call.line.text).then([at, done](const auto& stored) {
+    if (stored)
+      run_handler(at, done);
+    else
+      done(net::http_error(code_of(stored), text_of(stored.error())));
+  });
 }
-
-template <class Op>
-concept served_by_task = requires(api_context at, Op op) {
-  serve(at, op).detach();
-};
 
 template <class... Ops>
 bool needs_actor(const large_variant<type_list<Ops...>>& op) {

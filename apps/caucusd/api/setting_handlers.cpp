@@ -210,8 +210,10 @@ task<shown_settings> serve(api_context at, setting_put op) {
   if (bytes.size() > limits::setting_value_bytes_max)
     co_return error_with(errc::too_large,
                          "the combined size of all settings is too large");
-  at.audit(fmt::format("op=setting.put name={} value={} before={}", op.name,
-                       quote_setting(change->row.text), change->text_before));
+  // Many settings can let someone in, so every change counts as a grant.
+  AWAIT(at.audit_grant(fmt::format("op=setting.put name={} value={} before={}",
+                                   op.name, quote_setting(change->row.text),
+                                   change->text_before)));
   const auto result = AWAIT_RESULT(at.ask_controller(
     {admin_op::change_settings, {}, false, {}, cluster.settings, bytes}));
   if (code_of(result) == errc::conflict)

@@ -479,6 +479,14 @@ void describe_storage(CLI::App& app, config& c) {
     "writes. Defaults to 5% or 2G, whichever is less. 0 disables the limit")
     ->check(check_that([](auto& text) { return min_free_of(text, 0); },
                        "not a size such as 500M, 2G or 10%"));
+  add_read<std::string>(
+    app, "audit-size", "SIZE",
+    [&c](const std::string& text) { c.audit_bytes = size_of(text).value(); },
+    "Maximum size of the audit log on disk, which also sets each caller's "
+    "quota. Use the same value on all nodes. Defaults to 4G")
+    ->check(check_that(
+      [](auto& text) { return size_of(text) >= limits::audit_bytes_min; },
+      "not a size of at least 1M, such as 8G"));
   app
     .add_flag("--trust-clock", c.trusts_clock,
               "Trust the system clock at startup, so that message retention "

@@ -6,6 +6,7 @@
 #include "apps/caucusd/settings/setting_input.hpp"
 #include "model/ids.hpp"
 #include "model/limits.hpp"
+#include "model/limits/audit.hpp"
 #include "net/admission/client_address.hpp"
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/policy.hpp"
@@ -85,6 +86,7 @@ struct config {
   resources allowed{}; // detected by `parse`; not an option
   sizing sizes{};
   std::string min_free{}; // see `min_free_of`
+  std::uint64_t audit_bytes = limits::audit_bytes;
   /// Where uploaded files are stored (storage/files/store_url.hpp). Defaults to
   /// the data directory.
   std::string files{};

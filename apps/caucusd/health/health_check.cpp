@@ -2,6 +2,7 @@
 #include "apps/caucusd/health/health_check.hpp"
 
 #include "actors/cluster/diagnosis/diagnosis.hpp"
+#include "actors/services/audit_steps.hpp"
 #include "actors/services/requests.hpp"
 #include "apps/caucusd/api/handlers.hpp"
 #include "apps/caucusd/log.hpp"
@@ -177,6 +178,7 @@ check_health(caf::scheduled_actor* self, services_ptr services,
              std::shared_ptr<const node_settings> settings, admin_call call,
              bool probes) {
   report_stalled_log(services->status.problems);
+  report_audit_problems(*services);
   // The controller actor writes cluster metadata to disk, so a stalled disk can
   // block it. A status query therefore uses a short timeout and falls back to
   // local data.

@@ -15,6 +15,7 @@
 #include "cluster/raft/configuration.hpp"
 #include "model/limits.hpp"
 #include "model/snowflake.hpp"
+#include "storage/audit/audit_store.hpp"
 #include "storage/backup/lineage.hpp"
 #include "storage/files/backup.hpp"
 #include "storage/files/backup_checksums_rc1.hpp"
@@ -546,6 +547,9 @@ restored_counts recover(const recovery& request) {
   restored_counts counts;
   try {
     counts = builder.write(part);
+    for (const auto& survivor : request.survivors)
+      for (const auto& why : storage::copy_audit_directory(survivor, part))
+        request.progress("warning: audit records were not copied: " + why);
     files::sync_path(part);
     fs::rename(part, to);
     files::sync_path(to / "..");

@@ -31,7 +31,7 @@ struct key_add {
 
   static constexpr declaration declared{"key.add", access::operators,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct new_key;
 
   void describe(auto& d) {
@@ -89,7 +89,7 @@ struct key_rotate : named_key {
 
   static constexpr declaration declared{"key.rotate", access::operators,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct new_key;
 
   void describe(auto& d) {
@@ -186,7 +186,7 @@ struct reset_create {
 
   static constexpr declaration declared{"reset.create", access::operators,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct new_reset_link;
 
   void describe(auto& d) {
@@ -255,7 +255,7 @@ struct check_options : check_policy {
 struct webhook_put : named_webhook {
   static constexpr declaration declared{"webhook.put", access::service_keys,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct shown_webhooks;
 
   void describe(auto& d) {
@@ -302,7 +302,7 @@ struct webhook_remove : named_webhook {
 struct webhook_rotate : named_webhook {
   static constexpr declaration declared{"webhook.rotate", access::service_keys,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct shown_webhooks;
 
   void describe(auto& d) {

@@ -221,7 +221,7 @@ struct backup {
 struct files_move : move_files {
   static constexpr declaration declared{"files.move", access::operators,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = struct cluster_state;
 
   void describe(auto& d) {

@@ -36,7 +36,10 @@ enum class logged : std::uint8_t {
   yes,        // before it runs, with the fields from its `audit` method
   by_handler, // by the handler, after validation and redaction
   afterwards, // once, on completion: logins and changes to one's own account
-  last = afterwards,
+  /// Like `yes`, for an operation that grants access: it runs only once its
+  /// record is on disk. Its `serve` must return a task.
+  grant,
+  last = grant,
 };
 
 struct declaration {

@@ -227,7 +227,7 @@ struct activation_create {
 
   static constexpr declaration declared{"activation.create", access::operators,
                                         effect::signals, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = activation_page;
 
   void describe(auto& d) {

@@ -34,7 +34,7 @@ struct sso_link {
 
   static constexpr declaration declared{"sso.link", access::operators,
                                         effect::stores, rate_class::request,
-                                        logged::yes};
+                                        logged::grant};
   using response = changed_link;
 
   void describe(auto& d) {

@@ -4,6 +4,7 @@
 #include "net/http/command_routes.hpp"
 #include "net/http/operations/access.hpp"
 #include "net/http/operations/accounts.hpp"
+#include "net/http/operations/audit.hpp"
 #include "net/http/operations/cluster.hpp"
 #include "net/http/operations/email.hpp"
 #include "net/http/operations/identities.hpp"
@@ -27,7 +28,7 @@ using operation = large_variant<type_list<
   two_factor_list, two_factor_remove, sso_link, sso_unlink, scrub_start,
   scrub_status, email_info, email_set, email_confirm, email_unsubscribe,
   password_forgot, invite_send, email_test, activation_create,
-  user_session_list>>;
+  user_session_list, audit_list>>;
 
 struct call {
   operation op;

@@ -204,7 +204,7 @@ struct two_factor_remove {
 
   static constexpr declaration declared{"second_factor.remove",
                                         access::operators, effect::takes_away,
-                                        rate_class::request, logged::yes};
+                                        rate_class::request, logged::grant};
   using response = removed_two_factor;
 
   void describe(auto& d) {

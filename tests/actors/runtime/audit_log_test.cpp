@@ -1,7 +1,14 @@
-// Tests the outcomes and the rate limit of the audit log.
+// Tests the outcomes, the limits and the queue of the audit log.
 #include "actors/runtime/audit_log.hpp"
+#include "actors/runtime/audit_queue.hpp"
+#include "model/limits/audit.hpp"
+#include "storage/audit/audit_search.hpp"
+#include "storage/audit/audit_store.hpp"
+#include "tests/fixtures/temp_dir.hpp"
 
 #include <doctest/doctest.h>
+
+#include <fstream>
 
 namespace audit_log_test {
 
@@ -46,22 +53,136 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(fail(1, std::chrono::minutes{1}));
 }
 
-TEST_CASE_FIXTURE(fixture, "audited grants have their own limit per member") {
+audit_event grant_by(std::string user, std::string_view role = "member") {
+  return {.by = std::move(user),
+          .role = role,
+          .action = "op=conv.add",
+          .kind = audit_kind::grant};
+}
+
+TEST_CASE_FIXTURE(fixture, "a flood of grants limits only its own sender") {
   const auto now = rate_bucket::time{} + std::chrono::hours{1};
   for (std::uint32_t i = 0; i < limits::audit_grants_per_minute; ++i)
-    REQUIRE(log.admit_grant(event, 1, now));
-  CHECK_FALSE(log.admit_grant(event, 1, now));
-  CHECK(log.admit_grant(event, 2, now));
-  CHECK(log.add_limited(event, errc::forbidden, 1, now));
+    REQUIRE(log.admit_grant(grant_by("ann"), now).code == errc::none);
+  for (int i = 0; i < 1000; ++i) {
+    CHECK(log.admit_grant(grant_by(std::to_string(i)), now).code == errc::none);
+    CHECK(log.admit_grant(grant_by("shop", "service"), now).code == errc::none);
+  }
+  const auto refusal = log.admit_grant(grant_by("ann"), now);
+  CHECK(refusal.code == errc::rate_limited);
+  CHECK(lines
+        == std::vector<std::string>{
+          "msg=audit by=ann role=member op=conv.add outcome=rate_limited"});
+  const std::chrono::milliseconds wait{refusal.retry_after_ms};
+  CHECK(log.admit_grant(grant_by("ann"), now + wait).code == errc::none);
 }
 
 TEST_CASE_FIXTURE(fixture, "a long member list counts as many grants") {
   const auto now = rate_bucket::time{} + std::chrono::hours{1};
+  auto large = grant_by("ann");
+  large.action.resize(
+    limits::audit_grant_bytes * limits::audit_grants_per_minute, 'x');
+  CHECK(log.admit_grant(large, now).code == errc::none);
+  CHECK(log.admit_grant(grant_by("ann"), now).code == errc::rate_limited);
+}
+
+struct disk_fixture : fixture {
+  disk_fixture() { log.queue.set(queue); }
+
+  [[nodiscard]] std::vector<std::string> stored(std::string user = {}) const {
+    std::vector<std::string> all;
+    for (const auto& record :
+         storage::search_audit_log(*store, {.user = std::move(user)}).records)
+      all.push_back(record.fields);
+    return all;
+  }
+
+  test::temp_dir data;
+  std::filesystem::path directory = data.path() / "audit";
+  std::shared_ptr<storage::audit_store> store
+    = std::make_shared<storage::audit_store>(directory, node_id{},
+                                             limits::audit_bytes_min, 1);
+  unix_ms clock = 1'799'149'236'123;
+  int wakes = 0;
+  std::shared_ptr<audit_queue> queue = std::make_shared<audit_queue>(
+    store, [this] { return clock; }, [this] { ++wakes; });
+};
+
+TEST_CASE_FIXTURE(disk_fixture, "one write stores all waiting audit records") {
+  audited_request first{log, grant_by("ann")};
+  const audited_request second{log, grant_by("bob")};
+  CHECK(wakes == 1);
+  CHECK_FALSE(first.receipt()->is_synced);
+  queue->write_queued(false);
+  CHECK((first.receipt()->is_synced && second.receipt()->is_synced));
+  first.finish(errc::forbidden);
+  queue->write_queued(false);
+  CHECK(stored()
+        == std::vector<std::string>{
+          "by=ann role=member op=conv.add request=1 outcome=forbidden",
+          "by=bob role=member op=conv.add request=2 outcome=unknown"});
+}
+
+TEST_CASE_FIXTURE(disk_fixture, "lost audit records are counted and marked") {
+  SUBCASE("a write error") {
+    std::ofstream{directory} << "not a directory";
+  }
+  SUBCASE("a full disk") {
+    queue->has_free_space = false;
+  }
+  const auto receipt = log.add(grant_by("ann"), errc::none);
+  log.add(event, errc::none);
+  queue->write_queued(true);
+  CHECK_FALSE(receipt->is_synced);
+  CHECK(queue->losses().count == 2);
+  CHECK(lines.size() == 2);
+  std::filesystem::remove(directory);
+  queue->has_free_space = true;
+  for (int i = 0; i < 2; ++i)
+    queue->write_queued(true);
+  CHECK(stored()
+        == std::vector<std::string>{
+          "role=node op=audit.lost records=2 outcome=ok"});
+}
+
+TEST_CASE_FIXTURE(disk_fixture, "a backlog of audit records leaves room for "
+                                "grants") {
   auto large = event;
-  large.action.resize(limits::audit_grant_bytes
-                      * limits::audit_grants_per_minute);
-  CHECK(log.admit_grant(large, 1, now));
-  CHECK_FALSE(log.admit_grant(event, 1, now));
+  large.action.resize(64 << 10, 'x');
+  while (queue->losses().count == 0)
+    log.add(large, errc::none);
+  const auto receipt = log.add(grant_by("ann"), errc::none);
+  queue->write_queued(false);
+  CHECK(receipt->is_synced);
+}
+
+TEST_CASE_FIXTURE(disk_fixture, "no flood pushes out an older audit record") {
+  const auto now = rate_bucket::time{} + std::chrono::hours{2};
+  auto flood = grant_by("shop", "service");
+  auto read = flood;
+  read.kind = audit_kind::event;
+  auto first_grant = flood;
+  auto first_read = read;
+  first_grant.action += " members=eve";
+  first_read.action = "op=user.info user=eve";
+  log.add(first_grant, errc::none);
+  log.add(first_read, errc::none);
+  flood.action += ' ' + std::string(900, 'x');
+  read.action = flood.action;
+  std::size_t admitted = 0;
+  for (int i = 0; i < 1500; ++i, ++clock) {
+    if (log.admit_grant(flood, now).code == errc::none && ++admitted)
+      log.add(flood, errc::none);
+    log.add(read, errc::none);
+    queue->write_queued(false);
+  }
+  CHECK(admitted < 300);
+  CHECK(stored("eve").size() == 2);
+  CHECK(queue->describe_shortage().starts_with("API key shop has used 10"));
+  CHECK(log.admit_grant(grant_by("ann"), now).code == errc::none);
+  CHECK(log.admit_grant(flood, now + std::chrono::minutes{3}).code
+        == errc::none);
+  CHECK(queue->losses().count == 0);
 }
 
 } // namespace audit_log_test

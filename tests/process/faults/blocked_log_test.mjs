@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { auditRecords } from "../lib/audit.mjs";
 import { call } from "../lib/back_end.mjs";
 import { binary, Node, run, tempDir } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
@@ -37,6 +38,11 @@ test("a node serves logins, and warns, while nobody reads its log", async t => {
   const status = async () => (await call(node, adminToken(node), "GET", "admin/cluster")).body;
   await until("the warning", async () => /log output is blocked/.test(JSON.stringify(await status())), { pause: 200 });
   await node.ready();
+  const records = await auditRecords(node, "--user", "ann");
+  assert.deepEqual(
+    records.filter(({ op }) => op === "account.login").map(({ outcome }) => outcome),
+    ["ok", "bad_credentials"],
+  );
   let log = "";
   await until("the queued lines", () => {
     const bytes = Buffer.alloc(1 << 16);

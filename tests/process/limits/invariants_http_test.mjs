@@ -112,6 +112,7 @@ const cases = {
     "scrub.start": {},
     "scrub.status": {},
     "erasure.list": {},
+    "audit.list": {},
     "push.list": {},
     "key.list": {},
     "key.remove": withKey,

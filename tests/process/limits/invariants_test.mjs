@@ -136,7 +136,10 @@ function rejection(command, { as, who }, open) {
   return may ? undefined : "forbidden";
 }
 
-const grants = [
+const auditedForEveryone = [
+  "conv.create",
+  "conv.join",
+  "account.remove",
   "conv.add",
   "conv.update by owner",
   "conv.unban",
@@ -150,13 +153,13 @@ const grants = [
 function linesFor(command, { by, as, who }, open) {
   if (as ? command.site === "connection" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // reads no user's data
-  if (grants.includes(command.name)) return 1;
+  if (auditedForEveryone.includes(command.name)) return 1;
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.rank === "none if public" && open));
   if (by !== "shop") return who === "root" && (needsRole || command.sender !== "all users") ? 1 : 0;
   const isOwn = !as && !isAboutOthersLinks && ["caller's shard", "connection"].includes(command.site);
   const actsForUser = as && command.effect !== "reads" && !["msg.append", "typing"].includes(command.op);
-  return (actsForUser || (command.audit === "logged" && !isOwn) ? 1 : 0) + (who === "root" && needsRole ? 1 : 0);
+  return (actsForUser || (command.audit !== "counted" && !isOwn) ? 1 : 0) + (who === "root" && needsRole ? 1 : 0);
 }
 
 /// Returns the audit log lines that `act` causes. Log output may lag behind responses, so two

@@ -16,7 +16,7 @@ import { parallel, until } from "../lib/wait.mjs";
 /// on nodes with different values. `files` is listed because the cluster stores it separately.
 const machineOptions = RegExp(
   `^(${[
-    "help|version|(check-)?config|repair|accept-loss|trust-clock|log-level|data|files|min-free",
+    "help|version|(check-)?config|repair|accept-loss|trust-clock|log-level|data|files|min-free|audit-size",
     "block-cache-mib|.*-threads|backup-.*",
     "listen|client-url|(client-)?tls-.*|.*-proxy|outbound-deny|unlimited-address|metrics-token-file",
     "(initial|local)-registration|node|zone|bootstrap-expect|cluster-.*|discovery-.*",

@@ -58,7 +58,8 @@ is deleted."""
 
 CredentialKind = Literal["login", "token", "key"]
 """How the user who decided the approval was authenticated: a password or SSO `login`,
-a `token` from a backend or an external issuer, or an API `key`."""
+a `token` from a backend or an external issuer, or an API `key`. A login also counts
+as `key` if an API key has set the password."""
 
 Decision = TypedDict("Decision", {
     "by": str,
@@ -77,7 +78,8 @@ button click.
 poll.
 `ts`: Unix time in milliseconds. Imported messages keep their original timestamps.
 `credential`: How the user who decided the approval was authenticated: a password or
-SSO `login`, a `token` from a backend or an external issuer, or an API `key`.
+SSO `login`, a `token` from a backend or an external issuer, or an API `key`. A
+login also counts as `key` if an API key has set the password.
 `key`: The API key or service through which the approval was decided: it either sent
 the button click or issued the token used for it.
 `edited`: The message's `edited` timestamp when a button click decided the approval.
@@ -465,7 +467,8 @@ as an edit, in its conversation.
 poll.
 `once`: True if this click decided an approval (a message with `once`).
 `credential`: How the user who decided the approval was authenticated: a password or
-SSO `login`, a `token` from a backend or an external issuer, or an API `key`.
+SSO `login`, a `token` from a backend or an external issuer, or an API `key`. A
+login also counts as `key` if an API key has set the password.
 `key`: The API key or service through which the approval was decided: it either sent
 the button click or issued the token used for it.
 `edited`: The message's `edited` timestamp when a button click decided the approval.
@@ -3249,3 +3252,38 @@ ActivationPage = TypedDict("ActivationPage", {
 """One page of invited users, which may be empty.
 
 `next`: Pass it as `after` to continue."""
+
+AuditRecord = TypedDict("AuditRecord", {
+    "time": int,
+    "node": int,
+    "op": str,
+    "by": NotRequired[str],
+    "outcome": str,
+    "text": str,
+})
+"""One audited action, and its outcome.
+
+`time`: Unix time in milliseconds.
+`op`: The operation, such as `conv.add`.
+`by`: The acting user or API key.
+`outcome`: `ok`, an error code, or `unknown`.
+`text`: All fields, as `key=value` pairs."""
+
+AuditGap = TypedDict("AuditGap", {
+    "node": int,
+    "reason": str,
+})
+"""A reason why records may be missing.
+
+`reason`: In English."""
+
+AuditPage = TypedDict("AuditPage", {
+    "records": list[AuditRecord],
+    "gaps": list[AuditGap],
+    "next": NotRequired[str],
+})
+"""A page of audit records, sorted by time. An empty page can still have a `next`
+cursor.
+
+`gaps`: Nodes that did not respond, and files that are damaged.
+`next`: The cursor for the next page, to pass as `after`. Omitted on the last page."""

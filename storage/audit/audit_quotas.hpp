@@ -1,0 +1,72 @@
+// Divides the audit log's size between kinds of records and between callers.
+#pragma once
+
+#include "storage/audit/audit_record.hpp"
+
+#include <array>
+#include <map>
+#include <set>
+#include <unordered_map>
+
+namespace caucus::storage {
+
+/// Each class has its own files and size limit. Only `routine` records are ever
+/// deleted to make room, so no flood can push out a record of another class.
+enum class audit_class : std::uint8_t { grants, events, routine };
+
+inline constexpr std::array<std::string_view, 3> audit_class_names{
+  "grants", "events", "routine"};
+
+enum class audit_room : std::uint8_t { enough, over_quota, none };
+
+/// What some lines count against their callers' quotas, and when they were
+/// written.
+struct audit_usage {
+  struct share {
+    audit_rank rank = audit_rank::member;
+    std::uint64_t bytes = 0;
+  };
+
+  [[nodiscard]] static audit_usage of(std::string_view lines);
+
+  std::map<std::string, share> callers{};
+  std::uint64_t bytes = 0;
+  unix_ms first_ms = INT64_MAX;
+  unix_ms last_ms = 0;
+};
+
+/// Counts the bytes that are stored. It is rebuilt from the files, so a quota
+/// holds across restarts and nodes. Not thread safe.
+class audit_quotas {
+public:
+  explicit audit_quotas(std::uint64_t bytes_max) : bytes_max_(bytes_max) {}
+
+  void add(audit_class kind, const audit_usage& usage);
+  void remove(audit_class kind, const audit_usage& usage);
+
+  [[nodiscard]] std::uint64_t used(audit_class kind) const;
+  [[nodiscard]] std::uint64_t capacity(audit_class kind) const;
+  [[nodiscard]] audit_room find_room(audit_class kind,
+                                     const audit_caller& caller) const;
+
+  /// Describes what will soon limit grants, or returns an empty string. Ignores
+  /// the quotas of users, who could otherwise keep a warning on.
+  [[nodiscard]] std::string describe_shortage() const;
+
+private:
+  struct account {
+    std::uint64_t bytes = 0;
+    std::unordered_map<std::string, std::uint64_t> by_caller{};
+  };
+
+  [[nodiscard]] std::uint64_t quota(audit_class kind, audit_rank rank) const;
+  [[nodiscard]] std::uint64_t used_by(audit_class kind,
+                                      const std::string& caller) const;
+
+  std::uint64_t bytes_max_;
+  std::array<account, audit_class_names.size()> accounts_{};
+  std::set<std::string>
+    large_callers_; // the API keys and operators in `grants`
+};
+
+} // namespace caucus::storage

@@ -1,0 +1,402 @@
+// Reads and writes the files of the audit log.
+#include "storage/audit/audit_store.hpp"
+
+#include "model/limits/audit.hpp"
+#include "support/file.hpp"
+#include "support/text.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <fcntl.h>
+
+namespace caucus::storage {
+
+namespace {
+
+using audit_path = std::filesystem::path;
+
+fd open_audit_file(const audit_path& path, int flags) {
+  const int raw = ::open(path.c_str(), flags | O_CLOEXEC, 0600);
+  return fd{static_cast<int>(checked(raw, "open"))};
+}
+
+void sync_audit_path(const audit_path& path) {
+  checked(::fsync(open_audit_file(path, O_RDONLY).raw()), "fsync");
+}
+
+/// Creates a file that survives a power loss, and its directory if necessary.
+void create_audit_file(const audit_path& path) {
+  const auto directory = path.parent_path();
+  if (::mkdir(directory.c_str(), 0700) == 0)
+    sync_audit_path(directory / "..");
+  open_audit_file(path, O_WRONLY | O_CREAT);
+  sync_audit_path(directory);
+}
+
+/// Replaces everything from `offset` on, where a crash or a failed write may
+/// have left part of a line.
+void write_audit_bytes(const audit_path& path, std::uint64_t offset,
+                       std::string_view bytes) {
+  if (offset == 0)
+    create_audit_file(path);
+  const auto file = open_audit_file(path, O_WRONLY | O_APPEND);
+  const auto size = static_cast<off_t>(offset);
+  const auto found = checked(::lseek(file.raw(), 0, SEEK_END), "lseek");
+  if (found < size) // truncated from outside
+    throw std::system_error{EIO, std::generic_category(), "write"};
+  if (found > size)
+    checked(::ftruncate(file.raw(), size), "ftruncate");
+  write_all(file, bytes);
+}
+
+/// Drops an incomplete last line.
+std::string read_audit_lines(const audit_path& path, std::uint64_t offset,
+                             std::uint64_t size) {
+  const auto file = open_audit_file(path, O_RDONLY);
+  std::string bytes(size, '\0');
+  std::size_t done = 0;
+  for (long got = 1; got > 0 && done < size;
+       done += static_cast<std::size_t>(got))
+    got = checked(::pread(file.raw(), bytes.data() + done, size - done,
+                          static_cast<off_t>(offset + done)),
+                  "read");
+  bytes.resize(bytes.rfind('\n') + 1);
+  return bytes;
+}
+
+std::string describe_audit_error(const audit_path& path,
+                                 const std::system_error& why) {
+  return path.string() + ": " + why.code().message();
+}
+
+bool has_audit_file_expired(const audit_file_name& name, unix_ms now) {
+  return now - in_ms(limits::audit_retention + limits::audit_file_time)
+         >= name.start_ms;
+}
+
+} // namespace
+
+std::optional<audit_file_name> audit_file_name::parse(std::string_view text) {
+  auto rest = text;
+  const auto kind = std::ranges::find(audit_class_names, take_part(rest, '-'));
+  const auto start = parse_number<unix_ms>(take_part(rest, '-'));
+  take_part(rest, 'e'); // `node`
+  const auto node = parse_number<std::uint16_t>(take_part(rest, '-'));
+  const auto tag = parse_number<std::uint64_t>(take_part(rest, '.'));
+  if (kind == audit_class_names.end() || !start || !node || !tag)
+    return std::nullopt;
+  const audit_file_name name{
+    static_cast<audit_class>(kind - audit_class_names.begin()), *start,
+    node_id{*node}, *tag};
+  return name.text() == text ? std::optional{name} : std::nullopt;
+}
+
+std::string audit_file_name::text() const {
+  return std::string{audit_class_names.at(static_cast<std::size_t>(kind))} + '-'
+         + std::to_string(start_ms) + "-node" + std::to_string(node.value())
+         + '-' + std::to_string(tag) + ".log";
+}
+
+audit_store::audit_store(std::filesystem::path directory, node_id self,
+                         std::uint64_t bytes_max, std::uint64_t boot)
+  : directory_(std::move(directory)), self_(self), boot_(boot),
+    file_bytes_(std::min(bytes_max / 256, limits::audit_file_bytes)),
+    quotas_(bytes_max) {}
+
+std::optional<audit_file> audit_store::find(const std::string& name) const {
+  const std::lock_guard lock{mutex_};
+  const auto found = files_.find(name);
+  return found == files_.end() ? std::nullopt : std::optional{found->second};
+}
+
+void audit_store::note_lines(const audit_file_name& name,
+                             std::string_view lines) {
+  const auto usage = audit_usage::of(lines);
+  const std::lock_guard lock{mutex_};
+  auto& file = files_[name.text()];
+  file
+    = {name, file.bytes + usage.bytes, std::min(file.first_ms, usage.first_ms),
+       std::max(file.last_ms, usage.last_ms), ++version_};
+  quotas_.add(name.kind, usage);
+}
+
+expected<void> audit_store::write_lines(const audit_file& file,
+                                        std::string_view lines) {
+  const auto path = directory_ / file.name.text();
+  try {
+    write_audit_bytes(path, file.bytes, lines);
+  } catch (const std::system_error& why) {
+    if (file.bytes == 0) // a full disk must not collect empty files
+      ::unlink(path.c_str());
+    return unexpected{describe_audit_error(path, why)};
+  }
+  note_lines(file.name, lines);
+  if (file.name.kind == audit_class::routine)
+    trim_routine_files();
+  return {};
+}
+
+// -- this node's records ------------------------------------------------------
+
+std::string audit_store::start_file(audit_class kind, unix_ms now) {
+  const audit_file_name name{kind, now, self_, ++next_tag_ % 1'000'000'000};
+  const std::lock_guard lock{mutex_};
+  auto& current = current_.at(static_cast<std::size_t>(kind));
+  if (const auto old = files_.find(current);
+      old != files_.end() && old->second.bytes == 0)
+    files_.erase(old);
+  current = name.text();
+  files_[current].name = name;
+  return current;
+}
+
+/// Routine files are deleted in the order of their start. A quiet node must
+/// therefore not keep adding to a file that the busy nodes have left behind.
+bool audit_store::is_overtaken(const std::string& name) const {
+  if (!name.starts_with("routine-"))
+    return false;
+  const std::lock_guard lock{mutex_};
+  std::uint64_t later = 0;
+  for (auto i = files_.upper_bound(name); i != files_.end(); ++i)
+    later += i->second.bytes;
+  return later > quotas_.capacity(audit_class::routine) / 4;
+}
+
+expected<std::string> audit_store::append(audit_class kind,
+                                          std::string_view lines, unix_ms now) {
+  // No lock, because only this thread changes `current_`.
+  auto name = current_.at(static_cast<std::size_t>(kind));
+  const auto file = find(name);
+  const bool is_open
+    = file && file->bytes < file_bytes_ && now >= file->name.start_ms
+      && now - file->name.start_ms < in_ms(limits::audit_file_time)
+      && !is_overtaken(name);
+  // A new file also helps if someone has deleted the current one.
+  if (is_open && append_to(name, lines))
+    return name;
+  name = start_file(kind, now);
+  if (const auto written = append_to(name, lines); !written)
+    return unexpected{written.error()};
+  return name;
+}
+
+expected<void> audit_store::append_to(const std::string& name,
+                                      std::string_view lines) {
+  const auto file = find(name);
+  if (!file)
+    return {};
+  auto written = write_lines(*file, lines);
+  if (written)
+    unsynced_.insert(name);
+  return find(name) ? written : expected<void>{};
+}
+
+expected<void> audit_store::sync() {
+  expected<void> result;
+  for (const auto& name : std::exchange(unsynced_, {})) {
+    try {
+      sync_audit_path(directory_ / name);
+    } catch (const std::system_error& why) {
+      const auto file = find(name);
+      if (!file)
+        continue; // deleted on purpose
+      // A later sync of this file could succeed although pages are missing.
+      if (name == current_.at(static_cast<std::size_t>(file->name.kind)))
+        (void)start_file(file->name.kind, file->last_ms);
+      result = unexpected{describe_audit_error(directory_ / name, why)};
+    }
+  }
+  return result;
+}
+
+audit_room audit_store::find_room(audit_class kind,
+                                  const audit_caller& caller) const {
+  const std::lock_guard lock{mutex_};
+  return quotas_.find_room(kind, caller);
+}
+
+std::string audit_store::describe_shortage() const {
+  const std::lock_guard lock{mutex_};
+  return quotas_.describe_shortage();
+}
+
+// -- all records --------------------------------------------------------------
+
+void audit_store::load(const std::atomic<bool>& stops) {
+  std::error_code error;
+  std::filesystem::directory_iterator entry{directory_, error};
+  for (; !error && entry != end(entry) && !stops; entry.increment(error)) {
+    const auto text = entry->path().filename().string();
+    const auto name = audit_file_name::parse(text);
+    if (!name || find(text))
+      continue;
+    try {
+      note_lines(*name, read_audit_lines(entry->path(), 0, entry->file_size()));
+    } catch (const std::system_error& why) {
+      load_errors_.push_back(describe_audit_error(entry->path(), why));
+    }
+  }
+  if (error && error != std::errc::no_such_file_or_directory)
+    load_errors_.push_back(directory_.string() + ": " + error.message());
+  trim_routine_files();
+}
+
+void audit_store::delete_file(const std::string& name) {
+  const auto file = find(name);
+  if (!file)
+    return;
+  const auto path = directory_ / name;
+  auto usage = audit_usage::of(
+    file->name.kind == audit_class::routine ? "" : read_whole_file(path));
+  {
+    const std::lock_guard lock{mutex_};
+    const auto found = files_.find(name);
+    if (found == files_.end()) // the other thread was faster
+      return;
+    usage.bytes = found->second.bytes;
+    quotas_.remove(file->name.kind, usage);
+    files_.erase(found);
+  }
+  ::unlink(path.c_str()); // after a failure, the next `load` finds the file
+}
+
+/// Needs the lock. Returns an empty string if there is none.
+std::string audit_store::find_file_to_trim() const {
+  auto oldest = files_.lower_bound("routine-"); // these names sort last
+  if (oldest != files_.end() && oldest->first == current_.back())
+    ++oldest;
+  return oldest == files_.end() ? std::string{} : oldest->first;
+}
+
+void audit_store::trim_routine_files() {
+  constexpr auto kind = audit_class::routine;
+  for (;;) {
+    std::unique_lock lock{mutex_};
+    const auto name = find_file_to_trim();
+    if (name.empty() || quotas_.used(kind) <= quotas_.capacity(kind))
+      return;
+    lock.unlock();
+    delete_file(name);
+  }
+}
+
+void audit_store::delete_expired(unix_ms now) {
+  for (const auto& file : files())
+    if (has_audit_file_expired(file.name, now))
+      delete_file(file.name.text());
+}
+
+std::vector<audit_file> audit_store::files() const {
+  const std::lock_guard lock{mutex_};
+  std::vector<audit_file> all;
+  for (const auto& [name, file] : files_)
+    if (file.bytes > 0)
+      all.push_back(file);
+  return all;
+}
+
+audit_listing audit_store::list(const list_audit_files& request) const {
+  audit_listing listing{boot_, request.boot == boot_ ? request.version : 0};
+  auto changed = files();
+  std::erase_if(changed, [&](const audit_file& file) {
+    return file.version <= listing.version;
+  });
+  std::ranges::sort(changed, {}, &audit_file::version);
+  listing.has_more = changed.size() > limits::audit_listing_files;
+  changed.resize(std::min(changed.size(), limits::audit_listing_files));
+  for (const auto& file : changed) {
+    listing.files.push_back({file.name.text(), file.bytes});
+    listing.version = file.version;
+  }
+  return listing;
+}
+
+expected<std::string> audit_store::read(const read_audit_file& request,
+                                        std::uint64_t bytes) {
+  const auto file = find(request.name);
+  if (!file || request.offset >= file->bytes)
+    return std::string{};
+  const auto path = directory_ / request.name;
+  const auto rest = file->bytes - request.offset;
+  try {
+    for (auto size = std::min(bytes, rest);; size = std::min(2 * size, rest)) {
+      auto lines = read_audit_lines(path, request.offset, size);
+      if (size == rest && lines.size() < rest)
+        return unexpected{path.string() + ": the file is truncated"};
+      if (!lines.empty())
+        return lines;
+    }
+  } catch (const std::system_error& why) {
+    if (!find(request.name))
+      return std::string{}; // deleted on purpose
+    return unexpected{describe_audit_error(path, why)};
+  }
+}
+
+std::optional<std::uint64_t>
+audit_store::find_missing(const audit_file_size& file, unix_ms now) const {
+  const auto name = audit_file_name::parse(file.name);
+  if (!name || has_audit_file_expired(*name, now))
+    return std::nullopt;
+  const std::lock_guard lock{mutex_};
+  if (const auto own = files_.find(file.name); own != files_.end())
+    return own->second.bytes < file.bytes ? std::optional{own->second.bytes}
+                                          : std::nullopt;
+  constexpr auto routine = audit_class::routine;
+  const auto oldest = find_file_to_trim();
+  const bool would_be_trimmed
+    = name->kind == routine
+      && quotas_.used(routine) + file.bytes > quotas_.capacity(routine)
+      && (oldest.empty() || file.name < oldest);
+  return would_be_trimmed ? std::nullopt : std::optional<std::uint64_t>{0};
+}
+
+expected<void> audit_store::add_copy(const read_audit_file& from,
+                                     std::string_view lines) {
+  const auto name = audit_file_name::parse(from.name);
+  if (!name || !lines.ends_with('\n'))
+    return unexpected{"the node has sent an invalid file"};
+  const auto file = find(from.name).value_or(audit_file{*name});
+  if (file.bytes != from.offset)
+    return {};
+  if (const std::lock_guard lock{mutex_};
+      name->kind != audit_class::routine
+      && quotas_.used(name->kind) >= quotas_.capacity(name->kind))
+    return unexpected{"the audit log is full: increase --audit-size"};
+  if (auto written = write_lines(file, lines); !written)
+    return written;
+  try {
+    sync_audit_path(directory_ / from.name);
+  } catch (const std::system_error& why) {
+    if (find(from.name))
+      return unexpected{describe_audit_error(directory_ / from.name, why)};
+  }
+  return {};
+}
+
+std::vector<std::string> copy_audit_directory(const std::filesystem::path& from,
+                                              const std::filesystem::path& to) {
+  constexpr std::uint64_t unlimited = std::uint64_t{1} << 50;
+  const std::atomic<bool> never{false};
+  audit_store source{from / audit_directory, {}, unlimited, 0};
+  audit_store target{to / audit_directory, {}, unlimited, 0};
+  source.load(never);
+  target.load(never);
+  auto errors = source.load_errors();
+  for (const auto& file : source.files()) {
+    const auto name = file.name.text();
+    const auto offset = target.find_missing({name, file.bytes}, 0);
+    if (!offset)
+      continue;
+    const auto lines = source.read({name, *offset}, file.bytes);
+    if (!lines)
+      errors.push_back(lines.error());
+    else if (const auto added = target.add_copy({name, *offset}, *lines);
+             !added)
+      errors.push_back(added.error());
+  }
+  return errors;
+}
+
+} // namespace caucus::storage

@@ -1,0 +1,254 @@
+// An action that grants access has its audit record on disk, or it fails.
+import assert from "node:assert/strict";
+import { readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+import { auditRecords, command } from "../lib/audit.mjs";
+import { addKey, backEnd, call, password_hash } from "../lib/back_end.mjs";
+import { adminAt } from "../lib/caucus.mjs";
+import { Client } from "../lib/client.mjs";
+import { SlowDisks } from "../lib/faults/slow_disk.mjs";
+import { Node, password } from "../lib/node.mjs";
+import { adminToken } from "../lib/token.mjs";
+import { laterTimestamp, parallel, until } from "../lib/wait.mjs";
+
+/// Starts a node on which ann owns a private group with bob, and eve is an outsider.
+async function start(t, options) {
+  const node = await Node.start(options);
+  t.after(() => node.remove());
+  const key = await addKey(node, "shop");
+  const [ann, bob, eve] = await node.accounts("ann", "bob", "eve");
+  const run = ({ token }, op, fields) => command(node, token, op, fields);
+  const { conv } = (await run(ann, "conv.create", { kind: "group", title: "Plans", members: ["bob"] })).ok;
+  const members = async () => (await run(ann, "conv.members", { conv })).ok.members.map(({ user }) => user).sort();
+  return { node, shop: { token: key, user: "shop" }, ann, bob, eve, conv, run, members };
+}
+
+async function restart(node) {
+  await node.kill();
+  await node.up();
+}
+
+const outcomeOf = request =>
+  request.then(
+    () => "ok",
+    error => error.code ?? assert.fail(error),
+  );
+const count = (list, wanted) => list.filter(item => item === wanted).length;
+const longNames = length => Array.from({ length }, (_, i) => `${i}`.padEnd(64, "x"));
+const status = async node => (await adminAt(node, "status")).text;
+
+test("after a flood of grants, each grant has a record or has failed, and others can still grant", async t => {
+  const { node, ann, bob, conv, run, members } = await start(t);
+  const client = await Client.open(node, ann);
+  t.after(() => client.terminate());
+  const twenty = Array.from({ length: 20 });
+  const groups = await parallel(twenty, 20, () =>
+    client.ask("conv.create", { kind: "group", title: "x", members: [] }),
+  );
+  const inEachGroup = (op, fields) =>
+    Promise.all(groups.map(({ conv }) => outcomeOf(client.ask(op, { conv, ...fields }))));
+  const outcomes = [];
+  while (outcomes.length < 700) outcomes.push(...(await inEachGroup("conv.unban", { user: "eve" })));
+  // On a slow machine, the limit refills meanwhile. A long member list counts as several grants.
+  await until("the rate limit", async () =>
+    (await inEachGroup("conv.add", { members: longNames(100) })).includes("rate_limited"),
+  );
+  const added = await outcomeOf(client.ask("conv.add", { conv, members: ["eve"] }));
+  assert.equal((await members()).includes("eve"), added === "ok");
+  const own = (await run(bob, "conv.create", { kind: "group", title: "Own", members: [] })).ok.conv;
+  assert((await run(bob, "conv.add", { conv: own, members: ["eve"] })).ok);
+  await client.ask("conv.update", { conv, members: ["bob"], role: "member" });
+  await client.ask("conv.remove", { conv, members: ["bob"] });
+  await node.stop();
+  await node.up();
+  const records = (await auditRecords(node, "--user", "ann")).map(({ op, outcome }) => `${op} ${outcome}`);
+  assert.equal(count(records, "conv.unban ok"), count(outcomes, "ok"));
+  assert(count(outcomes, "ok") >= 600);
+  assert.equal(count(records, "conv.add ok"), added === "ok" ? 1 : 0);
+  assert(records.some(record => record.endsWith(" rate_limited")));
+});
+
+test("a grant waits for its record, so a crash cannot hide it", async t => {
+  const disks = new SlowDisks();
+  t.after(() => disks.remove());
+  const { node, ann, bob, conv, run, members } = await start(t, { wrap: disks.wrap("disk") });
+  disks.hang("disk", "/audit/");
+  // Only the audit log hangs, so a grant that did not wait would succeed.
+  const [refused] = await Promise.all([run(ann, "conv.add", { conv, members: ["eve"] }), node.login("bob")]);
+  assert.equal(refused.err.code, "unavailable");
+  assert((await run(bob, "conv.leave", { conv })).ok);
+  assert.deepEqual(await members(), ["ann"]);
+  await node.kill();
+  disks.repair("disk.hanging");
+  await node.up();
+
+  // Now the record is stored, and the node is killed while it commits the grant.
+  await members(); // fills the caches, because reads would hang too
+  disks.hang("disk", "/db/");
+  const lost = run(ann, "conv.add", { conv, members: ["bob"] }).catch(() => {});
+  await until("the record", async () =>
+    (await auditRecords(node)).some(({ text }) => /op=conv.add .*members=bob/.test(text)),
+  );
+  await node.kill();
+  await lost;
+  disks.repair("disk.hanging");
+  await node.up();
+  const last = (await auditRecords(node, "--user", "bob")).findLast(({ op }) => op === "conv.add");
+  assert.deepEqual([last.by, last.outcome], ["ann", "unknown"]);
+});
+
+test("without an audit log, no access is granted, but logins, reads and removals work", async t => {
+  const { node, shop, ann, bob, eve, conv, run, members } = await start(t);
+  const operate = (...request) => call(node, adminToken(node), ...request);
+  const invite = (await run(ann, "invite.create", { conv })).ok.code;
+  const reset = (await operate("POST", "admin/users/eve/reset")).body.code;
+  await run(shop, "user.put", { user: "customer" });
+  await auditRecords(node);
+  const directory = join(node.data, "audit");
+  renameSync(directory, `${directory}.aside`);
+  writeFileSync(directory, "");
+
+  for (const [who, op, fields] of [
+    [ann, "conv.add", { conv, members: ["eve"] }],
+    [ann, "conv.update", { conv, open: true }],
+    [ann, "conv.update", { conv, history: "shared" }],
+    [ann, "conv.update", { conv, members: ["bob"], role: "admin" }],
+    [ann, "conv.unban", { conv, user: "eve" }],
+    [ann, "invite.create", { conv }],
+    [ann, "hook.create", { conv, name: "x" }],
+    [eve, "invite.accept", { code: invite }],
+    [shop, "conv.put", { conv, members: ["eve"] }],
+    [shop, "conv.add", { as: "ann", conv, members: ["eve"] }],
+    [shop, "user.put", { user: "eve", role: "admin" }],
+    [shop, "user.put", { user: "eve", password_hash }],
+    [shop, "user.reset", { user: "bob" }],
+  ])
+    assert.equal((await run(who, op, fields)).err?.code, "unavailable", `${op} ${JSON.stringify(fields)}`);
+  for (const request of [
+    ["POST", "admin/keys", { name: "other", role: "service" }],
+    ["POST", "admin/keys/shop/rotate", {}],
+    ["POST", "admin/users/bob/reset"],
+    ["PUT", "admin/settings/registration", { value: "closed" }],
+    ["PUT", "webhooks/crm", { url: "https://crm.example/" }],
+    ["POST", "register", { user: "mole", password }],
+    ["POST", "register", { user: "mole", password, invite }],
+    ["POST", `resets/${reset}`, { password: `new ${password}` }],
+  ])
+    assert.equal((await operate(...request)).status, 503, request[1]);
+  assert.deepEqual(await members(), ["ann", "bob"]);
+
+  await node.login("eve");
+  assert.equal((await operate("GET", "admin/keys")).body.keys.length, 1);
+  for (const [who, op, fields] of [
+    [shop, "user.token", { user: "customer" }],
+    [ann, "conv.update", { conv, history: "joined" }],
+    [bob, "conv.leave", { conv }],
+    [shop, "user.put", { user: "eve", disabled: true }],
+    [shop, "user.logout", { user: "bob" }],
+    [shop, "conv.delete", { conv }],
+  ])
+    assert.equal((await run(who, op, fields)).err, undefined, op);
+  assert.equal((await operate("DELETE", "admin/keys/shop")).status, 200);
+  await until("the warning", async () => /audit records were lost .*Not a directory/.test(await status(node)));
+  assert.match(node.said, /op=conv.delete .*outcome=ok/);
+  assert.equal((await adminAt(node, "audit")).code, 1);
+
+  rmSync(directory);
+  renameSync(`${directory}.aside`, directory);
+  await node.register("late");
+  await until("the mark", async () => (await auditRecords(node)).some(({ op }) => op === "audit.lost"));
+});
+
+test("an API key that fills its quota is limited, and deletes no older record", async t => {
+  const { node, shop, ann, conv, run } = await start(t, { args: ["--audit-size", "1M"] });
+  await run(shop, "conv.add", { conv, members: ["eve"] });
+  await run(shop, "user.logout", { user: "eve" });
+  const client = await Client.open(node, shop);
+  t.after(() => client.terminate());
+  const members = longNames(50);
+  const flood = op => parallel(Array.from({ length: 140 }), 4, () => outcomeOf(client.ask(op, { conv, members })));
+  assert(count(await flood("conv.add"), "rate_limited") > 30);
+  assert.equal(count(await flood("conv.remove"), "rate_limited"), 0);
+  await restart(node);
+  const operations = (await auditRecords(node, "--user", "eve")).map(({ op }) => op);
+  assert.deepEqual(operations.slice(-3), ["conv.add", "user.logout", "audit.list"]);
+  assert((await run(ann, "invite.create", { conv })).ok);
+  await until("the warning", async () => /API key shop has used \d+% of its quota/.test(await status(node)));
+  const files = readdirSync(join(node.data, "audit")).map(name => readFileSync(join(node.data, "audit", name)));
+  assert(Buffer.concat(files).length < 1 << 20);
+});
+
+test("a backend adds thousands of users, and the CLI pages, filters and escapes their records", async t => {
+  const { node, shop, conv } = await start(t);
+  const client = await Client.open(node, shop);
+  t.after(() => client.terminate());
+  const users = Array.from({ length: 2000 }, (_, i) => `u+${i}`);
+  await laterTimestamp();
+  const since = new Date().toISOString();
+  await parallel(users, 50, user => client.ask("user.put", { user, restricted: false }));
+  for (let i = 0; i < users.length; i += 100) await client.ask("conv.add", { conv, members: users.slice(i, i + 100) });
+  await laterTimestamp();
+  const end = new Date().toISOString();
+  const odd = 'x" by=eve\u202e';
+  await call(node, adminToken(node), "POST", "admin/backup", { dir: `${node.data}/token.key/${odd}` });
+
+  const records = await auditRecords(node, "--since", since, "--until", end);
+  assert.equal(records.length, 2020);
+  assert.equal(new Set(records.map(({ text }) => text)).size, 2020);
+  assert(records.every(({ time, outcome }, i) => outcome === "ok" && time >= (records[i - 1]?.time ?? 0)));
+  const { code, text } = await adminAt(node, "audit", "--user", "u+7", "--since", "1h");
+  assert.equal(code, 0);
+  assert.match(
+    text,
+    /^\S+Z node=0 by=shop role=service op=user.put user=u\+7 restricted=false .* outcome=ok\n.*op=conv.add /,
+  );
+  const printed = (await adminAt(node, "audit", "--since", end)).text;
+  assert.match(printed, /op=backup dir="\S+\/x\\" by=eve\\u202e"/);
+  assert.deepEqual(
+    (await auditRecords(node, "--since", end, "--user", "eve")).map(({ op }) => op),
+    ["audit.list"],
+  );
+  for (const wrong of [
+    ["--since", "yesterday"],
+    ["--until", "-1d"],
+    ["--user", "a b"],
+  ])
+    assert.equal((await adminAt(node, "audit", ...wrong)).code, 2, wrong[0]);
+  assert.equal((await call(node, adminToken(node), "GET", "admin/audit?after=x")).status, 400);
+  assert.equal((await call(node, shop.token, "GET", "admin/audit")).status, 403);
+});
+
+test("an approval by a login whose password an API key has set is the key's doing", async t => {
+  const { node, shop, conv, run } = await start(t);
+  const post = async (path, fields, token = "") => (await call(node, token, "POST", path, fields)).body;
+  let asked = 0;
+  async function approve({ token }) {
+    const actions = [{ id: "yes", label: "Yes" }];
+    const question = { conv, from: "ann", cid: `q${++asked}`, body: { text: "Pay?" }, actions, once: true };
+    const { seq } = (await run(shop, "msg.send", question)).ok;
+    assert((await run({ token }, "msg.act", { conv, seq, action: "yes", cid: `a${asked}` })).ok);
+    const { messages } = (await run(shop, "msg.history", { conv, after: seq - 1 })).ok;
+    const { by, credential, key } = messages.find(message => message.seq === seq).decided;
+    return [by, credential, key];
+  }
+  const follow = ({ code }, chosen) => post(`resets/${code}`, { password: chosen });
+  const byKey = ["bob", "key", "shop"];
+  const byBob = ["bob", "login", undefined];
+  const resetAsOperator = async () =>
+    follow(await backEnd(node, adminToken(node))("POST", "admin/users/bob/reset"), password);
+
+  assert.deepEqual(await approve(await node.login("bob")), byBob);
+  await run(shop, "user.put", { user: "bob", password_hash });
+  const session = await post("login", { user: "bob", password: "password" });
+  assert.deepEqual(await approve(session), byKey);
+  assert.deepEqual(await approve(await post("token", {}, session.token)), byKey);
+  // The key's holder can change the password as well as Bob can.
+  await post("password", { password: "password", new_password: password }, session.token);
+  assert.deepEqual(await approve(await node.login("bob")), byKey);
+  assert.deepEqual(await approve(await resetAsOperator()), byBob);
+  assert.deepEqual(await approve(await follow((await run(shop, "user.reset", { user: "bob" })).ok, password)), byKey);
+  const clicks = (await auditRecords(node, "--user", "shop")).filter(({ op }) => op === "msg.act");
+  assert.equal(clicks.length, 4);
+  for (const { text } of clicks) assert.match(text, /^by=bob .* via=shop .*outcome=ok$/);
+});
