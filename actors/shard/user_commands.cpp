@@ -372,8 +372,6 @@ task<frame::reply> user_commands::on(caller call, frame::user_info) {
   return read_row(call.user);
 }
 
-/// Responds after the commit. Disabling a user closes their connections on all
-/// nodes.
 /// If the command replaces the user's email address, notifies the old one.
 task<apply_result> user_commands::commit_user(caller call, put_user change) {
   if (!change.email || !services_->settings.get().has_mail)
@@ -393,6 +391,8 @@ task<apply_result> user_commands::commit_user(caller call, put_user change) {
   co_return *result;
 }
 
+/// Responds after the commit. Disabling a user closes their connections on all
+/// nodes.
 task<frame::reply> user_commands::on(caller call, frame::user_put request) {
   const auto& user = call.user;
   put_user command{.user = user,

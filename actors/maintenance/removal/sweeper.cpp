@@ -17,7 +17,8 @@ public:
   task<pause> step(shard_id shard) override {
     auto& sweep = shards_[shard.value()].sweep;
     if (!sweep || sweep->has_ended()) {
-      if (shards_[shard.value()].scan.has_ended
+      // The scan reads every account, so it would meet the damage again.
+      if (shards_[shard.value()].scan.has_ended || services_.status.is_corrupt
           || services_.settings.cluster_version() < version_1_3)
         co_return begin_sweep(shard);
       AWAIT(repeat_earlier_erasures(shard));
