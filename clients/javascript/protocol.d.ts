@@ -1140,7 +1140,8 @@ export interface SyncRow<B = Body> {
   title: string;
   /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** The other user in a direct conversation. */
+  /** The other user in a direct conversation. For a service that is not in it, the first of
+   * `participants`. */
   peer?: string;
   /** If true, any user who knows the group's id may join. */
   open?: boolean;
@@ -1151,7 +1152,8 @@ export interface SyncRow<B = Body> {
   /** True for a group direct message: a private group that is named by its members, notifies
    * like a direct conversation, and cannot gain members. */
   group_dm?: true;
-  /** The members of a group direct message, including the caller. */
+  /** The members of a group direct message, including the caller. For a service that is not in
+   * a direct conversation, its users. */
   participants?: string[];
   /** True if a backend created the group, and did not set `team`. */
   by_backend?: true;
@@ -1822,7 +1824,8 @@ export interface ConversationRow<B = Body> {
   title: string;
   /** A group's topic. In a command or in `conv.updated`, an empty string clears the topic. */
   topic?: string;
-  /** The other user in a direct conversation. */
+  /** The other user in a direct conversation. For a service that is not in it, the first of
+   * `participants`. */
   peer?: string;
   /** If true, any user who knows the group's id may join. */
   open?: boolean;
@@ -1833,7 +1836,8 @@ export interface ConversationRow<B = Body> {
   /** True for a group direct message: a private group that is named by its members, notifies
    * like a direct conversation, and cannot gain members. */
   group_dm?: true;
-  /** The members of a group direct message, including the caller. */
+  /** The members of a group direct message, including the caller. For a service that is not in
+   * a direct conversation, its users. */
   participants?: string[];
   /** True if a backend created the group, and did not set `team`. */
   by_backend?: true;
@@ -3350,6 +3354,12 @@ export interface PasswordChangeFields {
   password: string;
   /** The new password, 8 to 256 bytes long. Must not be a common password or the user's name. */
   new_password: string;
+  /** The account's email address, if the user confirms that it is theirs. Otherwise the address
+   * is removed from the account. */
+  keep_email?: string;
+  /** A one-time code from the authenticator app, or a recovery code. Each code can be used
+   * once. */
+  otp?: string;
 }
 
 /** Validates a password reset link and returns the user that it belongs to. */

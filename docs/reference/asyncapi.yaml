@@ -4955,7 +4955,7 @@ components:
           $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
-          description: The other user in a direct conversation.
+          description: The other user in a direct conversation. For a service that is not in it, the first of `participants`.
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -4973,7 +4973,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The members of a group direct message, including the caller.
+          description: The members of a group direct message, including the caller. For a service that is not in a direct conversation, its users.
         by_backend:
           type: boolean
           const: true
@@ -10041,7 +10041,7 @@ components:
           $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
-          description: The other user in a direct conversation.
+          description: The other user in a direct conversation. For a service that is not in it, the first of `participants`.
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -10059,7 +10059,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The members of a group direct message, including the caller.
+          description: The members of a group direct message, including the caller. For a service that is not in a direct conversation, its users.
         by_backend:
           type: boolean
           const: true

@@ -1571,6 +1571,10 @@ paths:
         - accounts
       summary: Changes the password and revokes all existing tokens.
       description: |-
+        Show the user the address from `email.info` first, because whoever knew the old password may have set it.
+
+        - `otp_required`: The user has 2FA enabled. Repeat the request with `otp`.
+        - `bad_otp`: The one-time code is incorrect or has already been used.
         - `bad_credentials`: `password` is incorrect.
         - `conflict`: The user's tokens were revoked while the request was in progress.
       security:
@@ -3021,7 +3025,10 @@ paths:
       tags:
         - operators
       summary: Revokes an API key's previous secrets and closes the connections that use them.
-      description: "- `user_not_found`: The API key does not exist."
+      description: |-
+        Their push devices and reset links end, and their webhooks pause. Repeat `push.register` and `webhook.put` with the new secret first.
+
+        - `user_not_found`: The API key does not exist.
       security:
         - operator: []
       x-caucus:
@@ -4297,7 +4304,7 @@ paths:
       description: |-
         The code of an invitation needs a login within the last 5 minutes, and never replaces a confirmed address.
 
-        - `forbidden`: The link has expired, or is for another account.
+        - `forbidden`: The link was used, has ended or expired, or is for another account.
       security:
         - session: []
       x-caucus:
@@ -6508,7 +6515,7 @@ components:
           $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
-          description: The other user in a direct conversation.
+          description: The other user in a direct conversation. For a service that is not in it, the first of `participants`.
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -6524,7 +6531,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The members of a group direct message, including the caller.
+          description: The members of a group direct message, including the caller. For a service that is not in a direct conversation, its users.
         by_backend:
           type: boolean
           description: True if a backend created the group, and did not set `team`.
@@ -9918,6 +9925,15 @@ components:
           minLength: 1
           maxLength: 131072
           description: The new password, 8 to 256 bytes long. Must not be a common password or the user's name.
+        keep_email:
+          type: string
+          maxLength: 254
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The account's email address, if the user confirms that it is theirs. Otherwise the address is removed from the account.
+        otp:
+          type: string
+          maxLength: 64
+          description: A one-time code from the authenticator app, or a recovery code. Each code can be used once.
     Presence:
       type: object
       description: A user's presence status.
@@ -11458,7 +11474,7 @@ components:
           $ref: "#/components/schemas/Topic"
         peer:
           $ref: "#/components/schemas/UserId"
-          description: The other user in a direct conversation.
+          description: The other user in a direct conversation. For a service that is not in it, the first of `participants`.
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -11474,7 +11490,7 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/UserId"
-          description: The members of a group direct message, including the caller.
+          description: The members of a group direct message, including the caller. For a service that is not in a direct conversation, its users.
         by_backend:
           type: boolean
           description: True if a backend created the group, and did not set `team`.

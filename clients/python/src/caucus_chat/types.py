@@ -1394,13 +1394,15 @@ SyncRow = TypedDict("SyncRow", {
 `title`: A group's title.
 `topic`: A group's topic. In a command or in `conv.updated`, an empty string clears
 the topic.
-`peer`: The other user in a direct conversation.
+`peer`: The other user in a direct conversation. For a service that is not in it,
+the first of `participants`.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
 `group_dm`: True for a group direct message: a private group that is named by its
 members, notifies like a direct conversation, and cannot gain members.
-`participants`: The members of a group direct message, including the caller.
+`participants`: The members of a group direct message, including the caller. For a
+service that is not in a direct conversation, its users.
 `by_backend`: True if a backend created the group, and did not set `team`.
 `start`: Present if the id was reused after a conversation was deleted. Sequence
 numbers below this value belonged to the deleted conversation.
@@ -1680,13 +1682,15 @@ ConversationRow = TypedDict("ConversationRow", {
 `title`: A group's title.
 `topic`: A group's topic. In a command or in `conv.updated`, an empty string clears
 the topic.
-`peer`: The other user in a direct conversation.
+`peer`: The other user in a direct conversation. For a service that is not in it,
+the first of `participants`.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `role`: A member's role in a group.
 `group_dm`: True for a group direct message: a private group that is named by its
 members, notifies like a direct conversation, and cannot gain members.
-`participants`: The members of a group direct message, including the caller.
+`participants`: The members of a group direct message, including the caller. For a
+service that is not in a direct conversation, its users.
 `by_backend`: True if a backend created the group, and did not set `team`.
 `start`: Present if the id was reused after a conversation was deleted. Sequence
 numbers below this value belonged to the deleted conversation.
