@@ -51,6 +51,11 @@ source_store::replica summarize_replica(const shard_log& log,
   return replica;
 }
 
+bool ends_alike(const cluster::log_tail& one, const cluster::log_tail& two) {
+  return one.last_index() == two.last_index()
+         && one.term_at(one.last_index()) == two.term_at(two.last_index());
+}
+
 std::string describe_source(const source_store& source) {
   const std::time_t newest = source.newest_message_ms / 1000;
   return fmt::format(
@@ -151,10 +156,7 @@ std::optional<restore_plan::choice> restore_plan::choose(shard_id shard) const {
   if (!newest)
     return std::nullopt;
   const auto has_same_end = [&](std::size_t other) {
-    const auto& [one, two]
-      = std::tie(replica_in(*newest).log, replica_in(other).log);
-    return one.last_index() == two.last_index()
-           && one.term_at(one.last_index()) == two.term_at(two.last_index());
+    return ends_alike(replica_in(*newest).log, replica_in(other).log);
   };
   if (const auto intact = find_newest(
         shard, [](const auto& damage) { return damage.is_intact(); })) {
@@ -245,8 +247,19 @@ restore_plan::loss restore_plan::loss_of(shard_id shard) const {
   const auto* chosen = log_source_of(shard);
   if (chosen == nullptr)
     return loss::all;
-  if (!chosen->is_survivor)
-    return loss::since_backup;
+  if (!chosen->is_survivor) {
+    // A survivor can show that the shard has not changed since the backup.
+    const auto& log = chosen->replicas[shard.value()].log;
+    const auto witness
+      = std::ranges::find_if(sources_, [&](const source_store& source) {
+          const auto& replica = source.replicas[shard.value()];
+          return source.is_survivor && ends_alike(replica.log, log)
+                 && has_quorum(shard, replica.voters, false);
+        });
+    if (witness == sources_.end())
+      return loss::since_backup;
+    chosen = &*witness;
+  }
   if (!source_of(shard)->replicas[shard.value()].damage.is_intact()
       || chosen_[shard.value()]->skipped)
     return loss::damaged;

@@ -111,6 +111,20 @@ test("a repair ends the alarm about a read error that has passed", () =>
     assert.doesNotMatch((await adminAt(node, "status")).text, /corrupt/);
   }));
 
+test("a backup beside a damaged node does not make a recovery report losses", async t => {
+  const place = tempDir();
+  const node = await Node.start();
+  t.after(() => node.remove().finally(() => rmSync(place, { recursive: true })));
+  const album = await Album.begin(node);
+  await succeeds(adminAt(node, "backup", "--dir", join(place, "backup")));
+  await album.add(node);
+  await node.kill();
+  writeFileSync(join(node.data, "db", "caucus.corrupt"), "a read failed");
+  const sources = ["--survivor", node.data, "--from", join(place, "backup")];
+  const text = await succeeds(caucus("admin", "recover", ...sources, "--data", join(place, "new"), "--yes"));
+  assert.match(text, /^64 of 64 shards: complete/m);
+});
+
 test("the advised recovery takes from the backup what a repair would lose", async t => {
   const place = tempDir();
   const node = await Node.start();
