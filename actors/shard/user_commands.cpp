@@ -360,7 +360,8 @@ task<frame::reply> user_commands::delete_account(caller call,
   const auto profile = AWAIT_RESULT(announce_profile(call.user));
   const auto reply = AWAIT_RESULT(
     read_row(call.user, result.units + (profile ? profile->units : 0)));
-  [[maybe_unused]] const auto recorded = AWAIT_RESULT(std::move(recording));
+  const auto recorded = AWAIT_RESULT(std::move(recording));
+  (void)recorded; // the recorder retries, and `status` warns meanwhile
   if (!reply)
     co_return reply.error();
   co_return *reply;
