@@ -69,6 +69,7 @@ public:
   using beast::test::stream::stream;
 
   std::string address() const { return "test"; }
+  [[nodiscard]] static std::uint16_t local_port() { return 0; }
   std::uint64_t bytes_taken() { return 0; }
   input_meter& meter() { return meter_; }
   void end_next_write_at_once() {}
