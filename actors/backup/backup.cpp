@@ -404,9 +404,11 @@ private:
     try {
       const auto backup = background ? write_regular(target, *background)
                                      : write(target, store, {});
-      if (background)
+      if (background) {
+        remember_used_destination(deps_);
         is_closing_gaps_
           = backup.gaps > 0 && backup.gaps == backup.written.behind.size();
+      }
       report.name = backup.written.name();
       report.is_complete = backup.written.is_complete();
       lacks_uploads_ = backup.written.missing_files > 0;

@@ -9,6 +9,16 @@ namespace caucus {
 
 namespace {
 
+constexpr std::string_view used_destination_fact = "used_backup_destination";
+
+std::string name_destination(const backup_deps& deps) {
+  return backups::cluster_text(deps.cluster) + ' ' + deps.target->url();
+}
+
+bool has_had_backups(const backup_deps& deps) {
+  return deps.facts->get(used_destination_fact) == name_destination(deps);
+}
+
 /// `remove` already protects the backups in a node's own data directory.
 void report_misplaced_destination(const backup_deps& deps) {
   const auto& url = deps.target->url();
@@ -25,13 +35,23 @@ void report_misplaced_destination(const backup_deps& deps) {
                    {{"destination", url}, {"directory", data->string()}}));
 }
 
-/// Returns an empty string if the destination responds.
+bool holds_backups(backups::repository target) {
+  try {
+    (void)target.read(backups::latest_path);
+    return true;
+  } catch (const backups::damage&) {
+    return !target.list_manifests().empty();
+  }
+}
+
+/// Returns an empty string if the destination responds, and has not lost its
+/// backups.
 std::string find_read_problem(const backup_deps& deps) {
   try {
-    (void)backups::repository{deps.target, deps.cluster, deps.key}.read(
-      backups::latest_path);
-  } catch (const backups::damage&) {
-    return {}; // there may be no backup yet
+    if (holds_backups({deps.target, deps.cluster, deps.key}))
+      remember_used_destination(deps);
+    else
+      require_new_destination(deps);
   } catch (const std::exception& why) {
     return why.what();
   }
@@ -39,6 +59,20 @@ std::string find_read_problem(const backup_deps& deps) {
 }
 
 } // namespace
+
+void remember_used_destination(const backup_deps& deps) {
+  // If this write fails, the next probe repeats it.
+  if (!has_had_backups(deps))
+    (void)deps.facts->put(used_destination_fact, name_destination(deps));
+}
+
+void require_new_destination(const backup_deps& deps) {
+  if (has_had_backups(deps))
+    throw std::runtime_error{
+      deps.target->url()
+      + " no longer has this cluster's backups. Mount it again, or run `caucus "
+        "admin backup` if they are gone for good"};
+}
 
 bool probe_destination(const backup_deps& deps) {
   report_misplaced_destination(deps);

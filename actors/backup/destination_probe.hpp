@@ -11,4 +11,12 @@ namespace caucus {
 /// destination has responded.
 bool probe_destination(const backup_deps& deps);
 
+/// Records on the node's disk that `deps.target` has a backup of this cluster.
+void remember_used_destination(const backup_deps& deps);
+
+/// For a destination without backups: throws if it has had one. An unmounted
+/// share looks like a new destination, but hides what is written there as soon
+/// as it is mounted again.
+void require_new_destination(const backup_deps& deps);
+
 } // namespace caucus

@@ -4,6 +4,7 @@
 // the shard's leader, which includes startup.
 #include "actors/backup/erasure_recorder.hpp"
 
+#include "actors/backup/destination_probe.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/runtime/blocking.hpp"
 #include "actors/services/requests.hpp"
@@ -150,6 +151,7 @@ private:
   /// Before a restored cluster's first backup, only the lineage lets a restore
   /// of the former cluster find the list.
   void prepare_first_list(backups::repository& target) const {
+    require_new_destination(deps_);
     if (deps_.lacks_key())
       backups::require_existing_plaintext(target);
     if (const auto stored = state_.setting(backups::setting_lineage)) {
