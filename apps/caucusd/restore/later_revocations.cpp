@@ -149,11 +149,25 @@ private:
       restored_.put(key, row);
   }
 
+  /// An intruder may have removed 2FA, so nothing that it protected may work
+  /// without it: no reset link or email, and not the password either.
+  void remove_two_factor_of(credentials_row& row) const {
+    row.two_factor.reset();
+    row.reset.reset();
+    if (row.email)
+      row.email->confirmation = confirmed_by::nobody;
+    note("2FA of " + row.user.value() + " is removed: the user must set it up");
+  }
+
   /// Returns true if the account's tokens must end too.
   bool restrict_login(credentials_row& row,
                       const credentials_row& later) const {
     const auto& name = row.user.value();
-    const bool loses_password = has_lost_password(row, later);
+    const bool loses_two_factor = row.two_factor && !later.two_factor;
+    const bool loses_password
+      = loses_two_factor || has_lost_password(row, later);
+    if (loses_two_factor)
+      remove_two_factor_of(row);
     if (loses_password) {
       row.password_hash = storage::locked_password;
       note("the old password of " + name + " is invalid: send a reset link");
@@ -173,7 +187,7 @@ private:
     if (row.reset != later.reset)
       row.reset.reset();
     // 2FA lets nobody in without the password, and this row has the used codes.
-    if (later.two_factor && !row.password_hash.empty())
+    if (later.two_factor && (row.two_factor || !row.password_hash.empty()))
       row.two_factor = later.two_factor;
     row.invited_ms = std::max(row.invited_ms, later.invited_ms);
     row.tokens.epoch = std::max(row.tokens.epoch, later.tokens.epoch);

@@ -59,6 +59,11 @@ const credentials = {
     const probe = logsIn({ user: "fay", otp });
     return [probe, async () => assert(await probe(node))];
   },
+  async "a removed second factor"() {
+    await session("max");
+    const [otp] = (await enroll(node, { user: "max", password })).recovery_codes;
+    return [logsIn({ user: "max", otp }), () => operate("DELETE", "users/max/second-factor")];
+  },
   async "a disabled account"() {
     await session("gus");
     return [logsIn({ user: "gus" }), () => command("user.put", { user: "gus", disabled: true })];
@@ -166,10 +171,19 @@ test("whatever the newest backup shows as revoked stays revoked", async t => {
   const { text, restored, working } = await restore(t);
   assert.deepEqual(working, []);
   assert.equal(await logsIn({ user: "dan", password: newPassword })(restored), false, "an intruder may have set it");
-  for (const line of ["the old password of dan", "gus is disabled", "the API key removed", "the webhook crm"])
+  assert.equal(await logsIn({ user: "max" })(restored), false, "an intruder may have removed 2FA");
+  for (const line of [
+    "the old password of dan",
+    "2FA of max",
+    "gus is disabled",
+    "the API key removed",
+    "the webhook crm",
+  ])
     assert(text.includes(line), `${line}: ${text}`);
-  const { code } = await backEnd(restored, adminToken(restored))("POST", "admin/users/dan/reset", {});
-  assert(await succeeds("", "POST", `resets/${code}`, { password: newPassword })(restored), "the advice works");
+  for (const user of ["dan", "max"]) {
+    const { code } = await backEnd(restored, adminToken(restored))("POST", `admin/users/${user}/reset`, {});
+    assert(await succeeds("", "POST", `resets/${code}`, { password: newPassword })(restored), "the advice works");
+  }
 });
 
 test("--restore-credentials brings all of it back", async t => {
