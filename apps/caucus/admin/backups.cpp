@@ -183,10 +183,17 @@ std::optional<backups::backup_pin> try_pin(backups::repository& from,
   }
 }
 
-/// Loads the stored lists of deleted accounts. A damaged list is an error
-/// unless another location has a backup that is as new, or `--erasures`
-/// provides a replacement, or the operator accepts losses in the newest backup,
-/// whose data contains the same deletions.
+/// Whether the nodes wrote each deletion to `place` at the time of its last
+/// backup. One-off backups and those of release 1.2 get no such writes.
+bool receives_each_erasure(const backups::repository& place) {
+  const auto origin = backups::load_lineage(place);
+  return origin && origin->retention_ms != 0;
+}
+
+/// Loads the stored lists of deleted accounts. A damaged list may have held
+/// deletions that no backup has. So it is an error unless another location has
+/// received each deletion and was in use as recently, or `--erasures` provides
+/// a replacement, or the operator accepts losses in the newest backup.
 void fetch_erasures(std::vector<backups::repository>& places,
                     const admin_options& options, backups::erasure_list& into) {
   std::string problem;
@@ -197,7 +204,8 @@ void fetch_erasures(std::vector<backups::repository>& places,
     try {
       for (auto& erasure : place.load_erasures())
         push_checked(into, std::move(erasure));
-      read_ms = std::max(read_ms, at_ms + 1);
+      if (receives_each_erasure(place))
+        read_ms = std::max(read_ms, at_ms + 1);
     } catch (const backups::damage& found) {
       problem = found.what();
       lost_ms = std::max(lost_ms, at_ms + 1);
@@ -211,7 +219,8 @@ void fetch_erasures(std::vector<backups::repository>& places,
       problem
       + ". If the cluster is running, run `caucus admin backup`. Otherwise "
         "pass the list of deleted accounts with --erasures, or restore the "
-        "newest backup with --give-up-shards"};
+        "newest backup with --give-up-shards, which brings back the accounts "
+        "that were deleted after it"};
   print_progress(problem);
   if (is_lost)
     print_progress("the list of deleted accounts is lost: only the account "

@@ -173,7 +173,6 @@ test("a second location makes up for a damaged one, in either order", async () =
     execFileSync("cp", ["-r", original, dir]);
     rmSync(join(dir, readdirSync(dir)[0], `shard-${shardOf(convs[i])}`), { recursive: true });
   }
-  rmSync(join(one, readdirSync(one)[0], "erasures"), { recursive: true });
   truncateSync(objectsOf(join(one, readdirSync(one)[0]), "backups", lastBackup)[0], 10);
   for (const [first, second] of [
     [one, two],

@@ -1,6 +1,6 @@
 // Tests that an account deletion reaches the backup destinations without a backup.
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { makeBackupKey, statusSays, succeeds } from "../files/album.mjs";
@@ -102,6 +102,64 @@ test("status warns until the list is written: by a retry, at a stop, or after a 
   await node.up();
   await node.stop();
   assert.deepEqual(await findErased("--from", dir), ["ann", "bob", "cat"]);
+});
+
+test("a deletion waits for an unmounted destination, or for a new backup there", async t => {
+  const { node, run, dir } = await begin(t, ["ann", "bob"]);
+  async function eraseWhileUnmounted(user) {
+    renameSync(dir, `${dir}.share`);
+    mkdirSync(dir);
+    await erase(run, user);
+    await statusSays(node, /^WARNING[^]*a restore would bring back deleted accounts.*no longer has/);
+    assert.deepEqual(readdirSync(dir), []);
+  }
+  t.after(() => rmSync(`${dir}.share`, { recursive: true, force: true }));
+  await eraseWhileUnmounted("ann");
+  renameSync(`${dir}.share`, dir);
+  await statusSays(node, /^OK/);
+  assert.deepEqual(await findErased("--from", dir), ["ann"]);
+
+  await eraseWhileUnmounted("bob");
+  await backUp(node);
+  await statusSays(node, /^OK/);
+  assert.deepEqual(await findErased("--from", dir), ["ann", "bob"]);
+});
+
+test("only a list that has received each deletion makes up for a damaged one", async t => {
+  const { node, run, dir } = await begin(t, ["ann"]);
+  const place = tempDir();
+  t.after(() => rmSync(place, { recursive: true }));
+  const [older, newer] = [join(place, "older"), join(place, "newer")];
+  await succeeds(adminAt(node, "backup", "--dir", older));
+  await backUp(node);
+  await succeeds(adminAt(node, "backup", "--dir", newer));
+  await erase(run, "ann");
+  await node.stop();
+  const loseList = from => rmSync(join(from, readdirSync(from)[0], "erasures"), { recursive: true });
+  loseList(older);
+  assert.deepEqual(await findErased("--from", older, "--from", dir), ["ann"]);
+
+  loseList(dir);
+  const sources = ["--from", dir, "--from", newer];
+  const refused = await caucus("admin", "restore", ...sources, "--data", join(place, "data"), "--give-up-signing-key");
+  assert.equal(refused.code, 1, refused.text);
+  assert.match(refused.text, /--erasures.*--give-up-shards/);
+  assert.deepEqual(await findErased(...sources, "--give-up-shards"), []);
+});
+
+test("a deletion that commits after its request has timed out reaches the list", async t => {
+  const disks = new SlowDisks();
+  t.after(() => disks.remove());
+  const { node, dir } = await begin(t, ["ann"], { wrap: disks.wrap("node") });
+  const ask = backEnd(node, await addKey(node, "impatient"));
+  const [list] = listIn(dir, "erasures");
+  disks.hang("node", ".log");
+  const [reply] = await ask("POST", "commands", [{ op: "user.remove", user: "ann", messages: "erase" }]);
+  assert.match(JSON.stringify(reply), /timeout/);
+  disks.remove();
+  await until("a new list", () => !listIn(dir, "erasures").includes(list));
+  await node.kill();
+  assert.deepEqual(await findErased("--from", dir), ["ann"]);
 });
 
 test("default backups learn of deletions after the destination has changed", async t => {
