@@ -65,6 +65,7 @@ void guard_stderr() {
   (void)spdlog::default_logger();
   stderr_output = log_output::start(STDERR_FILENO, report_drops).get();
   std::atexit(flush_log);
+  std::at_quick_exit(flush_log);
   // Never deleted, because std::cerr is flushed after static destructors run.
   static auto* const buffer = new log_output_streambuf;
   std::cerr.rdbuf(buffer);

@@ -31,8 +31,11 @@
 
 #include <algorithm>
 #include <chrono>
+#include <condition_variable>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
+#include <mutex>
 #include <string_view>
 #include <unistd.h>
 #include <utility>
@@ -47,6 +50,9 @@ using namespace std::chrono_literals;
 constexpr std::uint32_t come_back_ms = 1000;
 /// How long clients have to respond to the close frame.
 constexpr auto close_grace = 2s;
+/// How long the actors have to end. One that is blocked in a system call, as on
+/// a dead network share, never does.
+constexpr auto actor_end_grace = 15s;
 
 void configure_actors(caf::actor_system_config& cfg, const config& settings) {
   load_scheduler(cfg);
@@ -153,6 +159,33 @@ void report_deleted_files(const std::weak_ptr<node_services>& weak,
       spdlog::error("msg=signing_key_lost reason=\"{}\"", stored.error());
   if (services->status.problems.set(problem.check + files, problem))
     spdlog::error("msg={} reason=\"{}\"", problem.check, problem.text);
+}
+
+/// Runs `on_timeout` after `wait`, unless the returned thread ends first.
+std::jthread start_deadline(std::chrono::seconds wait,
+                            std::function<void()> on_timeout) {
+  return std::jthread{
+    [wait, on_timeout = std::move(on_timeout)](const std::stop_token& stop) {
+      std::mutex mutex;
+      std::unique_lock lock{mutex};
+      std::condition_variable_any{}.wait_for(lock, stop, wait,
+                                             [] { return false; });
+      if (!stop.stop_requested())
+        on_timeout();
+    }};
+}
+
+/// Runs no destructor, because a blocked thread may resume and use anything.
+[[noreturn]] void exit_despite_blocked_actors(storage::database& db) {
+  spdlog::error("msg=stop_forced reason=\"a thread is still blocked after {} "
+                "s: check the backup destination, the file store and the "
+                "disk\"",
+                actor_end_grace.count());
+  if (const auto synced = db.log().sync(); !synced)
+    spdlog::error("msg=sync_failed reason=\"{}\"", synced.error().message);
+  if (const auto saved = db.handles().guard->check(); !saved)
+    spdlog::critical("msg=data_lost reason=\"{}\"", saved.error().message);
+  std::quick_exit(1);
 }
 
 } // namespace
@@ -360,10 +393,18 @@ void node::end_actors() {
   close_cluster_port();
   core_->end_actors();
   neighbour_watch_ = {}; // joins the thread
+  const auto write_last_records = [this] {
+    disk_report_writer_ = {}; // joins the thread after a final save
+    for (const auto& line : services_->events.take_all())
+      write_event(line);
+  };
+  auto deadline = start_deadline(actor_end_grace, [&] {
+    write_last_records();
+    exit_despite_blocked_actors(*db_);
+  });
   system_->await_all_actors_done();
-  disk_report_writer_ = {}; // joins the thread after a final save
-  for (const auto& line : services_->events.take_all())
-    write_event(line);
+  deadline = {}; // joins the thread
+  write_last_records();
   services_->actors.clear(); // safe only after all actors have exited
 }
 

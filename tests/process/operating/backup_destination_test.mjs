@@ -37,6 +37,31 @@ describe("backup destinations", { concurrency: true }, () => {
     await statusSays(node, /^OK/);
   });
 
+  test("a destination that hangs does not keep the node from stopping", async t => {
+    const disks = new SlowDisks();
+    const node = await Node.start({ defaultBackups: true, wrap: disks.wrap("node") });
+    t.after(() => (disks.remove(), node.remove()));
+    await node.accounts("ann");
+    await backUp(node);
+    disks.hang("node", "-backups/");
+    await untilCheck(node, "backup_hanging");
+    await assert.rejects(node.stop(), /exit code 1[^]*msg=stop_forced/);
+    disks.remove();
+    await node.up();
+    assert((await node.login("ann")).token);
+  });
+
+  test("status names a destination whose backups have vanished", async t => {
+    const node = await Node.start({ defaultBackups: true });
+    t.after(() => node.remove());
+    await backUp(node);
+    const dir = `${node.data}-backups`;
+    rmSync(join(dir, readdirSync(dir)[0]), { recursive: true });
+    await statusSays(node, /^WARNING[^]*no longer has this cluster's backups/);
+    await backUp(node);
+    await statusSays(node, /^OK/);
+  });
+
   test("status names a destination that fails between backups", async t => {
     const node = await Node.start({ defaultBackups: true });
     t.after(() => node.remove());
