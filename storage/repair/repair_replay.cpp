@@ -21,6 +21,7 @@
 #include <array>
 #include <bitset>
 #include <charconv>
+#include <utility>
 #include <vector>
 
 namespace caucus::storage {
@@ -52,38 +53,67 @@ public:
       const bool ends
         = left < header_bytes
           || (!searching_ && file_.substr(at, header_bytes) == empty_);
-      const auto size = ends ? left : take(at, left);
+      const auto size = ends ? left : take(at);
+      if (ends && left >= header_bytes)
+        damaged_records_ += several_records; // if a batch follows the zeros
       if (size == 0)
         record_.reset();
+      if (size == 0 && !searching_)
+        damaged_records_ += is_lone_damage(at, left) ? 1 : several_records;
       searching_ = size == 0; // after damage, scan for the next valid record
       at += std::max<std::size_t>(size, 1);
     }
   }
 
 private:
-  /// Reads the record fragment at `at`. Returns its size, or 0 if it is
-  /// corrupt.
-  std::size_t take(std::size_t at, std::size_t left) {
+  struct fragment {
+    record_part kind;
+    std::string_view bytes;
+    bool is_intact;
+  };
+
+  /// Returns nullopt unless there is a plausible header at `at`.
+  [[nodiscard]] std::optional<fragment> parse(std::size_t at) const {
+    if (at + header_bytes > file_.size())
+      return std::nullopt;
     byte_reader head{file_.substr(at, header_bytes)};
     const auto checksum = head.u32();
     const std::size_t low = head.u8();
     const std::size_t size = low | (std::size_t{head.u8()} << 8);
     const auto kind = static_cast<record_part>(head.u8());
     if (kind < record_part::whole || kind > record_part::last
-        || header_bytes + size > left
+        || header_bytes + size > block_bytes - at % block_bytes
         || at + header_bytes + size > file_.size())
-      return 0;
+      return std::nullopt;
     const auto crc = crc32c(file_.substr(at + header_bytes - 1, size + 1));
-    if (((crc >> 15) | (crc << 17)) + 0xa282ead8U != checksum)
+    return fragment{kind, file_.substr(at + header_bytes, size),
+                    ((crc >> 15) | (crc << 17)) + 0xa282ead8U == checksum};
+  }
+
+  /// Whether an intact fragment directly follows the corrupt one at `at`.
+  [[nodiscard]] bool is_lone_damage(std::size_t at, std::size_t left) const {
+    const auto damaged = parse(at);
+    if (!damaged)
+      return false;
+    const auto size = header_bytes + damaged->bytes.size();
+    const auto next = parse(at + (left - size < header_bytes ? left : size));
+    return next && next->is_intact;
+  }
+
+  /// Reads the record fragment at `at`. Returns its size, or 0 if it is
+  /// corrupt.
+  std::size_t take(std::size_t at) {
+    const auto found = parse(at);
+    if (!found || !found->is_intact)
       return 0;
-    const auto bytes = file_.substr(at + header_bytes, size);
+    const auto kind = found->kind;
     if (kind == record_part::whole || kind == record_part::first)
       record_.emplace();
     if (record_)
-      record_->append(bytes);
+      record_->append(found->bytes);
     if (kind == record_part::whole || kind == record_part::last)
       finish();
-    return header_bytes + size;
+    return header_bytes + found->bytes.size();
   }
 
   void finish() {
@@ -91,7 +121,8 @@ private:
       byte_reader head{*record_}; // sequence u64, count u32
       const auto first = head.u64();
       const auto end = first + head.u32();
-      out_.push_back({log_, first, end, std::move(*record_)});
+      out_.push_back({log_, first, end, std::move(*record_),
+                      std::exchange(damaged_records_, 0)});
     }
     record_.reset();
   }
@@ -101,6 +132,7 @@ private:
   std::vector<logged_batch>& out_;
   std::optional<std::string> record_; // the fragments read so far
   bool searching_ = false; // true while looking for the next intact fragment
+  unsigned damaged_records_ = 0; // since the last batch
   const std::string empty_ = std::string(header_bytes, '\0');
 };
 
@@ -220,6 +252,21 @@ void read_entries(const rocks_handles& handles, shard_id shard, log_index first,
   }
 }
 
+/// A lost batch has a second copy, which appended or applied the same Raft log
+/// entries. With two lost batches, both copies may be gone.
+bool may_lack_both_copies(const std::vector<logged_batch>& batches) {
+  std::uint64_t damaged = 0;
+  const logged_batch* previous = nullptr;
+  for (const auto& batch : batches) {
+    damaged += batch.damaged_records;
+    if (previous != nullptr && previous->log != batch.log
+        && previous->end < batch.first)
+      return true; // the end of a file is lost
+    previous = &batch;
+  }
+  return damaged >= several_records;
+}
+
 void apply_broken_log(const rocks_handles& handles, shard_id shard,
                       repair_report& report) {
   const auto first_lost = report.shards[shard].first_skipped_entry;
@@ -306,6 +353,11 @@ void replay_rocks_logs(const rocks_handles& handles,
     stop_on_error(status_of(handles.db->Write({}, &due.changes)));
   }
   report.may_lack_writes |= missing > 0;
+  // Only a later write of the same shard reveals that an entry is missing.
+  if (suspect.any() && may_lack_both_copies(batches))
+    report.lose_writes("a part of the write-ahead log, which may include the "
+                       "newest messages of "
+                       + std::to_string(suspect.count()) + " Raft groups");
   if (missing > 0)
     report.recovered.push_back(
       "the write-ahead log is damaged in the middle: " + std::to_string(missing)

@@ -21,7 +21,12 @@ struct logged_batch {
   std::uint64_t first = 0; // first sequence number
   std::uint64_t end = 0;   // one past the last sequence number
   std::string bytes{};     // in the format of RocksDB's WriteBatch
+  /// The unreadable records between the file's previous batch and this one.
+  /// Damage of unknown extent counts as `several_records`.
+  unsigned damaged_records = 0;
 };
+
+inline constexpr unsigned several_records = 2;
 
 /// Reads every intact batch from the WAL files of a closed database, in order.
 /// RocksDB's own recovery stops at the first corruption, or skips much more.

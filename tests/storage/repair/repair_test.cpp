@@ -214,6 +214,40 @@ TEST_CASE_FIXTURE(damaged_node,
 }
 
 TEST_CASE_FIXTURE(damaged_node,
+                  "a gap that holds a shard's last entry is reported") {
+  const auto last = body(count + 1);
+  {
+    const auto db = open_good();
+    SUBCASE("at the beginning of the file") {}
+    SUBCASE("in the middle") {
+      REQUIRE(db->node().put("before", "the gap"));
+    }
+    write(*db, count + 3,
+          append_message{group, ann, "last", last, {}, id(count + 1)});
+    REQUIRE(db->node().put("after", "the gap"));
+  }
+  damage(newest(".log"), last);
+  const auto report = repair(dir.path(), dir.path() / "new").value();
+  CHECK(says(report.gone, "may include the newest messages"));
+}
+
+TEST_CASE_FIXTURE(damaged_node, "one damaged record is no loss") {
+  std::fstream file{newest(".log"),
+                    std::ios::in | std::ios::out | std::ios::binary};
+  const std::string bytes{std::istreambuf_iterator<char>{file}, {}};
+  auto at = bytes.find(body(2));
+  SUBCASE("of the Raft log") {}
+  SUBCASE("of the tables") {
+    at = bytes.rfind(body(2));
+  }
+  REQUIRE(file.seekp(static_cast<std::streamoff>(at)).put('!').flush().good());
+  repair_report report;
+  CHECK(intact(messages(*repaired(report))) == count);
+  CHECK_MESSAGE(!report.recovered.empty(), told);
+  CHECK_MESSAGE(report.lost_writes.empty(), told);
+}
+
+TEST_CASE_FIXTURE(damaged_node,
                   "messages of a deleted conversation do not come back") {
   {
     const auto db = open_good();
