@@ -1,5 +1,6 @@
 // Treats arbitrary bytes as an encrypted backup object, as a compressed object,
-// and as plaintext.
+// as a chunk of rows, and as plaintext.
+#include "storage/backup/chunk_search.hpp"
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/compression.hpp"
 #include "storage/backup/format.hpp"
@@ -37,6 +38,9 @@ FUZZ_TARGET(backup, input) {
   decode_as<erasure_list>(bytes);
   decode_as<lineage>(bytes);
   (void)time_in_name(bytes);
+  if (const auto chunk = inspect_chunk({}, bytes);
+      chunk && (chunk->first_key.empty() || chunk->first_key > chunk->last_key))
+    std::abort();
 }
 
 } // namespace caucus::backup_fuzz
