@@ -108,9 +108,11 @@ TEST_CASE_FIXTURE(fixture, "an admin has owner permissions everywhere, but "
             "forbidden"));
   CHECK(has(response_to(conn, R"({"op":"conv.delete","rid":2,"conv":"g:1"})"),
             R"("ok")"));
-  REQUIRE(script.conv_calls.size() == 1);
-  CHECK(script.conv_calls[0].privileged);
-  CHECK(script.conv_calls[0].user == user_id{"shop"});
+  REQUIRE(script.conv_calls.size() == 2);
+  CHECK(holds_alternative<frame::conv_info>(script.conv_calls[0].op));
+  CHECK(holds_alternative<frame::conv_delete>(script.conv_calls[1].op));
+  CHECK(script.conv_calls[1].privileged);
+  CHECK(script.conv_calls[1].user == user_id{"shop"});
   CHECK(script.ups.size() == 1); // unlike a service, an admin appears online
 }
 

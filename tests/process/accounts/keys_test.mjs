@@ -31,7 +31,7 @@ async function ask(node, method, path = "", body = undefined, token = adminToken
 
 /// Creates an API key, and returns the credentials of its bot user.
 async function add(node, name, more = {}) {
-  const { status, body } = await ask(node, "POST", "", { name, ...more });
+  const { status, body } = await ask(node, "POST", "", { name, role: "service", ...more });
   assert.equal(status, 200, JSON.stringify(body));
   assert.match(body.key, /^ck_[\w-]{43}$/);
   return { user: name, token: body.key };
@@ -116,7 +116,7 @@ describe("an API key on one node", () => {
     const login = await node.post("/api/v1/login", { user: "robot", password });
     assert.equal(login.status, 401);
     await node.register("human");
-    const { status, body } = await ask(node, "POST", "", { name: "human" });
+    const { status, body } = await ask(node, "POST", "", { name: "human", role: "service" });
     assert.equal(status, 409);
     assert.equal(body.code, "user_exists");
   });

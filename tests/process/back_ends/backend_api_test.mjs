@@ -23,7 +23,7 @@ async function call(token, method, path, body, headers = {}) {
 }
 
 /// Creates an API key, and waits until the node accepts it.
-async function keyOf(name, role) {
+async function keyOf(name, role = "service") {
   const { key } = await until(
     `the key ${name}`,
     async () => {

@@ -14,7 +14,7 @@ const eva = "eva@example.org"; // created by the backend, without a password
 let node, service, ann, bob;
 
 /// Creates an API key and returns its secret.
-async function makeKey(name, role) {
+async function makeKey(name, role = "service") {
   let reply;
   return until(
     () => `a key for ${name}: ${JSON.stringify(reply)}`,
