@@ -82,7 +82,8 @@ public:
                    .metrics = [] { return std::string{"up 1\n"}; },
                    .settings = std::make_shared<node::node_settings>(
                      node::node_settings::machine{}, node::given_settings{},
-                     cluster_map{})});
+                     cluster_map{}),
+                   .system = &system()});
   }
 
   ~frontend_node() {
