@@ -354,10 +354,12 @@ void replay_rocks_logs(const rocks_handles& handles,
   }
   report.may_lack_writes |= missing > 0;
   // Only a later write of the same shard reveals that an entry is missing.
-  if (suspect.any() && may_lack_both_copies(batches))
-    report.lose_writes("a part of the write-ahead log, which may include the "
-                       "newest messages of "
-                       + std::to_string(suspect.count()) + " Raft groups");
+  if (suspect.any() && may_lack_both_copies(batches)) {
+    report.may_lack_writes = true;
+    report.gone.push_back("a part of the write-ahead log, which may include "
+                          "the newest messages of "
+                          + std::to_string(suspect.count()) + " Raft groups");
+  }
   if (missing > 0)
     report.recovered.push_back(
       "the write-ahead log is damaged in the middle: " + std::to_string(missing)
