@@ -29,7 +29,6 @@ import { installWorker, showOfflineNotice } from "./offline.js";
 import { BASE } from "./base_url.js";
 import { startIfSupported } from "./browser/baseline.js";
 import { deviceStorage } from "./browser/storage.js";
-import { showOwnRemoval } from "./users/removal.js";
 import { Session } from "./session.js";
 import { settingsPage } from "./settings/settings_page.js";
 import { cacheStorage, fileStorageOf, finishLogout, forgetFilesOf } from "./state/storage.js";
@@ -125,7 +124,12 @@ function accountActions(store, session, notifications, written) {
       )
         await logOut();
     },
-    onRemove: () => showOwnRemoval(store, session, () => session.logOut(deletionNotice(session, () => showEntry({})))),
+    onRemove: () =>
+      store.attempt(async () =>
+        (await import("./users/removal.js")).showOwnRemoval(store, session, () =>
+          session.logOut(deletionNotice(session, () => showEntry({}))),
+        ),
+      ),
     onPassword:
       session.hasPassword &&
       (() =>

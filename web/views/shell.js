@@ -9,7 +9,6 @@ import { announcer } from "./announcer.js";
 import { bannerView } from "./banner.js";
 import { chatView } from "./chat.js";
 import { ContactsDialog } from "./contacts.js";
-import { GroupDialog } from "./group.js";
 import { NewConversation } from "./new_conversation.js";
 import { sidebarView } from "./sidebar.js";
 import { toastView } from "./toast.js";
@@ -37,6 +36,24 @@ function inboxView(store, { account, operate, signal }) {
   return { ...sidebar, onNew, onTalk };
 }
 
+/** Returns a function that opens the current group's details. Their code is loaded on first use. */
+function groupDialogOpener(store, { onLeft, signal }) {
+  let dialog = null;
+  let isLoading = false;
+  return async () => {
+    if (dialog) return dialog.open();
+    if (isLoading) return;
+    isLoading = true;
+    const conv = store.openConv;
+    await store.attempt(async () => {
+      const { GroupDialog } = await import("./group.js");
+      dialog = new GroupDialog(store, { onLeft });
+      if (!signal.aborted && store.openConv === conv) dialog.open();
+    });
+    isLoading = false;
+  };
+}
+
 /**
  * Returns the children of #app, and keeps them rendered until `signal` aborts. `isAlone` omits the sidebar. Only the
  * standalone web client passes `account`, `bell`, `offer` and `settings`.
@@ -45,12 +62,11 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
   const { client } = store;
   const inbox = isAlone ? null : inboxView(store, { ...more, signal });
   const onBack = () => store.emit("navigate", "#/");
-  const group = new GroupDialog(store, { onLeft: onBack });
   const chat = chatView(store, {
     written,
     bell,
     onNew: inbox?.onNew,
-    onMembers: () => group.open(),
+    onMembers: groupDialogOpener(store, { onLeft: onBack, signal }),
     onBack,
   });
   const banner = bannerView(store);
