@@ -1,5 +1,6 @@
 // The API keys tab, for operators.
 
+import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { ask, showPrompt } from "../ui/ask.js";
 import { actionForm, field, textButton } from "../ui/dialog.js";
@@ -71,8 +72,20 @@ const lossText = (kind, values) =>
     claim: t("Accounts that may become unclaimed: {number}", values),
   })[kind] ?? `${kind}: ${values.number}`; // a newer node may know more kinds
 
+/** Returns the lines that say what a revocation would remove, or why that is unknown. */
+async function describeLosses(operate, path) {
+  try {
+    const counts = await countGrants(operate, "GET", `${path}/trace`);
+    return counts.size > 0 ? [...counts].map(([kind, number]) => lossText(kind, { number })) : [t("None so far.")];
+  } catch (error) {
+    if (error.reason === "login_too_old") throw error; // the user has declined to log in again
+    // Tracing needs every shard, but a stolen key must be removable while one is unavailable.
+    return [`${t("Something went wrong")}: ${errorText(error)}`];
+  }
+}
+
 /** Shows what a revocation would remove. Resolves with "remove", "revoke", or "" if the user cancels. */
-function askHowToRevoke(name, counts) {
+function askHowToRevoke(name, losses) {
   const dialog = showPrompt(
     t("Revoke the compromised API key “{name}”?", { name }),
     t(
@@ -82,8 +95,6 @@ function askHowToRevoke(name, counts) {
     h("button", { class: "primary", value: "remove" }, t("Remove only the key")),
     h("button", { class: "quiet danger", value: "revoke" }, t("Revoke everything")),
   );
-  const losses = [...counts].map(([kind, number]) => lossText(kind, { number }));
-  if (losses.length === 0) losses.push(t("None so far."));
   dialog.querySelector(".ask-buttons").before(
     h(
       "ul",
@@ -100,7 +111,7 @@ function askHowToRevoke(name, counts) {
  */
 async function revokeKey(name, operate) {
   const path = `admin/keys/${name}`;
-  const choice = await askHowToRevoke(name, await countGrants(operate, "GET", `${path}/trace`));
+  const choice = await askHowToRevoke(name, await describeLosses(operate, path));
   if (choice === "remove") await operate("DELETE", path);
   if (choice !== "revoke") return;
   for (let pass = 1; (await countGrants(operate, "POST", `${path}/revoke`)).size > 0; ++pass)

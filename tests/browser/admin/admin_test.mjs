@@ -126,6 +126,12 @@ withNode("the admin console", scene => {
     await confirm("Close");
     await command(base, { token }, "user.put", { user: "ben", role: "admin" });
     await checkScreen(page, "admin_keys");
+    await page.route("**/trace?*", route => route.abort());
+    await press("Revoke");
+    await page.getByRole("dialog").getByText("Something went wrong").waitFor();
+    await page.getByRole("dialog").getByRole("button", { name: "Remove only the key" }).waitFor();
+    await confirm("Close");
+    await page.unroute("**/trace?*");
     await press("Revoke");
     await page.getByRole("dialog").getByText("Admins to demote: 1").waitFor();
     await confirm("Revoke everything");
