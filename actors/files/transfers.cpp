@@ -4,6 +4,7 @@
 
 #include "actors/files/local_parts.hpp"
 #include "actors/messages/type_ids.hpp"
+#include "actors/runtime/actor_clock.hpp"
 #include "auth/signed_codes.hpp"
 #include "model/limits/transfers.hpp"
 #include "storage/files/checked_reader.hpp"
@@ -147,8 +148,9 @@ public:
   }
 
   void read_piece(net::piece_request request, on_response done) override {
-    // The URL's signing key may have been revoked while this node was down.
-    if (services_->settings.map_lease_end == 0)
+    // The URL's signing key may have been revoked while this node was down or
+    // paused.
+    if (!services_->settings.knows_keys(mono_now(&transfers_->home_system())))
       return done({errc::unavailable});
     caf::anon_send(transfers_,
                    download_step{std::move(request), std::move(done)});

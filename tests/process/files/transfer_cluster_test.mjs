@@ -7,8 +7,9 @@ import http from "node:http";
 import { after, before, test } from "node:test";
 import { Client } from "../lib/client.mjs";
 import { Cluster } from "../lib/cluster.mjs";
+import { allThreadsStopped } from "../lib/faults/pause.mjs";
 import { addressOf, download, upload } from "../lib/uploads.mjs";
-import { until } from "../lib/wait.mjs";
+import { rest, until } from "../lib/wait.mjs";
 
 const bytes = randomBytes(1_000_000);
 const chunkSize = 300_000;
@@ -91,4 +92,20 @@ test("a restarted node serves no file until it knows which signing keys were rev
   await peer.up();
   await node.ready();
   assert.equal((await fetch(address)).status, 200);
+});
+
+test("a paused node serves no file until it knows which signing keys were revoked", async () => {
+  const [node, peer] = cluster.alive;
+  const address = await addressOf(node, ann.token, await upload(node, ann.token, bytes, { conv }));
+  process.kill(node.pid, "SIGSTOP");
+  try {
+    await allThreadsStopped(node);
+    await peer.kill(); // leaves no quorum that could confirm the keys
+    await rest(5000); // longer than `limits::stall_time_max`
+  } finally {
+    process.kill(node.pid, "SIGCONT");
+  }
+  assert.equal((await fetch(address)).status, 503);
+  await peer.up();
+  await until("the download", async () => (await fetch(address, { headers: { range: "bytes=0-0" } })).ok);
 });
