@@ -35,8 +35,6 @@ audit_usage audit_usage::of(std::string_view lines) {
 void audit_quotas::add(audit_class kind, const audit_usage& usage) {
   auto& own = accounts_.at(static_cast<std::size_t>(kind));
   own.bytes += usage.bytes;
-  if (kind == audit_class::routine)
-    return;
   for (const auto& [name, share] : usage.callers) {
     own.by_caller[name] += share.bytes;
     if (kind == audit_class::grants && share.rank >= audit_rank::api_key)
@@ -81,11 +79,12 @@ std::uint64_t audit_quotas::quota(audit_class kind, audit_rank rank) const {
 
 audit_room audit_quotas::find_room(audit_class kind,
                                    const audit_caller& caller) const {
-  // Many users together must not lock out the backends, nor anyone the
-  // operators.
-  constexpr std::array<std::uint64_t, 4> sixteenths{14, 14, 15, 16};
-  if (used(kind) >= capacity(kind) / 16
-                      * sixteenths.at(static_cast<std::size_t>(caller.rank)))
+  // The callers of one rank together must not lock out a higher rank. Routine
+  // records always fit, because they replace older ones.
+  constexpr std::array<std::uint64_t, 4> sixteenths{13, 14, 15, 16};
+  if (kind != audit_class::routine
+      && used(kind) >= capacity(kind) / 16
+                         * sixteenths.at(static_cast<std::size_t>(caller.rank)))
     return audit_room::none;
   return used_by(kind, caller.name) < quota(kind, caller.rank)
            ? audit_room::enough

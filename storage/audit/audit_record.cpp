@@ -138,10 +138,12 @@ audit_caller find_audit_caller(std::string_view fields) {
     return {named("API key", by), audit_rank::api_key};
   if (role == "admin")
     return {named(role, by), audit_rank::admin};
-  // The creator of a link (`by`) is not who uses it.
-  const bool is_own = by.empty() || role == "link";
-  return {named("member", is_own ? find_audit_field(fields, "user") : by),
-          audit_rank::member};
+  const auto user = find_audit_field(fields, "user");
+  // The creator of a link (`by`) is not who uses it. A reset link must work
+  // after the members have filled their space.
+  if (role == "link")
+    return {named("link for", user), audit_rank::admin};
+  return {named("member", by.empty() ? user : by), audit_rank::member};
 }
 
 } // namespace caucus::storage

@@ -247,8 +247,7 @@ void audit_store::delete_file(const std::string& name) {
   if (!file)
     return;
   const auto path = directory_ / name;
-  auto usage = audit_usage::of(
-    file->name.kind == audit_class::routine ? "" : read_whole_file(path));
+  auto usage = audit_usage::of(read_whole_file(path));
   {
     const std::lock_guard lock{mutex_};
     const auto found = files_.find(name);

@@ -160,7 +160,7 @@ TEST_CASE("a quota holds across restarts and nodes until the records expire") {
   }
 }
 
-TEST_CASE("many users together lock out neither backends nor operators") {
+TEST_CASE("the callers of one rank together lock out no higher rank") {
   audit_quotas quotas{limits::audit_bytes_min};
   const auto flood = [&](audit_rank rank) {
     for (int i = 0; quotas.find_room(grants, {"", rank}) != audit_room::none;
@@ -170,7 +170,12 @@ TEST_CASE("many users together lock out neither backends nor operators") {
   CHECK(quotas.describe_shortage().empty());
   flood(audit_rank::member);
   CHECK(quotas.describe_shortage()
-        == "its space for access grants is 87% full");
+        == "its space for access grants is 81% full");
+  for (const auto* fields : {"by=ann role=admin op=user.reset user=bob",
+                             "by=ann role=link op=password.reset user=bob"})
+    CHECK(quotas.find_room(grants, find_audit_caller(fields))
+          == audit_room::enough);
+  flood(audit_rank::admin);
   CHECK(quotas.find_room(grants, {"", audit_rank::api_key})
         == audit_room::enough);
   flood(audit_rank::api_key);
