@@ -4,6 +4,7 @@
 // identity's shard is an index, which is written last and may be stale.
 #include "actors/accounts/sso/identity_links.hpp"
 
+#include "actors/services/audit_steps.hpp"
 #include "actors/services/messaging.hpp"
 #include "auth/oidc/code_flow.hpp"
 #include "cluster/health/checks.hpp"
@@ -88,11 +89,28 @@ bool may_take_account(const link_context& at, const auth::claims& who,
          && named.password_hash.empty();
 }
 
+/// Commits a change to the account that a JWT names. Creating or claiming an
+/// account (`is_new`) is an access grant, so it waits for its audit record.
+task<apply_result> commit_jwt_account(link_context at, user_id user,
+                                      command change, bool is_new) {
+  const audit_event event{.role = "jwt",
+                          .action = "op=account.create user=" + user.value()};
+  std::shared_ptr<audited_request> record;
+  if (is_new)
+    record = AWAIT(record_grant(at.self, *at.services, event));
+  const auto result = AWAIT_RESULT(commit_linking(at, shard_of(user), change));
+  if (record)
+    record->finish(code_of(result));
+  if (!result)
+    co_return result.error();
+  co_return *result;
+}
+
 /// Links an unmapped identity to the account that the JWT names, and creates
 /// that account if necessary. If an SSO login races with this, the first
 /// mapping wins.
 task<identity_link> link_named_account(link_context at, auth::claims who,
-                                       identity_link link) {
+                                       identity_link link, bool is_new) {
   const auto& settings = at.services->settings;
   const sso_login creation{.user = who.user,
                            .identity = link.identity,
@@ -103,7 +121,7 @@ task<identity_link> link_named_account(link_context at, auth::claims who,
                            = settings.get().restricts_provider_users,
                            .jwt_issuer = who.token.issuer};
   const auto made
-    = AWAIT_RESULT(commit_linking(at, shard_of(who.user), creation));
+    = AWAIT_RESULT(commit_jwt_account(at, who.user, creation, is_new));
   if (made)
     AWAIT(commit_mapping(at, {link.identity, who.user, link.mapped}));
   else if (code_of(made) != errc::user_exists
@@ -131,7 +149,7 @@ open_named_account(link_context at, auth::claims who,
     = is_own && (creation.jwt_subject.empty() || !named.jwt_subject.empty());
   if (!is_settled && may_take_account(at, who, named)) {
     const auto made
-      = AWAIT_RESULT(commit_linking(at, shard_of(who.user), creation));
+      = AWAIT_RESULT(commit_jwt_account(at, who.user, creation, !is_own));
     // A full disk postpones the binding, so that users can still read.
     if (!made && code_of(made) != errc::user_exists
         && !(is_own && code_of(made) == errc::overloaded))
@@ -162,7 +180,8 @@ task<storage::credentials_row> find_jwt_account(link_context at,
   if (!link.account && is_sso
       && (named.identity == link.identity
           || may_take_account(at, who, named))) {
-    const auto made = AWAIT_RESULT(link_named_account(at, who, link));
+    const bool is_new = !is_own && named.identity != link.identity;
+    const auto made = AWAIT_RESULT(link_named_account(at, who, link, is_new));
     if (made)
       link = *made;
     else if (!is_own || code_of(made) != errc::overloaded) // a full disk
