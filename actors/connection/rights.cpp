@@ -75,6 +75,15 @@ bool changes_own_membership(const frame::op& op) {
          || holds_alternative<frame::conv_leave>(op);
 }
 
+/// Whether the command disables a user, and gives them no higher role and no
+/// password. Its other fields give no access until a grant enables the account.
+bool locks_user_out(const frame::op& op) {
+  const auto* put = get_if<frame::user_put>(&op);
+  return put != nullptr && put->disabled == true
+         && put->role.value_or(user_role::member) == user_role::member
+         && put->is_operator != true && put->password_hash.value_or("").empty();
+}
+
 /// Appends `key=value` pairs, omitting absent values. Quotes a value that could
 /// otherwise pass for further fields.
 struct audit_fields {
@@ -327,6 +336,8 @@ user_id find_password_key(const user_row& row) {
 }
 
 audited audit_rule_of(const frame::op& op) {
+  if (locks_user_out(op))
+    return audited::always;
   return visit(
     [](const auto& command) {
       if constexpr (requires { command.audit_rule(); })
