@@ -3,6 +3,9 @@
 
 #include "actors/connection/operator_privacy.hpp"
 #include "actors/runtime/actor_clock.hpp"
+#include "actors/runtime/audit_queue.hpp"
+#include "actors/services/audit_steps.hpp"
+#include "actors/services/requests.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "support/invariant.hpp"
 
@@ -96,7 +99,36 @@ client_commands::audit_at_start(command_ref ref,
         why.code != errc::none)
       return unexpected{
         frame::failure{why.code, std::string{why.text}, why.retry_after_ms}};
+  // Only what takes something away may run although its record would be lost.
+  if (holds_alternative<frame::conv_create>(command.op)
+      || holds_alternative<frame::conv_join>(command.op))
+    if (const auto disk = client_.node().audit.queue.get())
+      if (const auto wait = disk->find_event_wait(event.by); wait != 0)
+        return unexpected{frame::failure{
+          errc::rate_limited,
+          "your records have filled your quota in the audit log", wait}};
   return begin_audit(ref, event).receipt();
+}
+
+task<> client_commands::audit_as_grant(command_ref ref, const frame::op& op,
+                                       const user_id& as, errc first_outcome) {
+  finish_audit(ref, first_outcome);
+  auto event = make_audit_event(op, as);
+  event.action += " privileged=true";
+  event.kind = audit_kind::grant;
+  if (const auto why = client_.node().audit.admit_grant(event, client_.now());
+      why.code != errc::none)
+    return failed_task(error_with(why.code, why.text));
+  return wait_for_record(client_.self, client_.node(),
+                         begin_audit(ref, event).receipt());
+}
+
+void client_commands::finish_audit(command_ref ref, errc outcome) {
+  for (auto& [ticket, request] : audited_)
+    if (ticket == ref.ticket)
+      request.finish(outcome);
+  audited_.remove_if(
+    [&](const auto& entry) { return entry.first == ref.ticket; });
 }
 
 void client_commands::respond(command_ref ref, const frame::reply& reply) {
@@ -174,11 +206,7 @@ void client_commands::end_command(command_ref ref, errc code,
   }
   if (ref.ticket == 0)
     return;
-  for (auto& [ticket, request] : audited_)
-    if (ticket == ref.ticket)
-      request.finish(code);
-  audited_.remove_if(
-    [&](const auto& entry) { return entry.first == ref.ticket; });
+  finish_audit(ref, code);
   charge_cost(reading{.bytes = response_bytes}.units());
   check_invariant(in_flight_ > 0 && (!ref.is_page || pages_ > 0),
                   "each command must get exactly one response");

@@ -4,6 +4,7 @@
 #include "actors/connection/client_context.hpp"
 #include "actors/connection/command_order.hpp"
 #include "actors/connection/rights.hpp"
+#include "actors/runtime/task.hpp"
 #include "support/expected.hpp"
 
 #include <forward_list>
@@ -77,6 +78,11 @@ public:
   [[nodiscard]] expected<audit_receipt_ptr, frame::failure>
   audit_at_start(command_ref ref, const frame::command& command);
 
+  /// Records an admin's second attempt as a grant, after the first has failed
+  /// with `first_outcome`. Completes when the record is on disk.
+  task<> audit_as_grant(command_ref ref, const frame::op& op, const user_id& as,
+                        errc first_outcome);
+
   /// Logs a command that the caller's server role does not allow. These lines
   /// are rate-limited, because any user can trigger them.
   void audit_denial(const frame::command& command) const;
@@ -101,6 +107,7 @@ private:
   [[nodiscard]] audit_event make_audit_event(const frame::op& op,
                                              const user_id& as) const;
   const audited_request& begin_audit(command_ref ref, const audit_event& event);
+  void finish_audit(command_ref ref, errc outcome);
   [[nodiscard]] bool is_due_to_overload(const frame::failure& why) const;
   void end_command(command_ref ref, errc code, std::size_t response_bytes);
 

@@ -10,6 +10,21 @@ namespace caucus {
 
 using storage::audit_class;
 
+namespace {
+
+/// The events of a member who has filled their quotas. It is not zero, for the
+/// same reason as for grants. A record counts once more per
+/// `audit_overflow_bytes`.
+constexpr auto audit_overflow_rate
+  = rate::of(limits::audit_grants_per_hour_over_quota, std::chrono::hours{1},
+             std::chrono::hours{1});
+constexpr std::size_t audit_overflow_bytes = 256;
+/// A member can cause losses at will, and must not fill the log with their
+/// marks.
+constexpr std::chrono::minutes audit_loss_record_interval{1};
+
+} // namespace
+
 audit_queue::audit_queue(std::shared_ptr<storage::audit_store> store,
                          wall_clock now, std::function<void()> wake)
   : store_(std::move(store)), now_(std::move(now)), wake_(std::move(wake)) {}
@@ -47,6 +62,34 @@ void audit_queue::push(entry record, std::size_t bytes_max) {
     wake_();
 }
 
+std::uint32_t audit_queue::find_event_wait(const std::string& member) {
+  const std::chrono::milliseconds now{now_()};
+  const std::lock_guard lock{mutex_};
+  const auto found = over_quota_.find(member);
+  return found == over_quota_.end()
+           ? 0
+           : found->second.take(audit_overflow_rate, now, 0);
+}
+
+/// Whether an event that does not fit among the events may replace routine
+/// records. A member can cause events at will, so their share is limited.
+bool audit_queue::admit_overflow(const std::string& fields,
+                                 const storage::audit_caller& caller) {
+  if (storage::find_audit_field(fields, "role") != "member"
+      || store_->find_room(audit_class::routine, caller)
+           == storage::audit_room::enough)
+    return true;
+  const std::string member{storage::find_audit_field(fields, "by")};
+  const auto cost
+    = static_cast<std::uint32_t>(1 + fields.size() / audit_overflow_bytes);
+  const std::chrono::milliseconds now{now_()};
+  const std::lock_guard lock{mutex_};
+  if (!over_quota_.contains(member))
+    std::erase_if(over_quota_,
+                  [now](const auto& one) { return one.second.is_full(now); });
+  return over_quota_[member].take(audit_overflow_rate, now, cost) == 0;
+}
+
 audit_receipt_ptr audit_queue::add(const std::string& fields, audit_kind kind) {
   auto receipt = std::make_shared<audit_receipt>();
   receipt->kind = kind;
@@ -66,6 +109,9 @@ audit_receipt_ptr audit_queue::add(const std::string& fields, audit_kind kind) {
                   == storage::audit_room::enough) {
     target = audit_class::events;
     quarters = 3;
+  } else if (kind == audit_kind::event && !admit_overflow(fields, caller)) {
+    lose(1, caller.name + " has filled their quota");
+    return receipt;
   }
   push({storage::format_audit_record({now_(), false, fields}), receipt, target},
        limits::audit_queue_bytes / 4 * quarters);
@@ -118,15 +164,18 @@ void audit_queue::write_results(const std::vector<entry>& batch) {
 /// Marks the gap in the audit log itself, because a restart ends the warning.
 void audit_queue::record_losses() {
   const auto count = losses().count;
-  if (count == recorded_losses_ || !has_free_space)
+  const auto now = now_();
+  if (count == recorded_losses_ || !has_free_space
+      || now < next_loss_record_ms_)
     return;
   const auto fields = "role=node op=audit.lost records="
                       + std::to_string(count - recorded_losses_)
                       + " outcome=ok";
-  const auto now = now_();
-  if (store_->append(audit_class::events,
-                     storage::format_audit_record({now, false, fields}), now))
-    recorded_losses_ = count;
+  if (!store_->append(audit_class::events,
+                      storage::format_audit_record({now, false, fields}), now))
+    return;
+  recorded_losses_ = count;
+  next_loss_record_ms_ = now + in_ms(audit_loss_record_interval);
 }
 
 void audit_queue::write_queued(bool syncs_all) {

@@ -5,6 +5,7 @@
 #include "model/time.hpp"
 #include "storage/audit/audit_quotas.hpp"
 
+#include <map>
 #include <vector>
 
 namespace caucus {
@@ -33,6 +34,9 @@ public:
   /// Whether the caller's next grant fits.
   [[nodiscard]] storage::audit_room
   find_room(const storage::audit_caller& caller) const;
+  /// How many milliseconds the member must wait until `add` stores their next
+  /// event. This is 0 unless their records fill their quotas.
+  [[nodiscard]] std::uint32_t find_event_wait(const std::string& member);
   [[nodiscard]] std::string describe_shortage() const;
   [[nodiscard]] audit_losses losses() const;
 
@@ -50,6 +54,8 @@ private:
     std::optional<storage::audit_class> kind; // empty for a result
   };
 
+  [[nodiscard]] bool admit_overflow(const std::string& fields,
+                                    const storage::audit_caller& caller);
   void push(entry record, std::size_t bytes_max);
   void write_requests(const std::vector<entry>& batch,
                       storage::audit_class kind);
@@ -62,11 +68,13 @@ private:
   const std::function<void()> wake_;
   std::uint64_t unsynced_ = 0;        // of the writing thread
   std::uint64_t recorded_losses_ = 0; // of the writing thread
+  unix_ms next_loss_record_ms_ = 0;   // of the writing thread
 
   mutable std::mutex mutex_; // guards the members below
   std::vector<entry> entries_;
   std::size_t bytes_ = 0;
   audit_losses losses_;
+  std::map<std::string, rate_bucket> over_quota_; // by member
 };
 
 } // namespace caucus

@@ -8,6 +8,31 @@ namespace caucus {
 
 namespace {
 
+/// Lets an admin join as a member would. If that is rejected, the admin role
+/// grants the access, so the second attempt waits for its audit record.
+reply_task join_or_escalate(command_context context, frame::conv_join request) {
+  auto by = context.by;
+  by.role = user_role::member;
+  const auto joined
+    = AWAIT_RESULT(context.call_conversation(by, request.conv, request));
+  if (joined)
+    co_return *joined;
+  if (escalation_of(context.by, request.conv, request).after(code_of(joined))
+        != escalation::allowed
+      || context.client.closing)
+    co_return joined.error();
+  const bool is_private = AWAIT(is_group_dm(context, request.conv));
+  if (is_private)
+    co_return joined.error();
+  const auto as = by.user == context.client.user ? user_id{} : by.user;
+  const frame::op op{request};
+  AWAIT(context.commands.audit_as_grant(context.ref, op, as, code_of(joined)));
+  if (context.client.closing) // the token may have been revoked
+    co_return error_with(errc::unavailable);
+  by.needs_role = true;
+  co_return AWAIT(context.call_conversation(by, request.conv, request));
+}
+
 /// The id of the conversation that the command creates.
 conv_id new_conv_id(const client_context& client,
                     const frame::conv_create& request, const user_id& creator) {
@@ -118,6 +143,8 @@ void run_in_connection(const command_context& context,
       context.ref,
       {errc::forbidden,
        "a bot cannot join a group by itself: a member must add the bot"});
+  if (context.by.role == user_role::admin)
+    return context.respond(join_or_escalate(context, request));
   context.calls.call_conversation(context.ref, context.by, request.conv,
                                   request);
 }

@@ -10,6 +10,7 @@ import { Client } from "../lib/client.mjs";
 import { SlowDisks } from "../lib/faults/slow_disk.mjs";
 import { Node, password } from "../lib/node.mjs";
 import { adminToken } from "../lib/token.mjs";
+import { Crowd } from "../lib/traffic/crowd.mjs";
 import { laterTimestamp, parallel, until } from "../lib/wait.mjs";
 
 /// Starts a node on which ann owns a private group with bob, and eve is an outsider.
@@ -22,6 +23,12 @@ async function start(t, options) {
   const { conv } = (await run(ann, "conv.create", { kind: "group", title: "Plans", members: ["bob"] })).ok;
   const members = async () => (await run(ann, "conv.members", { conv })).ok.members.map(({ user }) => user).sort();
   return { node, shop: { token: key, user: "shop" }, ann, bob, eve, conv, run, members };
+}
+
+async function makeAdmin(node, shop, user) {
+  await node.register(user);
+  assert((await command(node, shop.token, "user.put", { user, role: "admin" })).ok);
+  return node.login(user);
 }
 
 async function restart(node) {
@@ -99,12 +106,20 @@ test("a grant waits for its record, so a crash cannot hide it", async t => {
 });
 
 test("without an audit log, no access is granted, but logins, reads and removals work", async t => {
-  const { node, shop, ann, bob, eve, conv, run, members } = await start(t);
+  const crowd = new Crowd();
+  t.after(() => crowd.remove());
+  const { node, shop, ann, bob, eve, conv, run, members } = await start(t, {
+    args: [...crowd.args, "--registration", "open"],
+  });
+  const boss = await makeAdmin(node, shop, "boss");
+  await crowd.create(node, ["regular"]);
   const operate = (...request) => call(node, adminToken(node), ...request);
   const invite = (await run(ann, "invite.create", { conv })).ok.code;
   const reset = (await operate("POST", "admin/users/eve/reset")).body.code;
   await run(shop, "user.put", { user: "customer" });
-  await auditRecords(node);
+  const created = (await auditRecords(node, "--user", "regular")).filter(({ op }) => op === "account.create");
+  assert.equal(created.length, 1);
+  assert.match(created[0].text, /^role=jwt op=account.create user=regular .*outcome=ok$/);
   const directory = join(node.data, "audit");
   renameSync(directory, `${directory}.aside`);
   writeFileSync(directory, "");
@@ -118,10 +133,14 @@ test("without an audit log, no access is granted, but logins, reads and removals
     [ann, "invite.create", { conv }],
     [ann, "hook.create", { conv, name: "x" }],
     [eve, "invite.accept", { code: invite }],
+    [boss, "conv.join", { conv }],
+    [crowd.account("newcomer"), "user.info", { user: "ann" }],
     [shop, "conv.put", { conv, members: ["eve"] }],
     [shop, "conv.add", { as: "ann", conv, members: ["eve"] }],
     [shop, "user.put", { user: "eve", role: "admin" }],
     [shop, "user.put", { user: "eve", password_hash }],
+    [shop, "user.put", { user: "eve", disabled: true, role: "admin" }],
+    [shop, "user.put", { user: "eve", disabled: true, password_hash }],
     [shop, "user.reset", { user: "bob" }],
   ])
     assert.equal((await run(who, op, fields)).err?.code, "unavailable", `${op} ${JSON.stringify(fields)}`);
@@ -137,6 +156,7 @@ test("without an audit log, no access is granted, but logins, reads and removals
   ])
     assert.equal((await operate(...request)).status, 503, request[1]);
   assert.deepEqual(await members(), ["ann", "bob"]);
+  assert.equal((await run(shop, "user.info", { user: "newcomer" })).err.code, "user_not_found");
 
   await node.login("eve");
   assert.equal((await operate("GET", "admin/keys")).body.keys.length, 1);
@@ -144,7 +164,9 @@ test("without an audit log, no access is granted, but logins, reads and removals
     [shop, "user.token", { user: "customer" }],
     [ann, "conv.update", { conv, history: "joined" }],
     [bob, "conv.leave", { conv }],
+    [crowd.account("regular"), "user.info", { user: "regular" }],
     [shop, "user.put", { user: "eve", disabled: true }],
+    [shop, "user.put", { user: "customer", disabled: true, email: "left@example.com", restricted: false }],
     [shop, "user.logout", { user: "bob" }],
     [shop, "conv.delete", { conv }],
   ])
@@ -177,6 +199,44 @@ test("an API key that fills its quota is limited, and deletes no older record", 
   await until("the warning", async () => /API key shop has used \d+% of its quota/.test(await status(node)));
   const files = readdirSync(join(node.data, "audit")).map(name => readFileSync(join(node.data, "audit", name)));
   assert(Buffer.concat(files).length < 1 << 20);
+});
+
+test("an admin's join is a grant only if a member could not have joined", async t => {
+  const { node, shop, ann, conv, run, members } = await start(t);
+  const boss = await makeAdmin(node, shop, "boss");
+  const open = (await run(ann, "conv.create", { kind: "group", title: "Open", members: [] })).ok.conv;
+  await run(ann, "conv.update", { conv: open, open: true });
+  for (const group of [open, conv]) assert((await run(boss, "conv.join", { conv: group })).ok);
+  assert.deepEqual(await members(), ["ann", "bob", "boss"]);
+  const joins = (await auditRecords(node, "--user", "boss")).filter(({ op }) => op === "conv.join");
+  assert.deepEqual(
+    joins.map(({ text, outcome }) => `${/conv=\S+( privileged=true)?/.exec(text)[0]} ${outcome}`).sort(),
+    [`conv=${open} ok`, `conv=${conv} conv_not_found`, `conv=${conv} privileged=true ok`].sort(),
+  );
+});
+
+test("a member's flood deletes no routine record, and their removals still work", async t => {
+  const { node, shop, ann, bob, conv, run, members } = await start(t, { args: ["--audit-size", "1M"] });
+  await run(shop, "msg.send", { conv, from: "bob", cid: "first", body: { text: "Hi" } });
+  await run(shop, "user.put", { user: "customer" });
+  const client = await Client.open(node, ann);
+  t.after(() => client.terminate());
+  const create = who => run(who, "conv.create", { kind: "group", title: "x", members: [] });
+  for (let i = 0; i < 30; ++i) {
+    const demotion = client.ask("conv.update", { conv, role: "member", members: longNames(100) });
+    await demotion.catch(error => assert.doesNotMatch(error.message, /audit/));
+    await run(shop, "user.token", { user: "customer" }); // waits for the audit writer
+  }
+  assert((await auditRecords(node, "--user", "shop")).some(({ op }) => op === "msg.send"));
+  for (const { err } of [await create(ann), await run(ann, "conv.join", { conv })]) {
+    assert.equal(err.code, "rate_limited");
+    assert.match(JSON.stringify(err), /audit log/);
+  }
+  assert((await create(bob)).ok);
+  await client.ask("conv.update", { conv, history: "joined" });
+  await client.ask("conv.remove", { conv, members: ["bob"] });
+  assert.deepEqual(await members(), ["ann"]);
+  await until("the warning", async () => /audit records were lost .*member ann/.test(await status(node)));
 });
 
 test("a backend adds thousands of users, and the CLI pages, filters and escapes their records", async t => {
