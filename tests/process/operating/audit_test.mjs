@@ -109,7 +109,7 @@ test("without an audit log, no access is granted, but logins, reads and removals
   const crowd = new Crowd();
   t.after(() => crowd.remove());
   const { node, shop, ann, bob, eve, conv, run, members } = await start(t, {
-    args: [...crowd.args, "--registration", "open"],
+    args: [...crowd.args, "--initial-registration", "open"],
   });
   const boss = await makeAdmin(node, shop, "boss");
   await crowd.create(node, ["regular"]);
@@ -134,7 +134,6 @@ test("without an audit log, no access is granted, but logins, reads and removals
     [ann, "hook.create", { conv, name: "x" }],
     [eve, "invite.accept", { code: invite }],
     [boss, "conv.join", { conv }],
-    [crowd.account("newcomer"), "user.info", { user: "ann" }],
     [shop, "conv.put", { conv, members: ["eve"] }],
     [shop, "conv.add", { as: "ann", conv, members: ["eve"] }],
     [shop, "user.put", { user: "eve", role: "admin" }],
@@ -156,6 +155,8 @@ test("without an audit log, no access is granted, but logins, reads and removals
   ])
     assert.equal((await operate(...request)).status, 503, request[1]);
   assert.deepEqual(await members(), ["ann", "bob"]);
+  const syncAs = async user => (await call(node, crowd.account(user).token, "GET", "sync")).status;
+  assert.deepEqual([await syncAs("newcomer"), await syncAs("regular")], [503, 200]);
   assert.equal((await run(shop, "user.info", { user: "newcomer" })).err.code, "user_not_found");
 
   await node.login("eve");
@@ -164,7 +165,6 @@ test("without an audit log, no access is granted, but logins, reads and removals
     [shop, "user.token", { user: "customer" }],
     [ann, "conv.update", { conv, history: "joined" }],
     [bob, "conv.leave", { conv }],
-    [crowd.account("regular"), "user.info", { user: "regular" }],
     [shop, "user.put", { user: "eve", disabled: true }],
     [shop, "user.put", { user: "customer", disabled: true, email: "left@example.com", restricted: false }],
     [shop, "user.logout", { user: "bob" }],
