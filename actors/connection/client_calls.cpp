@@ -21,6 +21,15 @@ const std::string* pipelined_cid(const client_calls::call& call) {
     call.message.get_as<conv_call>(0).op);
 }
 
+/// Whether the request's continuation decides what a rejection means. That of
+/// `conv.join` only tries again as an admin.
+bool interprets_rejection(const client_calls::call& call) {
+  return call.then
+         && !(call.message.match_elements<conv_call>()
+              && holds_alternative<frame::conv_join>(
+                call.message.get_as<conv_call>(0).op));
+}
+
 /// Whether the command is a read or delivery receipt. The leader may delay
 /// receipts to batch them, so other requests must not queue behind a receipt.
 bool is_receipt(const frame::op& op) {
@@ -343,9 +352,10 @@ void client_calls::failed(ticket id, const caf::error& why) {
                             has_outlived_predecessor(id)))
       return;
     // An earlier attempt may have succeeded before the user lost access, or
-    // the message was deleted. A continuation interprets a rejection itself.
-    if (const auto& own = scheduler_.at(id);
-        !own.then && !own.ref.is_read && scheduler_.may_have_run(id))
+    // the message was deleted.
+    if (const auto& own = scheduler_.at(id); !interprets_rejection(own)
+                                             && !own.ref.is_read
+                                             && scheduler_.may_have_run(id))
       code = errc::timeout;
     if (code == errc::conv_not_found)
       return scheduler_.hold(id);
