@@ -6,6 +6,7 @@
 #include "auth/jwt.hpp"
 #include "auth/key_registry.hpp"
 #include "model/limits.hpp"
+#include "support/bytes.hpp"
 #include "support/encoding/base64.hpp"
 #include "support/file.hpp"
 #include "support/text.hpp"
@@ -486,13 +487,79 @@ bool replace_private_file(const std::filesystem::path& file,
   return directory.raw() >= 0 && ::fsync(directory.raw()) == 0;
 }
 
+namespace {
+
+// The key file has no checksum, and older releases must be able to read it. So
+// a second file has a check value for each key, and then one for itself.
+constexpr std::size_t key_check_bytes = sizeof(std::uint64_t);
+
+std::string key_check_file(const std::filesystem::path& key_file) {
+  return key_file.string() + ".check";
+}
+
+std::string make_check_value(std::string_view bytes) {
+  std::string value;
+  byte_writer{value}.u64(stable_hash(hash_of_key(bytes)));
+  return value;
+}
+
+std::string make_key_checks(std::string_view ring) {
+  std::string checks;
+  for (const auto& key : key_ring{ring}.all())
+    checks += make_check_value(key.bytes + std::to_string(key.id) + ' '
+                               + std::to_string(key.older_end_ms));
+  return checks + make_check_value(checks);
+}
+
+/// More keys are fine, because a crash or an older release can leave the check
+/// values behind a rotation. Missing or damaged check values prove nothing.
+bool has_checked_keys(std::string_view ring, std::string_view checks) {
+  if (checks.size() < key_check_bytes)
+    return true;
+  const auto values = checks.substr(0, checks.size() - key_check_bytes);
+  if (!checks.ends_with(make_check_value(values)))
+    return true;
+  const auto present = make_key_checks(ring);
+  for (std::size_t at = 0; at < values.size(); at += key_check_bytes)
+    if (present.find(values.substr(at, key_check_bytes)) == std::string::npos)
+      return false;
+  return true;
+}
+
+/// A full disk must not keep the node from starting. The next start retries.
+void try_store_key_checks(const std::filesystem::path& key_file,
+                          std::string_view ring) {
+  const auto file = key_check_file(key_file);
+  if (const auto checks = make_key_checks(ring);
+      checks != read_whole_file(file))
+    (void)replace_private_file(file, checks);
+}
+
+std::string describe_wrong_key(const std::filesystem::path& key_file) {
+  return "is not the signing key that this node stored: it is damaged, "
+         "outdated or another cluster's. Put a copy there: every other node "
+         "has one, and so have default and encrypted backups, whose key "
+         "`caucus admin restore` writes to its --data. To reset the key "
+         "instead, write 32 random bytes to it, and delete "
+         + key_check_file(key_file)
+         + ". That ends all sessions, and 2FA users then need their recovery "
+           "codes";
+}
+
+} // namespace
+
 expected<void> store_secret(const std::filesystem::path& file,
                             std::string_view bytes) {
   if (!key_ring::has_valid_size(bytes.size()))
     return unexpected{
       failure(file, "the new signing key data has an invalid size")};
+  // After a crash, the check values of a replaced key would reject the new one.
+  if (const auto checks = key_check_file(file);
+      !has_checked_keys(bytes, read_whole_file(checks)))
+    ::unlink(checks.c_str());
   if (!replace_private_file(file, bytes))
     return unexpected{failure(file, std::strerror(errno))};
+  try_store_key_checks(file, bytes);
   return {};
 }
 
@@ -500,6 +567,8 @@ expected<std::string> load_secret(const std::filesystem::path& file) {
   const auto reject = [&file](std::string_view problem) {
     return unexpected{failure(file, problem)};
   };
+  // Read these first, because a running node may rotate the key in between.
+  const auto checks = read_whole_file(key_check_file(file));
   const fd in{::open(file.c_str(), O_RDONLY | O_CLOEXEC)};
   struct stat info {};
   if (in.raw() < 0 || ::fstat(in.raw(), &info) != 0)
@@ -514,12 +583,18 @@ expected<std::string> load_secret(const std::filesystem::path& file) {
   if (::read(in.raw(), bytes.data(), size) != info.st_size
       || !key_ring{}.merge(bytes))
     return reject("is damaged");
+  if (!has_checked_keys(bytes, checks))
+    return reject(describe_wrong_key(file));
   return bytes;
 }
 
 expected<std::string> load_or_create_secret(const std::filesystem::path& file) {
-  if (::access(file.c_str(), F_OK) == 0 || errno != ENOENT)
-    return load_secret(file);
+  if (::access(file.c_str(), F_OK) == 0 || errno != ENOENT) {
+    auto stored = load_secret(file);
+    if (stored)
+      try_store_key_checks(file, *stored);
+    return stored;
+  }
   std::string fresh(key_ring::key_bytes, '\0');
   randombytes_buf(fresh.data(), fresh.size());
   if (const auto stored = store_secret(file, fresh); !stored)

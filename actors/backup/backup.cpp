@@ -21,7 +21,6 @@
 #include "storage/backup/pruning.hpp"
 #include "storage/backup/writer.hpp"
 #include "support/codec.hpp"
-#include "support/file.hpp"
 #include "support/text.hpp"
 
 #include <caf/scoped_actor.hpp>
@@ -492,7 +491,8 @@ private:
       // Read the cluster version and the signing keys after taking the
       // snapshots, so that both are at least as recent as the data.
       new_manifest.format = services_.settings.map.get()->format;
-      auth::key_ring ring{read_whole_file(deps_.token_key)};
+      // The key file may have been damaged since the node loaded it.
+      auth::key_ring ring{services_.token_keys->encode()};
       (void)ring.merge(
         new_manifest.token_key); // ignores missing or foreign keys
       new_manifest.token_key = ring.encode();

@@ -265,8 +265,8 @@ std::string node::load_secret() {
               + " is missing. Put a copy there: default and encrypted backups "
                 "have one, which `caucus admin restore` writes to its --data. "
                 "If there is no copy, write 32 random bytes to it, with mode "
-                "0600. That ends all sessions, and 2FA users then need their "
-                "recovery codes");
+                "0600, and delete token.key.check. That ends all sessions, and "
+                "2FA users then need their recovery codes");
   return auth::load_or_create_secret(file).value();
 }
 

@@ -111,7 +111,7 @@ void set_store_aside(const std::filesystem::path& data) {
   for (int next = 2; !std::filesystem::create_directory(aside); ++next)
     aside = data / ("unused-" + std::to_string(next));
   const std::string_view names[]{search::directory_name, files::local_directory,
-                                 "token.key", "db"};
+                                 "token.key.check", "token.key", "db"};
   for (const auto name : names)
     if (std::filesystem::exists(data / name))
       std::filesystem::rename(data / name, aside / name);

@@ -1,7 +1,7 @@
 // Tests that a copy of the database contains no usable credential.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
@@ -92,6 +92,7 @@ test("with a new token.key, incoming webhooks and invites work but are hidden, a
   await askWebhooks(node, key, "PUT", "/filter", { url, check: { on_failure: "refuse" } });
   await node.stop();
   writeFileSync(join(node.data, "token.key"), randomBytes(32));
+  rmSync(join(node.data, "token.key.check"));
   await node.up();
   assert.deepEqual(await shown(await Client.open(node, await node.login("root"))), [undefined, undefined]);
   assert.equal(await post(hook.path), 200);
