@@ -87,6 +87,15 @@ bool has_same_first_key(std::string_view one, std::string_view other) {
   return other.starts_with(one.substr(0, auth::key_ring::key_bytes));
 }
 
+/// Whether two first keys share a quarter of their bytes. For random keys, the
+/// chance is below 1 in 10^12.
+bool is_damaged_copy(std::string_view one, std::string_view other) {
+  std::size_t same = 0;
+  for (std::size_t i = 0; i < auth::key_ring::key_bytes; ++i)
+    same += one.at(i) == other.at(i) ? 1U : 0U;
+  return same >= auth::key_ring::key_bytes / 4;
+}
+
 /// Whether `key` had this hash, before any later rotations.
 bool had_hash(std::string_view key, const std::string& hash) {
   for (; !key.empty(); key.remove_suffix(1))
@@ -116,8 +125,14 @@ signing_key_copies::signing_key_copies(const recovery& request)
     copies_.push_back({auth::load_secret(file).value(), file.string()});
   for (const auto& dir : request.survivors)
     add(dir, false);
-  for (const auto& dir : request.backups)
+  for (const auto& dir : request.backups) {
     add(dir, true);
+    std::error_code none;
+    for (const auto& other :
+         std::filesystem::directory_iterator{other_keys_directory(dir), none})
+      others_.push_back({auth::load_secret(token_key_file(other)).value(),
+                         other.path().filename().string(), true});
+  }
   if (copies_.empty() && !request.gives_up_signing_key)
     stop_with(describe_missing_key());
 }
@@ -147,27 +162,59 @@ signing_key_copies::choose(const storage::offline_store& store,
   for (const auto& one : copies_)
     if (!unreadable.contains(one.key))
       unreadable[one.key] = count_unreadable(one.key, store, control);
-  const auto& best
-    = *std::ranges::max_element(copies_, {}, [&](const copy& one) {
-        const auto is_related = [&](const copy& other) {
-          return has_same_first_key(one.key, other.key);
-        };
-        return std::tuple{SIZE_MAX - sum_secrets(unreadable[one.key]),
-                          std::ranges::count_if(copies_, is_related),
-                          is_vouched_for(one), one.key.size(),
-                          std::ranges::count(copies_, one.key, &copy::key)};
-      });
+  auto best = *std::ranges::max_element(copies_, {}, [&](const copy& one) {
+    const auto is_related = [&](const copy& other) {
+      return has_same_first_key(one.key, other.key);
+    };
+    return std::tuple{SIZE_MAX - sum_secrets(unreadable[one.key]),
+                      std::ranges::count_if(copies_, is_related),
+                      is_vouched_for(one), one.key.size(),
+                      std::ranges::count(copies_, one.key, &copy::key)};
+  });
   if (!request_.signing_key_file.empty()
       && !has_same_first_key(copies_.front().key, best.key))
     stop_with(copies_.front().origin
               + " is another cluster's signing key: omit "
                 "--signing-key-file to use "
               + best.origin);
-  return {best.key, accept(best, list_secrets(unreadable[best.key]))};
+  const auto advice = repair(best, store, control);
+  if (!unreadable.contains(best.key))
+    unreadable[best.key] = count_unreadable(best.key, store, control);
+  return {best.key, accept(best, list_secrets(unreadable[best.key]), advice)};
 }
 
-bool signing_key_copies::accept(const copy& best,
-                                const std::string& unreadable) const {
+std::string signing_key_copies::repair(copy& best,
+                                       const storage::offline_store& store,
+                                       const restored_control& control) const {
+  constexpr auto size = auth::key_ring::key_bytes;
+  const auto count = [&](const std::string& key) {
+    return sum_secrets(count_unreadable(key, store, control));
+  };
+  std::string advice;
+  for (const auto& other : others_) {
+    const bool is_related = is_damaged_copy(best.key, other.key);
+    // Keep the later rotations, which may have revoked the first key.
+    auto key = is_related ? other.key.substr(0, size) + best.key.substr(size)
+                          : other.key;
+    if (count(key) >= count(best.key))
+      continue;
+    if (is_related) {
+      request_.progress(best.origin + " is damaged: using that of backup "
+                        + other.origin);
+      best
+        = {std::move(key), "the signing key of backup " + other.origin, true};
+    } else { // it may have been reset because it had leaked
+      advice = "\nBackup " + other.origin
+               + " has another key, which decrypts more. Unless that key was "
+                 "replaced on purpose, get it by restoring that backup into a "
+                 "spare directory with --backup.";
+    }
+  }
+  return advice;
+}
+
+bool signing_key_copies::accept(const copy& best, const std::string& unreadable,
+                                const std::string& advice) const {
   const bool is_only_backups = request_.survivors.empty();
   const bool is_own = is_only_backups && is_vouched_for(best);
   const bool is_other = is_only_backups && !is_own && request_.origin
@@ -179,20 +226,23 @@ bool signing_key_copies::accept(const copy& best,
       + (unreadable.empty()
            ? " is not the key that the cluster had at its last backup."
            : " cannot decrypt:" + unreadable);
-  // With its own key, the old cluster could not read those secrets either.
-  if (!is_own && !request_.gives_up_signing_key)
-    stop_with(problem + "\nIt is outdated, damaged or another cluster's. "
-              + signing_key_advice);
+  if (!request_.gives_up_signing_key)
+    stop_with(
+      problem + advice
+      + "\nThe key in use is outdated, damaged or another cluster's, or "
+        "it was reset. "
+      + signing_key_advice);
   request_.progress("warning: " + problem);
-  return is_own;
+  return false;
 }
 
 bool signing_key_copies::is_vouched_for(const copy& one) const {
-  return std::ranges::any_of(copies_,
-                             [&one](const copy& other) {
-                               return other.is_from_backup
-                                      && one.key.starts_with(other.key);
-                             })
+  return one.is_from_backup
+         || std::ranges::any_of(copies_,
+                                [&one](const copy& other) {
+                                  return other.is_from_backup
+                                         && one.key.starts_with(other.key);
+                                })
          || (request_.origin
              && had_hash(one.key, request_.origin->token_key_hash));
 }

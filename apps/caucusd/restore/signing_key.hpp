@@ -10,6 +10,13 @@ namespace caucus::node {
 /// Why a restore stops if it has no signing key, and what to do about it.
 [[nodiscard]] std::string describe_missing_key();
 
+/// Where an unpacked backup has the differing keys of the cluster's other
+/// backups, each in a subdirectory with that backup's name.
+[[nodiscard]] inline std::filesystem::path
+other_keys_directory(const std::filesystem::path& unpacked) {
+  return unpacked / "other-keys";
+}
+
 /// The copies of `token.key` that a restore was given.
 class signing_key_copies {
 public:
@@ -39,15 +46,21 @@ private:
   };
 
   void add(const std::filesystem::path& dir, bool is_backup);
+  /// Replaces a damaged first key in `best` with the intact one from another
+  /// backup. Returns advice if only an unrelated key decrypts more.
+  [[nodiscard]] std::string repair(copy& best,
+                                   const storage::offline_store& store,
+                                   const restored_control& control) const;
   /// Returns whether `best` loses nothing. `unreadable` lists the secrets that
-  /// it cannot decrypt. Throws like `choose`.
-  [[nodiscard]] bool accept(const copy& best,
-                            const std::string& unreadable) const;
+  /// it cannot decrypt. Throws like `choose`, and then adds `advice`.
+  [[nodiscard]] bool accept(const copy& best, const std::string& unreadable,
+                            const std::string& advice) const;
   /// Whether `one` includes the key that a backup has, or has the hash of.
   [[nodiscard]] bool is_vouched_for(const copy& one) const;
 
   const recovery& request_;
   std::vector<copy> copies_; // `signing_key_file` first
+  std::vector<copy> others_; // see `other_keys_directory`
 };
 
 } // namespace caucus::node
