@@ -8,6 +8,7 @@
 #include "storage/files/directory_store.hpp"
 #include "storage/files/store_url.hpp"
 #include "support/expected.hpp"
+#include "support/text.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -49,6 +50,23 @@ void remove_leftovers(object_store& directory) {
     std::filesystem::remove_all(directory.url() + '/' + name, ignored);
 }
 
+/// Whether `url` is in a cluster's part of a backup destination, `cluster-ID`,
+/// which is deleted when its backups expire. Only the name tells, because a
+/// cluster may not have written there yet. Its id is a random 64-bit number.
+bool is_inside_backups(const std::string& url) {
+  constexpr std::string_view prefix = "cluster-";
+  constexpr std::size_t digits_min = 12;
+  std::error_code error;
+  const auto path = is_bucket(url)
+                      ? std::filesystem::path{url.substr(0, url.find('?'))}
+                      : std::filesystem::weakly_canonical(url, error);
+  return std::any_of(path.begin(), path.end(), [&](const auto& part) {
+    const std::string name = part.string();
+    return name.starts_with(prefix) && name.size() >= prefix.size() + digits_min
+           && parse_number<std::uint64_t>(name.substr(prefix.size()), 16);
+  });
+}
+
 /// Fails if the cluster cannot migrate its uploads to the file store whose
 /// ownership marker is `found`.
 expected<void> validate_move(const move_files& request,
@@ -68,8 +86,12 @@ expected<void> validate_move(const move_files& request,
       + " is the current file store under another URL, or a copy of it. "
         "If it contains all files, add --take-over"};
   // A store that is already in use stays usable, so that it can be migrated.
-  if (const auto data = find_enclosing_data_directory(url);
-      data && (!is_last || known->access.url != url))
+  const bool is_in_use = is_last && known->access.url == url;
+  if (!is_in_use && is_inside_backups(url))
+    return unexpected{url
+                      + " would be deleted with a cluster's expired backups: "
+                        "choose a location outside the backup destination"};
+  if (const auto data = find_enclosing_data_directory(url); data && !is_in_use)
     return unexpected{url + " would be deleted with the data directory "
                       + data->string()
                       + ": choose a bucket, or a shared directory outside all "
