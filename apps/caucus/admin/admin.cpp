@@ -636,6 +636,11 @@ void add_diagnosis(CLI::App& admin, admin_options& into) {
     .add_option("--user", into.user,
                 "Show only what this user or API key did, or was done to them")
     ->type_name("NAME");
+  // An unset shell variable must not widen the result.
+  for (const char* filter : {"--since", "--until", "--user"})
+    audit.get_option(filter)->check([](const std::string& value) {
+      return std::string{value.empty() ? "must not be empty" : ""};
+    });
 }
 
 void add_settings(CLI::App& admin, admin_options& into) {
@@ -858,8 +863,12 @@ unix_ms read_time(const std::string& text) {
   for (const auto* format : {"%Y-%m-%dT%H:%M", "%Y-%m-%d"}) {
     std::tm time{};
     const char* rest = strptime(text.c_str(), format, &time);
-    if (rest != nullptr && *rest == '\0')
-      return unix_ms{timegm(&time)} * 1000;
+    if (rest == nullptr || *rest != '\0')
+      continue;
+    const int day = time.tm_mday;
+    const unix_ms seconds = timegm(&time); // turns 30 February into March
+    if (time.tm_mday == day)
+      return seconds * 1000;
   }
   throw wrong_options{
     "--to must be a time in UTC, such as 2026-12-20 or 2026-12-20T18:30"};

@@ -18,13 +18,13 @@ namespace caucus::cli {
 namespace {
 
 /// Reads a time in UTC, or an age such as `30m`, `12h` or `7d`.
-std::optional<unix_ms> parse_audit_bound(std::string_view text) {
+std::optional<unix_ms> parse_audit_bound(std::string_view text, unix_ms now) {
   for (const auto& [unit, ms] :
        {std::pair{'m', 60'000}, {'h', 3'600'000}, {'d', 86'400'000}})
     if (const auto count
         = parse_number<std::uint32_t>(text.substr(0, text.size() - 1));
         count && text.ends_with(unit))
-      return node::now_ms() - unix_ms{*count} * ms;
+      return now - unix_ms{*count} * ms;
   if (text.ends_with('Z'))
     text.remove_suffix(1);
   const std::string whole{take_part(text, '.')};
@@ -35,31 +35,47 @@ std::optional<unix_ms> parse_audit_bound(std::string_view text) {
        {"%Y-%m-%dT%H:%M:%S", "%Y-%m-%dT%H:%M", "%Y-%m-%d"}) {
     std::tm time{};
     const char* rest = ::strptime(whole.c_str(), format, &time);
-    if (rest != nullptr && *rest == '\0')
-      return unix_ms{::timegm(&time)} * 1000 + *fraction;
+    if (rest == nullptr || *rest != '\0')
+      continue;
+    const int day = time.tm_mday;
+    const unix_ms seconds = ::timegm(&time); // turns 30 February into March
+    if (time.tm_mday == day)
+      return seconds * 1000 + *fraction;
   }
   return std::nullopt;
 }
 
-std::string format_audit_bound(const std::string& name,
-                               const std::string& text) {
+std::optional<unix_ms> read_audit_bound(const std::string& name,
+                                        const std::string& text, unix_ms now) {
   if (text.empty())
-    return {};
-  const auto time = parse_audit_bound(text);
+    return std::nullopt;
+  const auto time = parse_audit_bound(text, now);
   if (!time)
     throw wrong_options{
       "--" + name
-      + " must be a time in UTC, such as 2026-12-20 or "
+      + " must be a valid time in UTC, such as 2026-12-20 or "
         "2026-12-20T18:30, or an age, such as 30m, 12h or 7d"};
-  return name + '=' + std::to_string(std::max<unix_ms>(*time, 1)) + '&';
+  return time;
+}
+
+std::string format_audit_bound(const std::string& name,
+                               std::optional<unix_ms> time) {
+  return time ? name + '=' + std::to_string(std::max<unix_ms>(*time, 1)) + '&'
+              : "";
 }
 
 std::string make_audit_path(const admin_options& options) {
   if (!options.user.empty() && !valid_user_id(options.user))
     throw wrong_options{"--user must be a username or the name of an API key"};
+  const auto now = node::now_ms();
+  const auto since = read_audit_bound("since", options.since, now);
+  const auto until = read_audit_bound("until", options.until, now);
+  if (since && until && *since >= *until)
+    throw wrong_options{"--since must be earlier than --until, as in "
+                        "--since 2h --until 1h"};
   // A valid user id needs no escaping.
-  return "/api/v1/admin/audit?" + format_audit_bound("since", options.since)
-         + format_audit_bound("until", options.until)
+  return "/api/v1/admin/audit?" + format_audit_bound("since", since)
+         + format_audit_bound("until", until)
          + (options.user.empty() ? "" : "user=" + options.user + '&')
          + "after=";
 }

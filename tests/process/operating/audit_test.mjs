@@ -273,6 +273,13 @@ test("a backend adds thousands of users, and the CLI pages, filters and escapes 
     ["--since", "yesterday"],
     ["--until", "-1d"],
     ["--user", "a b"],
+    ["--since", "2027-02-30"],
+    ["--until", "2027-04-31T10:00"],
+    ["--since", "1h", "--until", "2h"],
+    ["--since", "1h", "--until", "60m"],
+    ["--user", ""],
+    ["--since", ""],
+    ["--until", ""],
   ])
     assert.equal((await adminAt(node, "audit", ...wrong)).code, 2, wrong[0]);
   assert.equal((await call(node, adminToken(node), "GET", "admin/audit?after=x")).status, 400);
