@@ -4,8 +4,8 @@ import { t } from "../i18n/i18n.js";
 import { ask } from "../ui/ask.js";
 
 /** Returns the user's effective role in a group. Server admins act as owners, except in a group direct message. */
-export function actingRole({ role, groupDm }, client) {
-  return client.hello.role === "admin" && !groupDm ? "owner" : role;
+export function actingRole(group, client) {
+  return client.hello.role === "admin" && !group.groupDm ? "owner" : group.role;
 }
 
 /** Whether the user may temporarily mute or remove a member with this role. See docs/reference/operations.md. */
