@@ -5,6 +5,7 @@
 #include "model/limits.hpp"
 #include "model/limits/backups.hpp"
 #include "storage/backup/chunk_search.hpp"
+#include "storage/backup/segment_search.hpp"
 #include "storage/files/marker.hpp"
 #include "storage/files/orphans.hpp"
 #include "storage/restore/shard_patch.hpp"
@@ -122,23 +123,31 @@ public:
   /// Reads every object that may be a chunk of the full backup in `index`.
   std::vector<found_chunk> find_chunks(repository& in,
                                        const shard_index& index) {
-    path_set uploads;
-    auto files = load_files(in, index.files);
-    files.insert(files.end(), index.new_files.begin(), index.new_files.end());
-    for (const auto& file : files)
-      for (const auto& piece : file.pieces)
-        uploads.insert(path_of(shard_, piece));
     std::vector<found_chunk> chunks;
-    for (const auto& name : list_names(in)) {
-      const auto path = directory_of(shard_) + name;
-      const auto number = leading_number(name);
-      if (number == 0 || number > index.rows.number || uploads.contains(path))
-        continue;
-      if (const auto bytes = try_path(in, path, read_bytes))
-        if (auto chunk = inspect_chunk({number, in.key().hash(*bytes)}, *bytes))
-          chunks.push_back(std::move(*chunk));
-    }
+    scan(in, index, 0, index.rows.number,
+         [&](const object_ref& object, std::string_view bytes) {
+           if (auto chunk = inspect_chunk(object, bytes))
+             chunks.push_back(std::move(*chunk));
+         });
     return chunks;
+  }
+
+  /// Returns the log segments that backups up to `number` have uploaded.
+  std::vector<found_segment> find_segments(repository& in,
+                                           const shard_index& index,
+                                           std::uint64_t number) {
+    auto& known = segments_[&in];
+    if (number > known.through)
+      scan(in, index, std::exchange(known.through, number), number,
+           [&](const object_ref& object, std::string_view bytes) {
+             if (auto segment = inspect_segment(object, bytes))
+               known.all.push_back(std::move(*segment));
+           });
+    auto found = known.all;
+    std::erase_if(found, [number](const found_segment& segment) {
+      return segment.object.number > number;
+    });
+    return found;
   }
 
   /// For an object that has a valid checksum, but unusable content.
@@ -148,6 +157,33 @@ public:
   }
 
 private:
+  struct scanned_segments {
+    std::uint64_t through = 0; // a backup number
+    std::vector<found_segment> all;
+  };
+
+  /// Reads the intact objects of the backups after `after` and up to `through`,
+  /// except for the uploaded files in `index`.
+  void
+  scan(repository& in, const shard_index& index, std::uint64_t after,
+       std::uint64_t through,
+       const std::function<void(const object_ref&, std::string_view)>& take) {
+    path_set uploads;
+    auto files = load_files(in, index.files);
+    files.insert(files.end(), index.new_files.begin(), index.new_files.end());
+    for (const auto& file : files)
+      for (const auto& piece : file.pieces)
+        uploads.insert(path_of(shard_, piece));
+    for (const auto& name : list_names(in)) {
+      const auto path = directory_of(shard_) + name;
+      const auto number = leading_number(name);
+      if (number <= after || number > through || uploads.contains(path))
+        continue;
+      if (const auto bytes = try_path(in, path, read_bytes))
+        take({number, in.key().hash(*bytes)}, *bytes);
+    }
+  }
+
   static std::string read_bytes(repository& place, const std::string& path) {
     return place.read(path);
   }
@@ -223,6 +259,7 @@ private:
   std::set<std::pair<repository*, std::string>> damaged_;
   std::set<std::string> lost_; // hashes
   std::map<repository*, std::vector<std::string>> names_;
+  std::map<repository*, scanned_segments> segments_;
 };
 
 /// One group in one backup.
@@ -423,14 +460,25 @@ private:
           replay_log(source, goal);
   }
 
+  /// Like `load_chunks`. The result is empty if the list cannot be rebuilt.
+  const object_list& load_segments(const located_index& source,
+                                   const object_ref& list) {
+    if (const auto known = lists_.find(list.hash); known != lists_.end())
+      return known->second;
+    auto segments = objects_.load<object_list>(*source.in, list);
+    if (!segments)
+      segments = search_segment_list(
+        objects_.find_segments(*source.in, source.index, list.number),
+        [&](const object_list& tried) {
+          return source.in->key().hash(encode_list(tried)) == list.hash;
+        });
+    return lists_[list.hash] = segments.value_or(object_list{});
+  }
+
   void replay_log(const located_index& source, log_index goal) {
-    for (const auto& list : source.index.log_lists) {
-      if (!lists_.contains(list.hash))
-        lists_[list.hash] = objects_.load<object_list>(*source.in, list)
-                              .value_or(object_list{});
-      if (!replay_segments(*source.in, lists_[list.hash], goal))
+    for (const auto& list : source.index.log_lists)
+      if (!replay_segments(*source.in, load_segments(source, list), goal))
         return;
-    }
     replay_segments(*source.in, source.index.log, goal);
   }
 

@@ -1,4 +1,5 @@
 // Tests that damage to a backup loses only what no intact object has.
+#include "model/limits/backups.hpp"
 #include "model/snowflake.hpp"
 #include "storage/backup/unpack.hpp"
 #include "storage/backup/writer.hpp"
@@ -320,6 +321,38 @@ TEST_CASE_FIXTURE(chat,
     say(conv);
   cut_log();
   check_whole(restore_without(back_up().rows));
+}
+
+TEST_CASE_FIXTURE(chat, "a damaged list of log segments is rebuilt") {
+  back_up();
+  say(groups[0]);
+  back_up();
+  // An abandoned attempt leaves a shorter segment with the same number.
+  const auto target = say(groups[1]);
+  back_up();
+  places[0].remove(manifests_directory + newest.name());
+  commit(home,
+         delete_message{
+           .conv = groups[1], .from = ann, .target = target, .id = next_id()});
+  say(groups[2]);
+  // The request for a full backup closes the list, with this backup's segment.
+  background.emplace();
+  now += rules.full_interval_ms();
+  const auto first = back_up();
+  REQUIRE(first.log_lists.size() == 1);
+  check_whole(restore_without(first.log_lists[0]));
+
+  rules.keep = 1; // no other index names the segments
+  rules.keep_daily = 0;
+  shard_index index;
+  for (std::size_t i = 0; i < limits::backup_inline_segments_max + 2; ++i) {
+    say(groups[3]);
+    index = back_up();
+  }
+  REQUIRE(index.log_lists.size() == 2);
+  check_whole(restore_without(index.log_lists[1]));
+  places[0].remove(path_of(home, index.log_lists[0]));
+  check_whole(restore_without(index.log_lists[1]));
 }
 
 } // namespace caucus::backups::unpack_test

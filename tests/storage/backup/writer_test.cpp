@@ -656,7 +656,7 @@ TEST_CASE_FIXTURE(rig,
     stored(object).pop_back();
     const auto result
       = restore([this](auto& found) { target.record_damage(found); });
-    // Earlier backups name the same log segments without that list.
+    // That list is rebuilt from the log segments.
     CHECK(result.losses.empty() == (object == index.log_lists.at(0)));
     back_up();
     CHECK(restores_same_rows());
