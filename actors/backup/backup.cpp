@@ -288,7 +288,8 @@ private:
     }
     if (deps_.target) {
       schedule();
-    } else if (!deps_.destination.left_directories.empty()) {
+    } else if (!deps_.destination.left_directories.empty()
+               || !deps_.formers.empty()) {
       report_other_backups(deps_);
       timer_.arm(self_, mono_now(self_) + in_ms(deps_.rules.interval));
     }

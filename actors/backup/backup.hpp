@@ -4,6 +4,7 @@
 #include "actors/services/services.hpp"
 #include "storage/backup/cipher.hpp"
 #include "storage/backup/destination.hpp"
+#include "storage/backup/former_destinations.hpp"
 #include "storage/backup/policy.hpp"
 #include "storage/files/object_store.hpp"
 #include "storage/files/store_url.hpp"
@@ -34,6 +35,8 @@ struct backup_deps {
   /// Measures the data directory's disk. Thread safe.
   std::function<std::optional<std::uint64_t>()> free_bytes;
   std::uint64_t min_free_bytes = 0;
+  /// Nothing is ever deleted there. Each actor has its own objects.
+  std::vector<std::shared_ptr<backups::former_destination>> formers{};
 
   /// Whether backups go to a bucket, and the operator has neither given a key
   /// nor declined one.

@@ -32,6 +32,9 @@ public:
     for (const auto& directory : deps_.destination.left_directories)
       logs_.emplace_back(files::open_directory(directory), deps_.cluster,
                          deps_.key);
+    for (const auto& former : deps_.formers)
+      former_logs_.push_back(
+        {former.get(), {former->store(), deps_.cluster, deps_.key}});
   }
 
   erasure_recorder_actor::behavior_type make_behavior() {
@@ -43,6 +46,12 @@ public:
   }
 
 private:
+  struct former_log {
+    backups::former_destination* place;
+    backups::erasure_log log;
+    mono_ms look_at = 0;
+  };
+
   /// The deletions that are in the mailbox now share one write.
   caf::result<void> accept(const record_erasure& notice) {
     add({notice.user, notice.mode, notice.at_ms});
@@ -54,10 +63,13 @@ private:
   void add(const remove_user& erasure) {
     for (auto& log : logs_)
       log.add(erasure);
+    for (auto& former : former_logs_)
+      former.log.add(erasure);
   }
 
   void note_leader(const leader_change& change) {
-    if (logs_.empty() || change.shard == control_shard)
+    if ((logs_.empty() && former_logs_.empty())
+        || change.shard == control_shard)
       return;
     unread_.insert(change.shard);
     start_timer();
@@ -87,6 +99,8 @@ private:
     }
     for (auto& log : logs_)
       log.end_backoff();
+    for (auto& former : former_logs_)
+      former.look_at = 0;
     flush();
   }
 
@@ -127,11 +141,32 @@ private:
       if (!log.problem().empty())
         start_timer();
     }
+    for (auto& former : former_logs_)
+      flush_former(former);
     if (!unread_.empty())
       start_timer();
     // The deletion itself has succeeded, so a failure goes only to the status.
     for (auto& promise : std::exchange(waiting_, {}))
       promise.deliver();
+  }
+
+  /// A former destination may be gone for good, so being unreachable is no
+  /// problem. The deletions wait, because it may also return.
+  void flush_former(former_log& former) {
+    using content = backups::former_destination::content;
+    if (former.log.has_unwritten() && mono_now(self_) >= former.look_at) {
+      if (former.place->look(services_.now()) == content::left_backups) {
+        former.log.end_backoff();
+        former.log.flush(mono_now(self_));
+        report(former.log);
+      } else {
+        services_.status.problems.clear("erasures " + former.log.url());
+      }
+      if (former.log.has_unwritten())
+        former.look_at = mono_now(self_) + in_ms(limits::backup_probe_interval);
+    }
+    if (former.log.has_unwritten())
+      timer_.arm(self_, former.look_at);
   }
 
   void report(const backups::erasure_log& log) {
@@ -166,6 +201,7 @@ private:
   node_services& services_;
   storage::state_store& state_;
   std::vector<backups::erasure_log> logs_;
+  std::vector<former_log> former_logs_;
   std::vector<caf::typed_response_promise<void>> waiting_; // for `flush`
   std::set<shard_id> unread_; // may have deletions that were not announced
   bool is_reading_ = false;

@@ -18,6 +18,7 @@ using backups::expiry;
 using backups::repository;
 
 constexpr std::string_view data_paths_fact = "data_paths";
+constexpr std::string_view destinations_fact = "backup_destinations";
 
 expiry judge_backups(const backup_deps& deps, repository& other) {
   const auto now = deps.services->now();
@@ -76,6 +77,29 @@ void report_stale_directories(const backup_deps& deps,
                         is_new ? problem.text : problem.advice);
 }
 
+void report_former_destination(const backup_deps& deps,
+                               backups::former_destination& former) {
+  using content = backups::former_destination::content;
+  auto& services = *deps.services;
+  const auto found = former.look(services.now());
+  if (found == content::unknown)
+    return;
+  const auto& url = former.store()->url();
+  const auto subject = "former_destination " + url;
+  const auto problem = make_problem(
+    "backup_abandoned",
+    {{"destination", url},
+     {"directories", " cluster-" + backups::cluster_text(deps.cluster)}});
+  // Another path may lead to the current destination.
+  if (std::error_code error;
+      found != content::left_backups
+      || std::filesystem::equivalent(url, deps.destination.url, error))
+    services.status.problems.clear(subject);
+  else if (services.status.problems.set(subject, problem))
+    services.events.add(log_level::warning, "backup_abandoned", {},
+                        problem.advice);
+}
+
 } // namespace
 
 void expire_other_backups(const backup_deps& deps, bool is_writer,
@@ -108,6 +132,23 @@ void report_other_backups(const backup_deps& deps) {
     report_stale_directories(deps, deps.target);
   for (const auto& left : deps.destination.left_directories)
     report_stale_directories(deps, files::open_directory(left));
+  for (const auto& former : deps.formers)
+    report_former_destination(deps, *former);
+}
+
+backups::used_destinations
+remember_destination(storage::node_store& facts,
+                     const backups::destination& current,
+                     const std::filesystem::path& data, unix_ms now) {
+  const auto before
+    = backups::decode_destinations(facts.get(destinations_fact).value_or(""));
+  auto all = before;
+  auto formers = backups::note_destination(
+    all, current, std::filesystem::canonical(data).string(), now);
+  // If this write fails, the next start repeats it.
+  if (all != before)
+    (void)facts.put(destinations_fact, backups::encode_destinations(all));
+  return formers;
 }
 
 std::vector<std::string> remember_data_path(storage::node_store& facts,
@@ -118,7 +159,7 @@ std::vector<std::string> remember_data_path(storage::node_store& facts,
   const auto current = std::filesystem::canonical(data).string();
   if (!paths.empty() && paths.back() == current)
     return paths;
-  // A copy forgets its original, so that it never adopts the original's
+  // A copy forgets its original, so that it never deletes the original's
   // backups.
   std::erase_if(paths, [&current](const std::string& path) {
     std::error_code error;

@@ -327,28 +327,37 @@ void node_core::start_disk() {
 void node_core::start_backups() {
   const auto& given = options_.backup;
   backups::destination to;
-  if (outside_.has_data_directory)
+  backups::used_destinations formers;
+  if (outside_.has_data_directory) {
     to = backups::choose_destination(
       {given.to, options_.data, identity_.cluster,
        options_.cluster.listen.has_value(),
        options_.cluster.bootstrap_expect == 1,
        remember_data_path(db_->node(), options_.data)});
+    formers
+      = remember_destination(db_->node(), to, options_.data, services_->now());
+  }
   services_->actors.backup_source = keep(spawn_backup_source(
     *system_, services_, db_, options_.sizes.cache_percent));
   const auto make_deps = [&](const std::atomic<bool>& aborts) {
-    return backup_deps{services_,
-                       identity_.cluster,
-                       to,
-                       to.url.empty()
-                         ? nullptr
-                         : files::open_store(to.url, aborts, options_.proxy),
-                       given.key,
-                       given.allows_plaintext,
-                       given.rules,
-                       token_key_file(options_.data),
-                       &db_->node(),
-                       outside_.free_disk_bytes,
-                       outside_.min_free_bytes};
+    backup_deps deps{services_,
+                     identity_.cluster,
+                     to,
+                     to.url.empty()
+                       ? nullptr
+                       : files::open_store(to.url, aborts, options_.proxy),
+                     given.key,
+                     given.allows_plaintext,
+                     given.rules,
+                     token_key_file(options_.data),
+                     &db_->node(),
+                     outside_.free_disk_bytes,
+                     outside_.min_free_bytes};
+    for (const auto& former : formers)
+      deps.formers.push_back(std::make_shared<backups::former_destination>(
+        files::open_store(former.url, aborts, options_.proxy),
+        identity_.cluster, former.left_ms, given.rules.retention_ms()));
+    return deps;
   };
   auto& status = services_->status;
   services_->actors.backup

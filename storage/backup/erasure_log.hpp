@@ -23,6 +23,8 @@ public:
   void flush(mono_ms now);
   void end_backoff() { retry_at_ = 0; }
 
+  [[nodiscard]] bool has_unwritten() const { return !unwritten_.empty(); }
+
   /// Why deletions are missing from the list. Empty if none are known to be.
   [[nodiscard]] const std::string& problem() const { return problem_; }
   [[nodiscard]] const std::string& url() const { return store_->url(); }

@@ -1,6 +1,6 @@
 // Tests that an account deletion reaches the backup destinations without a backup.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { makeBackupKey, statusSays, succeeds } from "../files/album.mjs";
@@ -174,6 +174,50 @@ test("default backups learn of deletions after the destination has changed", asy
   await node.stop();
   assert.deepEqual(await findErased("--from", dir), ["ann"]);
   assert.deepEqual(await findErased("--from", other, ...key), ["ann"]);
+});
+
+test("a former destination learns of deletions, and status names it until it is empty", async t => {
+  const place = tempDir();
+  const [first, second, aside] = ["first", "second", "aside"].map(name => join(place, name));
+  const { node, run } = await begin(t, ["ann", "bob"], { args: ["--backup-to", first] });
+  t.after(() => rmSync(place, { recursive: true }));
+  const manifests = listIn(first, "backups");
+  await node.stop();
+  node.args = ["--backup-to", second];
+  await node.up();
+  await backUp(node);
+  await statusSays(node, /first: cluster-/);
+  await erase(run, "bob");
+  assert.deepEqual(await findErased("--from", first), ["bob"]);
+
+  renameSync(first, aside); // like a share that is not mounted
+  await erase(run, "ann");
+  await backUp(node);
+  await statusSays(node, /^OK(?![^]*first: cluster-)/);
+  renameSync(aside, first);
+  await node.stop();
+  assert.deepEqual(await findErased("--from", first), ["ann", "bob"]);
+  assert.deepEqual(listIn(first, "backups").slice(0, manifests.length), manifests);
+});
+
+test("a copied data directory updates its original's list only once the original is gone", async t => {
+  const place = tempDir();
+  const [original, copy] = ["old", "new"].map(name => join(place, name));
+  const { node, run, dir } = await begin(t, ["bob"], { data: original });
+  t.after(() => rmSync(place, { recursive: true }));
+  await node.stop();
+  cpSync(original, (node.data = copy), { recursive: true });
+  await node.up();
+  await erase(run, "bob");
+  await node.stop();
+  assert.deepEqual(await findErased("--from", dir), []);
+
+  rmSync(original, { recursive: true });
+  await node.up();
+  await statusSays(node, /old-backups: cluster-/);
+  await backUp(node);
+  await node.stop();
+  assert.deepEqual(await findErased("--from", dir), ["bob"]);
 });
 
 test("a successor's deletion counts before its first backup", async t => {

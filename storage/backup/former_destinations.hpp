@@ -1,0 +1,60 @@
+// Remembers where a node has backed up before, and looks at what is left there.
+#pragma once
+
+#include "storage/backup/destination.hpp"
+
+#include <future>
+
+namespace caucus::backups {
+
+struct used_destination {
+  std::string url{};
+  std::string data{};  // the data directory that is responsible for it
+  unix_ms left_ms = 0; // when that directory stopped using it; 0 if it has not
+
+  bool operator==(const used_destination&) const = default;
+};
+using used_destinations = std::vector<used_destination>; // the oldest first
+
+[[nodiscard]] std::string encode_destinations(const used_destinations& all);
+[[nodiscard]] used_destinations decode_destinations(std::string_view bytes);
+
+/// Records in `all` that the node in the canonical path `data` starts with
+/// `current`. Returns the former destinations that it must look after, besides
+/// `current.left_directories`. A copy of a data directory has none of its
+/// original's while that exists. Accesses no destination, because one may hang.
+[[nodiscard]] used_destinations note_destination(used_destinations& all,
+                                                 const destination& current,
+                                                 const std::string& data,
+                                                 unix_ms now);
+
+/// A former destination, which may be gone for good. Not thread safe.
+class former_destination {
+public:
+  enum class content {
+    unknown, // it fails, or has not responded yet
+    none,
+    in_use, // by another node, or by the original of this data directory
+    left_backups
+  };
+
+  /// It counts as in use for `retention_ms` after a backup that followed
+  /// `left_ms`.
+  former_destination(files::object_store_ptr store, cluster_id cluster,
+                     unix_ms left_ms, unix_ms retention_ms);
+
+  /// Blocks only briefly. If the response takes longer, a later call returns
+  /// it.
+  [[nodiscard]] content look(unix_ms now);
+
+  [[nodiscard]] const files::object_store_ptr& store() const { return store_; }
+
+private:
+  files::object_store_ptr store_;
+  cluster_id cluster_;
+  unix_ms left_ms_;
+  unix_ms retention_ms_;
+  std::future<std::optional<std::string>> newest_; // a backup's name, or empty
+};
+
+} // namespace caucus::backups
