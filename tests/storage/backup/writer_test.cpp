@@ -656,8 +656,9 @@ TEST_CASE_FIXTURE(rig,
     stored(object).pop_back();
     const auto result
       = restore([this](auto& found) { target.record_damage(found); });
-    // That list is rebuilt from the log segments.
-    CHECK(result.losses.empty() == (object == index.log_lists.at(0)));
+    // Those lists are rebuilt from the objects that they name.
+    CHECK(result.losses.empty()
+          == (object == index.rows || object == index.log_lists.at(0)));
     back_up();
     CHECK(restores_same_rows());
     const auto replaced = newest_index().rows;
