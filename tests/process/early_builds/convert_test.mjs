@@ -19,9 +19,12 @@ after(() => rmSync(work, { recursive: true, force: true }));
 
 function unpackEarly(name) {
   const old = unpack(fileURLToPath(new URL(`../../early_builds/schema_${name}.tar.xz`, import.meta.url)), work);
-  if (name.startsWith("4"))
-    for (const user of Object.values(old.users))
-      for (const { entries } of Object.values(user.conversations)) separateChanges(entries);
+  for (const user of Object.values(old.users))
+    for (const { row, entries } of Object.values(user.conversations)) {
+      if (name.startsWith("4")) separateChanges(entries);
+      // Today the history does not show overwritten titles.
+      for (const entry of entries) if (entry.title && entry.title !== row.title) entry.title = "";
+    }
   const nodes = readdirSync(old.path(".")).filter(entry => entry.startsWith("data-"));
   // In reverse, so that a cluster's outdated node comes first.
   return { ...old, nodes: nodes.sort().reverse().map(old.path), target: old.path("new") };
