@@ -132,11 +132,22 @@ caf::result<std::vector<user_row>> load_users(storage::state_store& store,
 }
 
 /// Returns the first page of the contacts or blocked users that are not erased.
-std::vector<user_id> drop_erased(storage::state_store& store, const auto& query,
-                                 std::vector<user_id> users) {
-  std::erase_if(users, store.erasures(shard_of(query.user)));
-  users.resize(std::min<std::size_t>(users.size(), query.limit));
-  return users;
+std::vector<user_id> load_unerased(storage::state_store& store,
+                                   const auto& query, const auto& read_page) {
+  std::vector<user_id> found;
+  auto after = query.after;
+  while (found.size() < query.limit) {
+    const auto wanted = query.limit - found.size();
+    auto page = (store.*read_page)(query.user, after, wanted);
+    const bool is_last = page.size() < wanted;
+    if (!is_last)
+      after = page.back().value();
+    std::erase_if(page, store.erasures(shard_of(query.user)));
+    found.insert(found.end(), page.begin(), page.end());
+    if (is_last)
+      break;
+  }
+  return found;
 }
 
 std::vector<user_id> load_hidden_users(storage::state_store& store,
@@ -312,9 +323,8 @@ public:
       },
       [this](const read_contacts& query) {
         return read_or_fail<std::vector<user_id>>([&] {
-          return drop_erased(
-            *state_, query,
-            state_->contacts_of(query.user, query.after, limits::contacts_max));
+          return load_unerased(*state_, query,
+                               &storage::state_store::contacts_of);
         });
       },
       [this](const read_watchers& query) {
@@ -322,9 +332,8 @@ public:
       },
       [this](const read_blocks& query) {
         return read_or_fail<std::vector<user_id>>([&] {
-          return drop_erased(
-            *state_, query,
-            state_->blocks_of(query.user, query.after, limits::blocks_max));
+          return load_unerased(*state_, query,
+                               &storage::state_store::blocks_of);
         });
       },
       [this](const read_hidden_users& query) {
