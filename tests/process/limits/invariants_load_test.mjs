@@ -11,7 +11,15 @@ import { Node } from "../lib/node.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
 const GROUPS = 2100; // with their `data`, more group chats than fit in one node-to-node message
-const args = ["--push-private", "--user-commands-per-second", "0", "--commands-per-second", "0"];
+const args = [
+  "--push-private",
+  "--link-previews",
+  "people",
+  "--user-commands-per-second",
+  "0",
+  "--commands-per-second",
+  "0",
+];
 const range = (length, make) => Array.from({ length }, (_, i) => make(i));
 const data = { x: "x".repeat(4088) };
 const text = "x".repeat(16300);

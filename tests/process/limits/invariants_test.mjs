@@ -2,12 +2,13 @@
 // idempotency, behaviour on a full disk, and auditing. invariants_load_test.mjs tests invariants 1
 // and 2.
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { addKey, call } from "../lib/back_end.mjs";
 import { Client, Rejected } from "../lib/client.mjs";
 import { commands, forgetful, outcome, poll } from "../lib/commands.mjs";
 import { exchange } from "../lib/contract/contract_http.mjs";
-import { Node } from "../lib/node.mjs";
+import { Node, tempDir } from "../lib/node.mjs";
 import { adminToken, aged } from "../lib/token.mjs";
 import { parallel, until } from "../lib/wait.mjs";
 
@@ -47,7 +48,11 @@ before(async () => {
   tokens.root = aged(node, tokens.root, -3600);
   await connect();
 });
-after(() => node?.remove());
+const store = tempDir();
+after(async () => {
+  await node?.remove();
+  rmSync(store, { recursive: true });
+});
 
 /// Use a minimal poll, because size is irrelevant here and the tests create thousands of groups.
 const actions = [{ id: poll.actions[0].id, label: "Tea" }];
@@ -153,6 +158,8 @@ const auditedForEveryone = [
 function linesFor(command, { by, as, who }, open) {
   if (as ? command.site === "connection" : !roleAllows(command, who)) return 0;
   if (command.op === "report.count") return 0; // reads no user's data
+  // An admin first tries to join as an ordinary member. The second attempt is an access grant.
+  if (command.op === "conv.join" && who === "root" && !open) return 2;
   if (auditedForEveryone.includes(command.name)) return 1;
   const isAboutOthersLinks = ["invite.list", "invite.revoke"].includes(command.op);
   const needsRole = isAboutOthersLinks || (command.rank !== "" && !(command.rank === "none if public" && open));
@@ -263,7 +270,7 @@ test("invariants 3 and 7: API keys, webhooks and backups are closed to admins, a
     ["DELETE", "admin/keys/crm", undefined, "key.remove key=crm"],
     ["POST", "admin/keys/crm/revoke", undefined, "key.revoke key=crm"],
     ["POST", "admin/backup", { dir: `${node.data}/copy` }, `backup dir="${node.data}/copy"`],
-    ["POST", "admin/files/move", { to: `${node.data}/moved` }, `files.move to="${node.data}/moved"`],
+    ["POST", "admin/files/move", { to: store }, `files.move to="${store}"`],
     ["PUT", "webhooks/crm", hook, 'webhook.put webhook=crm host="127.0.0.1:9"'],
     ["DELETE", "webhooks/crm", undefined, "webhook.remove webhook=crm"],
   ]) {
