@@ -76,14 +76,15 @@ public:
     services->actors.node = node_id{1};
     services->now = [] { return now; };
     services->actors.controller = spawn<fake_controller>(script);
-    frontend.open({.services = services,
-                   .accounts = {},
-                   .tokens = tokens,
-                   .metrics = [] { return std::string{"up 1\n"}; },
-                   .settings = std::make_shared<node::node_settings>(
-                     node::node_settings::machine{}, node::given_settings{},
-                     cluster_map{}),
-                   .system = &system()});
+    frontend.open(
+      {.services = services,
+       .accounts = {},
+       .tokens = tokens,
+       .metrics = [] { return std::string{"up 1\n"}; },
+       .push_key = [] { return std::string{}; },
+       .settings = std::make_shared<node::node_settings>(
+         node::node_settings::machine{}, node::given_settings{}, cluster_map{}),
+       .system = &system()});
   }
 
   ~frontend_node() {
@@ -259,13 +260,14 @@ TEST_CASE_FIXTURE(frontend_node, "an operator gets a list of the keys") {
   CHECK(script->asked[1].key.name == "c");
 }
 
-TEST_CASE_FIXTURE(frontend_node, "an operator can only read until the node "
-                                 "knows which signing keys were revoked") {
+TEST_CASE_FIXTURE(frontend_node, "an operator reads only the status until the "
+                                 "node knows which signing keys were revoked") {
   services->settings.map_lease_end = 0;
   CHECK(administrate("nodes/1/drain", http_method::post).value().error
         == errc::unavailable);
   CHECK(script->asked.empty());
-  CHECK(administrate("keys").value().error == errc::none);
+  CHECK(administrate("keys").value().error == errc::unavailable);
+  CHECK(administrate("cluster").value().error == errc::none);
 }
 
 TEST_CASE_FIXTURE(frontend_node, "a refusal keeps its code and text") {
