@@ -42,7 +42,8 @@ public:
     if (call->declared.sender == http_ops::access::user)
       return respond(use_token(*call));
     if (holds_alternative<http_ops::registration_info>(op))
-      return done(net::http_json(net::encode_object(http_ops::entry_points{})));
+      return done(net::http_json(net::encode_object(
+        http_ops::entry_points{.mode = registration::open})));
     if (holds_alternative<http_ops::node_fallbacks>(op))
       return done(net::http_json(net::encode_object(http_ops::node_urls{})));
     if (holds_alternative<http_ops::push_key>(op))
