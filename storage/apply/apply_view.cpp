@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 
 namespace caucus::storage {
 
@@ -101,16 +102,27 @@ std::vector<std::string> apply_view::keys_in(const std::string& begin,
                                              const std::string& end,
                                              std::size_t limit) {
   std::vector<std::string> keys;
-  // Read extra keys, because each pending write may delete one. The result must
-  // not depend on how commands are split into write batches, which differs
-  // between replicas.
-  if (status_ && !finder_(begin, end, limit + changes_.size(), keys))
-    status_ = unexpected{"cannot read the keys of a table"};
+  // The result must not depend on how commands are split into write batches,
+  // which differs between replicas. So skip the pending range deletions, and
+  // read extra keys, because each pending write may delete one.
+  const auto wanted = limit + changes_.size();
+  for (auto from = begin; status_ && from < end && keys.size() < wanted;) {
+    const auto next = erased_.upper_bound(from);
+    if (is_erased(from)) {
+      from = std::prev(next)->second;
+      continue;
+    }
+    const auto& to = next == erased_.end() ? end : std::min(end, next->first);
+    std::vector<std::string> found;
+    if (!finder_(from, to, wanted - keys.size(), found))
+      status_ = unexpected{"cannot read the keys of a table"};
+    keys.append_range(found | std::views::as_rvalue);
+    from = to;
+  }
   if (!status_)
     return {};
-  std::erase_if(keys, [this](const std::string& key) {
-    return is_erased(key) || changes_.contains(key);
-  });
+  std::erase_if(
+    keys, [this](const std::string& key) { return changes_.contains(key); });
   const auto last = changes_.lower_bound(end);
   for (auto i = changes_.lower_bound(begin); i != last; ++i)
     if (i->second)

@@ -84,8 +84,7 @@ public:
   void erase_range(std::string begin, std::string end);
 
   /// Returns one table's keys in [begin, end), in order, or none after a read
-  /// error. Pass a `limit` if the range may be large. The limit works correctly
-  /// only if no `erase_range` in this batch covers just part of the range.
+  /// error. Pass a `limit` if the range may be large.
   [[nodiscard]] std::vector<std::string>
   keys_in(const std::string& begin, const std::string& end,
           std::size_t limit = UINT32_MAX);

@@ -83,9 +83,12 @@ struct members : test::machine_fixture {
     std::vector<std::string> left;
     for (const auto& [key, mark] : expected)
       left.push_back(key);
-    REQUIRE(view.keys_in(keys.begin_of(data_table::member),
-                         keys.end_of_table(data_table::member))
-            == left);
+    for (const std::size_t limit : {std::size_t{UINT32_MAX}, 3UZ, 1UZ}) {
+      left.resize(std::min(left.size(), limit));
+      REQUIRE(view.keys_in(keys.begin_of(data_table::member),
+                           keys.end_of_table(data_table::member), limit)
+              == left);
+    }
   }
 
   std::mt19937 random;
