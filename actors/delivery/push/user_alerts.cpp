@@ -54,11 +54,9 @@ record_baseline(caf::scheduled_actor* self, const pusher_deps* deps,
       co_return count;
     count += query.memberships.size();
     after = query.memberships.back().conv.value();
-    const bool is_unmute = baseline.muted_by.has_value();
-    std::erase_if(query.memberships, [=](const membership_row& one) {
-      return is_unmute ? is_direct(one.conv)
-                       : !deps->actors.leaders.server(shard_of(one.conv));
-    });
+    if (baseline.muted_by) // the default level applies only to groups
+      std::erase_if(query.memberships,
+                    [](const auto& one) { return is_direct(one.conv); });
     if (!std::ranges::all_of(query.memberships, [deps](const auto& one) {
           return deps->actors.leaders.server(shard_of(one.conv)).has_value();
         }))

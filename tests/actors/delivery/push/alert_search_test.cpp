@@ -99,4 +99,18 @@ TEST_CASE_FIXTURE(with_history,
   CHECK(take_push().find(R"("seq":1,)") != std::string::npos);
 }
 
+TEST_CASE_FIXTURE(with_history,
+                  "a first device needs the position of every conversation") {
+  set_device("phone", false);
+  const auto record_baseline = [this] {
+    return ask<frame::reply>(pusher,
+                             user_call{bob, {}, frame::push_register{}});
+  };
+  auto& actors = services->actors;
+  actors.leaders.forget(home, actors.node);
+  CHECK(code_of(record_baseline()) == errc::unavailable);
+  actors.leaders.learn({home, log_term{2}, actors.node, true});
+  CHECK(record_baseline());
+}
+
 } // namespace alert_search_test
