@@ -11,8 +11,8 @@ inline constexpr changed_limit text_mentions_max{0, 3, 50};
 /// Maximum `@here` and `@everyone` mentions that a conversation tracks. At the
 /// limit, `@here` mentions are evicted first.
 inline constexpr changed_limit listed_wide_mentions_max{0, 3, 4};
-/// When an unread mention is deleted, this many mentions are searched for an
-/// earlier one by the same author, if that predates cluster version 6.
+/// When an unread mention is deleted below cluster version 6, this many
+/// mentions are searched for an earlier one by the same author.
 inline constexpr changed_limit mention_search_max{0, 3, 8};
 
 } // namespace caucus::limits

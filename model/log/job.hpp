@@ -103,9 +103,21 @@ struct delete_members_job {
   bool operator==(const delete_members_job&) const = default;
 };
 
+/// Adds each mention from before cluster version 6 to its `mention_series`.
+/// `job_row::total` grows as more are found.
+struct index_mentions_job {
+  static constexpr unsigned wire_id = 10;
+  static constexpr version_number added_in = 6;
+  static constexpr std::string_view name = "mentions.index";
+
+  std::string after{}; // the last key that was read, within the table
+
+  bool operator==(const index_mentions_job&) const = default;
+};
+
 struct job_row {
   std::variant<delete_entries_job, purge_job, directory_job, release_files_job,
-               blank_reactions_job, delete_members_job>
+               blank_reactions_job, delete_members_job, index_mentions_job>
     work{};
   unix_ms started_ms = 0;
   /// The job ends when `done` reaches `total`. The unit depends on the job

@@ -3,6 +3,7 @@
 #include "model/limits/directory.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/directory_terms.hpp"
+#include "storage/format/mention_position.hpp"
 
 #include <algorithm>
 
@@ -48,7 +49,7 @@ struct directory_commands : state_machine {
     if (version_ >= version_1_0 && !keeps_inner_terms())
       start_index();
     else
-      start_group_dm_index();
+      start_missing_indexes();
     ensure_index();
     return {.fresh = true};
   }
@@ -68,13 +69,17 @@ struct directory_commands : state_machine {
     view_.put(keys_.directory(version_ >= version_1_0 ? inner_terms_mark : ""),
               directory_row{});
     start_directory_job({});
-    start_group_dm_index();
+    start_missing_indexes();
   }
 
-  void start_group_dm_index() {
-    if (version_ >= version_1_3
-        && !view_.exists(keys_.directory(group_dms_mark)))
+  void start_missing_indexes() {
+    if (version_ < version_1_3)
+      return;
+    if (!view_.exists(keys_.directory(group_dms_mark)))
       start_directory_job({.for_group_dms = true});
+    if (!view_.exists(keys_.directory(mention_series_mark)))
+      start_job({.work = index_mentions_job{},
+                 .started_ms = view_.clock(shard_, keys_).wall_ms});
   }
 
   void start_directory_job(const directory_job& work) {

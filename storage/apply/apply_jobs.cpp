@@ -60,6 +60,10 @@ struct job_commands : state_machine {
     index_older_rows(work, job);
   }
 
+  void step(index_mentions_job& work, job_row& job, bool /*is_first*/) {
+    index_older_mentions(work, job);
+  }
+
   void step(release_files_job& work, job_row& job, bool /*is_first*/) {
     release_held_files(work, job);
   }

@@ -4,6 +4,7 @@
 #include "model/conversations/mentions.hpp"
 #include "model/frames/cost.hpp"
 #include "model/limits/commands.hpp"
+#include "model/limits/jobs.hpp"
 #include "model/limits/mentions.hpp"
 #include "storage/apply/state_machine.hpp"
 #include "storage/format/mention_position.hpp"
@@ -11,6 +12,7 @@
 #include "support/text.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 namespace caucus::storage {
@@ -38,6 +40,13 @@ typed_mentions find_in_body(std::string_view body, version_number version) {
   return find_mentions(json_view::parse(body)["text"].text(), version);
 }
 
+row_key<mention_row> series_key(const data_keys& keys, const conv_id& conv,
+                                const user_id& user,
+                                const authored_seq& mention) {
+  return keys.mention(conv, mention_series(user, mention),
+                      series_position(mention));
+}
+
 /// Removes a message's rows for `user` from the table `mention`.
 void unlist_mention(apply_view& view, const data_keys& keys,
                     const conv_id& conv, const conv_entry& message,
@@ -45,8 +54,7 @@ void unlist_mention(apply_view& view, const data_keys& keys,
   const auto key = keys.mention(conv, user, mention_position(conv, message));
   if (mention_row row; version >= version_1_3 && view.read(key, row)
                        && row.mention.seq != message_seq{})
-    view.erase(keys.mention(conv, mention_series(user, row.mention),
-                            series_position(row.mention)));
+    view.erase(series_key(keys, conv, user, row.mention));
   view.erase(key);
 }
 
@@ -78,7 +86,8 @@ struct message_mentions : state_machine {
     if (version_ >= version_1_0)
       view_.put(key_of(user), mention_row{mention});
     if (version_ >= version_1_3 && mention.seq != message_seq{})
-      view_.put(series_key_of(user, mention), mention_row{mention});
+      view_.put(series_key(keys_, conv.conv, user, mention),
+                mention_row{mention});
   }
 
   void forget(const user_id& user) {
@@ -113,20 +122,8 @@ struct message_mentions : state_machine {
   /// unread mentions. Finds the mention that `gone` replaced.
   std::optional<authored_seq> find_replaced(const authored_seq& gone,
                                             const user_id& user) {
-    std::vector<std::string> candidates;
-    if (version_ >= version_1_3)
-      candidates = view_.keys_in(
-        std::string{series_key_of(user, gone)} + '\0',
-        end_of(keys_.mention(conv.conv, mention_series(user, gone))), 1);
-    // Mentions from before cluster version 6 are in no series. If an edit added
-    // `gone`, the replaced one may be in a newer message.
-    const std::string all = keys_.mention(conv.conv, user);
-    const std::string own = key_of(user);
-    if (candidates.empty())
-      candidates = view_.keys_in(gone.is_edit() ? all : own, end_of(all),
-                                 limits::mention_search_max.in(version_));
     std::optional<authored_seq> latest;
-    for (const auto& key : candidates)
+    for (const auto& key : list_candidates(gone, user))
       if (mention_row row; view_.read(row_key<mention_row>{key}, row)
                            && row.mention.seq < gone.seq
                            && gone.replaces(row.mention)
@@ -135,10 +132,21 @@ struct message_mentions : state_machine {
     return latest;
   }
 
-  row_key<mention_row> series_key_of(const user_id& user,
-                                     const authored_seq& mention) const {
-    return keys_.mention(conv.conv, mention_series(user, mention),
-                         series_position(mention));
+  std::vector<std::string> list_candidates(const authored_seq& gone,
+                                           const user_id& user) {
+    if (version_ >= version_1_3
+        && view_.exists(keys_.directory(mention_series_mark)))
+      return view_.keys_in(
+        std::string{series_key(keys_, conv.conv, user, gone)} + '\0',
+        end_of(keys_.mention(conv.conv, mention_series(user, gone))), 1);
+    // Without complete series, search the user's mentions, newest first. If an
+    // edit added `gone`, the replaced one may be in a newer message.
+    const std::string all = keys_.mention(conv.conv, user);
+    const std::string own = key_of(user);
+    return view_.keys_in(gone.is_edit() ? all : own, end_of(all),
+                         version_ >= version_1_3
+                           ? UINT32_MAX
+                           : limits::mention_search_max.in(version_));
   }
 
   row_key<mention_row> key_of(const user_id& user) const {
@@ -235,6 +243,30 @@ void state_machine::unlist_mentions(const conv_id& conv,
   if (version_ >= version_1_0)
     for (const auto& user : find_mentioned(message))
       unlist_mention(view_, keys_, conv, message, user, version_);
+}
+
+void state_machine::index_older_mentions(index_mentions_job& work,
+                                         job_row& job) {
+  const auto table = keys_.begin_of(data_table::mention);
+  const auto keys = view_.keys_in(table + work.after + '\0',
+                                  keys_.end_of_table(data_table::mention),
+                                  limits::job_step_entries);
+  for (const auto& key : keys) {
+    work.after = rest_of(key, table);
+    auto all_parts = std::views::split(work.after, '\0');
+    auto parts = all_parts.begin();
+    const conv_id conv{std::string{std::from_range, *parts}};
+    const user_id user{std::string{std::from_range, *++parts}};
+    if (mention_row row; !is_mention_series(user)
+                         && view_.read(row_key<mention_row>{key}, row)
+                         && row.mention.seq != message_seq{})
+      view_.put(series_key(keys_, conv, user, row.mention), row);
+  }
+  const bool has_more = keys.size() == limits::job_step_entries;
+  job.done += keys.size();
+  job.total = job.done + (has_more ? 1 : 0);
+  if (!has_more)
+    view_.put(keys_.directory(mention_series_mark), directory_row{});
 }
 
 } // namespace caucus::storage

@@ -338,6 +338,7 @@ protected:
   void forget_mentions(conversation_row& conv, const conv_entry& message);
   /// Removes a message from the `mention` table.
   void unlist_mentions(const conv_id& conv, const conv_entry& message);
+  void index_older_mentions(index_mentions_job& work, job_row& job);
 
   /// Whether any of these API keys has been revoked.
   bool is_fenced(const key_list& provenance);

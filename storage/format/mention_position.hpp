@@ -27,6 +27,14 @@ inline const user_id all_members{"*"};
                  + (mention.is_edit() ? "e" : "")};
 }
 
+[[nodiscard]] inline bool is_mention_series(const user_id& user) {
+  return user.value().contains(' ');
+}
+
+/// The key suffix of a marker row under `data_keys::directory()`. If the row
+/// exists, each of the shard's mentions is in its `mention_series`.
+inline constexpr auto mention_series_mark = "m";
+
 /// Builds a key suffix that sorts a `mention_series` newest first.
 [[nodiscard]] inline std::string series_position(const authored_seq& mention) {
   std::string position;

@@ -3,6 +3,7 @@
 #include "actors/maintenance/jobs/stream_timeouts.hpp"
 #include "actors/maintenance/shard_task.hpp"
 #include "storage/format/directory_terms.hpp"
+#include "storage/format/mention_position.hpp"
 
 #include <utility>
 
@@ -43,13 +44,13 @@ private:
     return std::nullopt;
   }
 
-  /// Whether the shard's name search index (the directory) needs a backfill: it
-  /// has users or groups, but not the newest marker of the cluster's version.
+  /// Whether the shard's indexes need a backfill: it has users, groups or
+  /// mentions, but not the newest marker of the cluster's version.
   bool lacks_directory(shard_id shard) {
     const auto version = services_.settings.cluster_version();
     if (std::exchange(checked_version_, version) != version)
       directory_checked_ = {};
-    const auto* mark = version >= version_1_3 ? storage::group_dms_mark
+    const auto* mark = version >= version_1_3 ? storage::mention_series_mark
                                               : storage::inner_terms_mark;
     auto& checked = directory_checked_[shard.value()];
     const auto applied = store_.applied(shard);
@@ -65,6 +66,8 @@ private:
     for (const auto& [table, prefix] : storage::listed_ranges)
       if (has_rows(table, prefix))
         return true;
+    if (version >= version_1_3 && has_rows(storage::data_table::mention, ""))
+      return true;
     checked = applied;
     return false;
   }

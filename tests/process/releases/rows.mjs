@@ -2,8 +2,8 @@
 // ldb tool, and decodes them according to docs/reference/storage_format.md.
 import { execFileSync } from "node:child_process";
 
-/// Row types that new test data cannot contain. `directory_job` extends a search index that rc.1 created.
-const unreachable = ["job_row directory_job"];
+/// Row types that new test data cannot contain. These jobs extend the indexes of earlier releases.
+const unreachable = ["job_row directory_job", "job_row index_mentions_job"];
 
 const ldb = (data, family, ...words) =>
   execFileSync("ldb", [`--db=${data}/db`, `--column_family=${family}`, "--try_load_options=false", "--hex", ...words], {

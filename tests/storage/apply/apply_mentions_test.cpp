@@ -1,5 +1,7 @@
 // Tests a member's list of unread mentions.
+#include "model/limits/jobs.hpp"
 #include "model/snowflake.hpp"
+#include "storage/format/mention_position.hpp"
 #include "tests/fixtures/map_rows.hpp"
 #include "tests/fixtures/results.hpp"
 
@@ -20,7 +22,9 @@ const std::vector authors{user_id{"ann"}, user_id{"bob"}, user_id{"cat"}};
 const conv_id group{"g:1"};
 
 struct mentioned_member : test::machine_fixture {
-  mentioned_member() : machine_fixture(shard_of(group)) {
+  explicit mentioned_member(version_number version = newest_version)
+    : machine_fixture(shard_of(group)) {
+    cluster_version = version;
     auto members = authors;
     members.push_back(reader);
     run(
@@ -50,25 +54,56 @@ struct mentioned_member : test::machine_fixture {
             == expected);
   }
 
+  /// Long runs of one author separate the mentions of the others.
+  void mention_in_runs(std::size_t count) {
+    while (stored.size() < count) {
+      const auto& from = authors[random() % authors.size()];
+      for (auto left = 1 + random() % 30; left > 0; --left)
+        mention(from);
+    }
+  }
+  void remove_down_to(std::size_t count) {
+    while (stored.size() > count) {
+      remove(random() % 2 == 0 ? stored.size() - 1 : random() % stored.size());
+      check_list();
+    }
+  }
+  [[nodiscard]] bool has_mention_rows() {
+    return !view.keys_in(keys.mention(group), end_of(keys.mention(group)))
+              .empty();
+  }
+
   author_list stored;
+  std::mt19937 random;
 };
 
 } // namespace
 
 TEST_CASE_FIXTURE(mentioned_member,
                   "deleting a mention restores its author's previous one") {
-  std::mt19937 random;
-  // Long runs of one author separate the mentions of the others.
-  for (int i = 0; i < 20; ++i) {
-    const auto& from = authors[random() % authors.size()];
-    for (auto left = 1 + random() % 30; left > 0; --left)
-      mention(from);
+  mention_in_runs(300);
+  remove_down_to(0);
+  CHECK_FALSE(has_mention_rows());
+}
+
+TEST_CASE("mentions of version 5 are restored before, during and after their "
+          "indexing") {
+  mentioned_member shard{version_1_2};
+  const auto is_indexed = [&] {
+    return shard.view.exists(shard.keys.directory(mention_series_mark));
+  };
+  shard.mention_in_runs(limits::job_step_entries + 400);
+  shard.cluster_version = version_1_3;
+  shard.remove_down_to(shard.stored.size() - 100);
+  shard.run(start_directory{});
+  shard.mention_in_runs(shard.stored.size() + 20);
+  shard.remove_down_to(shard.stored.size() - 150);
+  REQUIRE_FALSE(is_indexed());
+  while (shard.run(advance_job{}).fresh) {
   }
-  while (!stored.empty()) {
-    remove(random() % 2 == 0 ? stored.size() - 1 : random() % stored.size());
-    check_list();
-  }
-  CHECK(view.keys_in(keys.mention(group), end_of(keys.mention(group))).empty());
+  REQUIRE(is_indexed());
+  shard.remove_down_to(0);
+  CHECK_FALSE(shard.has_mention_rows());
 }
 
 } // namespace apply_mentions_test
