@@ -46,9 +46,12 @@ struct read_conversation {
   std::uint32_t limit = 0;
   /// Also return which users of a direct conversation have been erased.
   bool with_erased = false;
+  /// Return only the members in `users`, whatever the group's size.
+  bool only_users = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&read_conversation::with_erased, 6}};
+    added_field{&read_conversation::with_erased, 6},
+    added_field{&read_conversation::only_users, 6}};
 };
 
 /// Returns a frame::history_page. Non-members get errc::conv_not_found unless

@@ -40,7 +40,7 @@ conv_snapshot load_conversation(storage::state_store& store,
     for (auto& user : participants_of(query.conv))
       if (store.erasures(shard_of(query.conv))(user))
         out.erased.push_back(std::move(user));
-  if (!uses_channel(*out.row)) {
+  if (!uses_channel(*out.row) && !query.only_users) {
     if (!query.only_few
         || out.row->member_count <= limits::small_group_members_max)
       out.members = store.members(query.conv, "", limits::members_max.before);

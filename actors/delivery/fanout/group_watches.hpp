@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <unordered_map>
 #include <utility>
@@ -93,7 +94,18 @@ public:
         drop(who, conv);
   }
 
-  void clear() { *this = {}; }
+  [[nodiscard]] bool is_watched(const conv_id& conv) const {
+    return groups_.contains(conv);
+  }
+
+  /// Keeps the numbering, so that a `member_check` in flight covers no later
+  /// change.
+  void clear() {
+    groups_.clear();
+    of_watcher_.clear();
+    queued_.clear();
+    waiting_.clear();
+  }
 
   /// Queues a user's presence change for the watchers of `groups`, except for
   /// the users in the sorted list `hidden_from`.
@@ -185,8 +197,18 @@ public:
     }
   };
 
-  [[nodiscard]] std::vector<batch> due(mono_ms now) {
-    std::vector<batch> result;
+  /// The users of a group's next batch. The caller asks the group's shard which
+  /// of them are members, and then calls `take` or `retry`.
+  struct member_check {
+    conv_id conv;
+    std::vector<user_id> users{}; // sorted
+    std::uint64_t before = 0;     // covers the changes with a lower number
+  };
+
+  /// Low user ids go first, because those members are on the first page of
+  /// `conv.members`.
+  [[nodiscard]] std::vector<member_check> due(mono_ms now) {
+    std::vector<member_check> result;
     while (!waiting_.empty() && waiting_.begin()->first <= now) {
       const auto [due, conv] = *waiting_.begin();
       waiting_.erase(waiting_.begin());
@@ -194,13 +216,51 @@ public:
       if (i == groups_.end() || i->second.due != due
           || i->second.changes.empty())
         continue; // all subscribers have left in the meantime
-      auto one = take(conv, i->second);
-      if (!i->second.changes.empty())
-        wait(conv, i->second, now);
-      if (!one.who.empty())
-        result.push_back(std::move(one));
+      result.push_back({conv,
+                        i->second.changes | std::views::keys
+                          | std::views::take(rows_max_of(i->second))
+                          | std::ranges::to<std::vector>(),
+                        next_number_});
     }
     return result;
+  }
+
+  /// Builds the batch from the changes of the sorted `members`, and drops those
+  /// of the other checked users. A change that followed the check waits for the
+  /// next one, because its user may have left or joined in between.
+  [[nodiscard]] std::optional<batch> take(const member_check& check,
+                                          const std::vector<user_id>& members,
+                                          mono_ms now) {
+    const auto i = groups_.find(check.conv);
+    if (i == groups_.end())
+      return std::nullopt;
+    auto& watched = i->second;
+    batch result{{check.conv, {}}};
+    for (const auto& [who, since] : watched.watchers)
+      if (since)
+        result.who.push_back({who, *since});
+    for (const auto& user : check.users) {
+      const auto news = watched.changes.find(user);
+      if (news == watched.changes.end() || news->second.number >= check.before)
+        continue;
+      if (std::ranges::binary_search(members, user)) {
+        result.event.rows.push_back(news->second.row);
+        result.changes.push_back(std::move(news->second));
+      }
+      watched.changes.erase(news);
+      queued_.erase({user, check.conv});
+    }
+    retry(check, now);
+    if (result.who.empty() || result.changes.empty())
+      return std::nullopt;
+    return result;
+  }
+
+  /// Schedules the next check of the group's remaining changes.
+  void retry(const member_check& check, mono_ms now) {
+    if (const auto i = groups_.find(check.conv);
+        i != groups_.end() && !i->second.changes.empty())
+      wait(check.conv, i->second, now);
   }
 
   /// Returns when to call `due` next, or nothing if no change is queued.
@@ -232,26 +292,11 @@ private:
     waiting_.emplace(watched.due, conv);
   }
 
-  /// Builds the next batch of presence changes. Low user ids go first, because
-  /// those members are on the first page of `conv.members`.
-  batch take(const conv_id& conv, group& watched) {
-    const auto rows_max
-      = std::min(limits::presence_batch_max,
-                 limits::presence_rows_per_second
-                   * static_cast<std::size_t>(interval_of(watched)) / 1000
-                   / watched.watchers.size());
-    batch result{{conv, {}}};
-    for (const auto& [who, since] : watched.watchers)
-      if (since)
-        result.who.push_back({who, *since});
-    auto& rows = result.event.rows;
-    while (!watched.changes.empty() && rows.size() < rows_max) {
-      auto next = watched.changes.extract(watched.changes.begin());
-      queued_.erase({next.key(), conv});
-      rows.push_back(next.mapped().row);
-      result.changes.push_back(std::move(next.mapped()));
-    }
-    return result;
+  static std::size_t rows_max_of(const group& watched) {
+    return std::min(limits::presence_batch_max,
+                    limits::presence_rows_per_second
+                      * static_cast<std::size_t>(interval_of(watched)) / 1000
+                      / watched.watchers.size());
   }
 
   std::unordered_map<conv_id, group> groups_;

@@ -5,6 +5,7 @@
 #include "actors/delivery/fanout/fan_out_queue.hpp"
 #include "actors/delivery/fanout/group_channels.hpp"
 #include "actors/delivery/fanout/group_watches.hpp"
+#include "actors/delivery/fanout/member_updates.hpp"
 #include "actors/delivery/fanout/profile_changes.hpp"
 #include "actors/delivery/fanout/recent_revocations.hpp"
 #include "actors/messages/type_ids.hpp"
@@ -200,6 +201,8 @@ private:
     if (broadcast.users->empty() && !broadcast.group
         && !broadcast.is_about_user() && !broadcast.is_for_watchers())
       return;
+    if (broadcast.about.is_profile)
+      return member_updates_.admit_profile(broadcast);
     groups_.admit(broadcast);
   }
 
@@ -388,7 +391,7 @@ private:
       if (const auto i = clients_.find(sleeper.mapped()); i != clients_.end())
         post_shared(self_, i->second.handle, msg);
     }
-    tell_batches(now);
+    member_updates_.send_due_batches(now);
     arm_tick();
   }
 
@@ -704,22 +707,20 @@ private:
       }
   }
 
-  /// Sends the batches of presence changes that are due. Sockets queue them
-  /// like chat messages: if a slow client's queue overflows, the client gets a
-  /// `heads` event instead, which prompts it to sync.
-  void tell_batches(mono_ms now) {
+  /// Sends a batch of presence changes. Sockets queue it like a chat message:
+  /// if a slow client's queue overflows, the client gets a `heads` event
+  /// instead, which prompts it to sync.
+  void tell_batch(const group_watches::batch& batch) {
     const auto encode = [](const frame::presence_batch_event& event) {
       return caf::make_message(delivery{ordered_frame(event, event.conv, {})});
     };
-    for (const auto& batch : group_watches_.due(now)) {
-      const auto whole = encode(batch.event);
-      for (const auto& to : batch.who) {
-        const auto& watcher = clients_.at(to.id);
-        if (const auto own = batch.filter_for(to, watcher.user); !own)
-          post_shared(self_, watcher.handle, whole);
-        else if (!own->rows.empty())
-          post_shared(self_, watcher.handle, encode(*own));
-      }
+    const auto whole = encode(batch.event);
+    for (const auto& to : batch.who) {
+      const auto& watcher = clients_.at(to.id);
+      if (const auto own = batch.filter_for(to, watcher.user); !own)
+        post_shared(self_, watcher.handle, whole);
+      else if (!own->rows.empty())
+        post_shared(self_, watcher.handle, encode(*own));
     }
   }
 
@@ -745,6 +746,14 @@ private:
   std::unordered_map<caf::actor_id, shared_users> watching_;
   std::unordered_map<user_id, std::vector<connection_actor>> watchers_;
   group_watches group_watches_;
+  member_updates member_updates_{
+    self_,
+    *services_,
+    group_watches_,
+    {.batch = [this](const auto& batch) { tell_batch(batch); },
+     .profile = [this](const fan_out& change) { deliver_or_queue(change); },
+     .rescheduled = [this] { arm_tick(); },
+     .resync = [this] { on_resync(); }}};
   profile_changes profile_changes_{mono_now(self_)};
   /// The highest Raft term seen in an event, per shard. Used to drop events
   /// from deposed leaders.

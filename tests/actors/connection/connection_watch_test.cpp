@@ -10,6 +10,28 @@ using namespace caucus::test;
 namespace {
 
 struct watching_groups : connection_fixture {
+  watching_groups() {
+    script.on_read
+      = [this](const read_conversation&) -> caf::result<conv_snapshot> {
+      if (std::exchange(fails_once, false))
+        return caf::make_error(errc::unavailable);
+      conv_snapshot found;
+      if (is_bob_member)
+        found.members.push_back({.user = user_id{"bob"}});
+      return found;
+    };
+  }
+
+  void rename_in(const char* conv, const char* name = "name") {
+    fan_out change;
+    change.users = std::make_shared<const std::vector<user_id>>();
+    change.about = {{user_id{"bob"}}, {conv_id{conv}}};
+    change.about.is_profile = true;
+    change.content.outgoing.frame = std::make_shared<const std::string>(name);
+    tell(relay, change);
+    run();
+  }
+
   /// Returns how many presence batches arrive when a member of this group
   /// changes status.
   std::size_t told(const char* conv) {
@@ -42,6 +64,8 @@ struct watching_groups : connection_fixture {
   }
 
   std::vector<std::string> batches;
+  bool is_bob_member = true;
+  bool fails_once = false; // the next read of a group's members
 };
 
 const char* const watch = R"({"op":"presence.watch","rid":2,"conv":"g:1"})";
@@ -126,6 +150,35 @@ TEST_CASE_FIXTURE(watching_groups, "a new member's status for one group "
   CHECK(has(frames[0], R"("ev":"presence.batch","conv":"g:1")"));
 }
 
+TEST_CASE_FIXTURE(watching_groups, "a former member's status and profile stay "
+                                   "hidden while their own list lags") {
+  auto conn = enter("alice", out);
+  say(conn, watch);
+  out->take();
+  for (const bool is_member : {true, false, true}) {
+    is_bob_member = is_member;
+    CHECK(told("g:1") == std::size_t{is_member});
+    rename_in("g:1");
+    CHECK(out->take().size() == std::size_t{is_member});
+  }
+}
+
+TEST_CASE_FIXTURE(watching_groups,
+                  "a member's updates wait for the group's leader, in order") {
+  auto conn = enter("alice", out);
+  say(conn, watch);
+  out->take();
+  fails_once = true;
+  CHECK(told("g:1") == 0);
+  advance(limits::presence_batch_time);
+  CHECK(out->take().size() == 1);
+  fails_once = true;
+  rename_in("g:1", "old");
+  rename_in("g:1", "new");
+  advance(std::chrono::seconds{1});
+  CHECK(out->take() == std::vector<std::string>{"new"});
+}
+
 TEST_CASE_FIXTURE(watching_groups, "watching too many groups is refused") {
   auto conn = enter("alice", out);
   const auto ask = [&](std::size_t i) {
@@ -164,14 +217,6 @@ TEST_CASE_FIXTURE(watching_groups,
 TEST_CASE_FIXTURE(watching_groups, "a watch reports the time since the group's "
                                    "last profile change, resync or failover") {
   auto conn = enter("alice", out);
-  const auto rename_in = [&](const char* conv) {
-    fan_out change;
-    change.users = std::make_shared<const std::vector<user_id>>();
-    change.about = {{user_id{"bob"}}, {conv_id{conv}}};
-    change.about.is_profile = true;
-    change.content.outgoing.frame = std::make_shared<const std::string>("name");
-    tell(relay, change);
-  };
   const auto watch_later = [&] {
     run();
     advance(std::chrono::milliseconds{100});

@@ -53,9 +53,17 @@ void check_audience(const model& facts, const connection& link,
   if (type == "typing" ? bool(body["on"])
                        : type == "presence" && body["status"] != "offline")
     check_visible(facts, link, event, body["user"].text(), from);
-  for (const auto& row : body["presence"].items())
+  for (const auto& row : body["presence"].items()) {
+    const auto& subject = row["user"].text();
+    require(
+      !facts.find_log(conv)
+        || facts.get("member", subject, conv)
+             .may_be("yes", find_origin(facts, event.queued), event.queued),
+      "leak: expected only members of ", conv, ", but ", link, " saw ", body,
+      " at ", at_time{event.queued});
     if (row["status"] != "offline")
-      check_visible(facts, link, event, row["user"].text(), from);
+      check_visible(facts, link, event, subject, from);
+  }
   if (type != "presence" || body["status"] != "offline")
     return;
   const auto& user = link.login->user;

@@ -28,6 +28,15 @@ void watch(group_watches& groups, group_watches::watcher who,
   groups.grant(who, conv);
 }
 
+/// Returns the due batches, with every user still a member.
+std::vector<group_watches::batch> send(group_watches& groups, mono_ms now) {
+  std::vector<group_watches::batch> batches;
+  for (const auto& check : groups.due(now))
+    if (auto batch = groups.take(check, check.users, now))
+      batches.push_back(std::move(*batch));
+  return batches;
+}
+
 std::vector<group_watches::watcher> ids_of(const group_watches::batch& batch) {
   std::vector<group_watches::watcher> ids;
   for (const auto& to : batch.who)
@@ -47,8 +56,8 @@ TEST_CASE("watchers get one batch per interval, with the latest status of each "
   groups.changed(row("bob"), {tea}, 1500);
   groups.changed(row("ann", presence_status::away), {tea}, 1600);
   CHECK(groups.next() == 1000 + batch_ms);
-  CHECK(groups.due(999 + batch_ms).empty());
-  const auto told = groups.due(1000 + batch_ms);
+  CHECK(send(groups, 999 + batch_ms).empty());
+  const auto told = send(groups, 1000 + batch_ms);
   REQUIRE(told.size() == 1);
   CHECK(told[0].event.conv == tea);
   CHECK(ids_of(told[0]) == std::vector<group_watches::watcher>{1, 2});
@@ -65,9 +74,26 @@ TEST_CASE("a group that the user has left sends no outdated status") {
   groups.changed(row("ann", presence_status::away), {tea, den}, 0);
   groups.changed(row("ann"), {tea}, 1);
   groups.drop_changes_outside(user_id{"ann"}, {tea});
-  const auto told = groups.due(batch_ms);
+  const auto told = send(groups, batch_ms);
   REQUIRE(told.size() == 1);
   CHECK(told[0].event.rows.at(0).status == presence_status::online);
+}
+
+TEST_CASE("a check of the members covers no later change") {
+  for (const bool has_resynced : {false, true}) {
+    group_watches groups;
+    watch(groups, 1, tea);
+    groups.changed(row("ann"), {tea}, 0);
+    const auto check = groups.due(batch_ms).at(0);
+    if (has_resynced) {
+      groups.clear();
+      watch(groups, 1, tea);
+    }
+    groups.changed(row("ann", presence_status::away), {tea}, batch_ms);
+    CHECK_FALSE(groups.take(check, check.users, batch_ms));
+    CHECK(send(groups, 2 * batch_ms).at(0).event.rows.at(0).status
+          == presence_status::away);
+  }
 }
 
 TEST_CASE("a batch is limited, and the next one has the rest") {
@@ -75,11 +101,11 @@ TEST_CASE("a batch is limited, and the next one has the rest") {
   watch(groups, 1, tea);
   for (std::size_t i = 0; i < limits::presence_batch_max + 1; ++i)
     groups.changed(row("u" + std::to_string(i)), {tea}, 0);
-  CHECK(groups.due(batch_ms).at(0).event.rows.size()
+  CHECK(send(groups, batch_ms).at(0).event.rows.size()
         == limits::presence_batch_max);
-  CHECK(groups.due(batch_ms).empty());
-  CHECK(groups.due(2 * batch_ms).at(0).event.rows.size() == 1);
-  CHECK(groups.due(9 * batch_ms).empty());
+  CHECK(send(groups, batch_ms).empty());
+  CHECK(send(groups, 2 * batch_ms).at(0).event.rows.size() == 1);
+  CHECK(send(groups, 9 * batch_ms).empty());
 }
 
 TEST_CASE(
@@ -87,12 +113,12 @@ TEST_CASE(
   group_watches groups;
   REQUIRE(groups.ask(1, tea));
   groups.changed(row("ann"), {tea}, 0);
-  CHECK(groups.due(batch_ms).empty());
+  CHECK(send(groups, batch_ms).empty());
   // The subscription ends before its permission check has finished.
   groups.drop(1, tea);
   groups.grant(1, tea);
   groups.changed(row("ann"), {tea}, batch_ms);
-  CHECK(groups.due(9 * batch_ms).empty());
+  CHECK(send(groups, 9 * batch_ms).empty());
 }
 
 TEST_CASE("a watcher gets exactly the changes that follow its grant") {
@@ -108,7 +134,7 @@ TEST_CASE("a watcher gets exactly the changes that follow its grant") {
   }
   groups.grant(count, tea);
   groups.grant(0, tea); // watching again loses nothing
-  const auto batch = groups.due(batch_ms).at(0);
+  const auto batch = send(groups, batch_ms).at(0);
   REQUIRE(batch.who.size() == count + 1);
   for (const auto& to : batch.who) {
     const auto rows = batch.filter_for(to, user_id{"eve"}).value().rows;
@@ -127,7 +153,7 @@ TEST_CASE("a watch ends alone, with its session, or with all others") {
   groups.drop(1, tea);
   groups.drop_all(2);
   groups.changed(row("ann"), {tea, den}, 0);
-  auto told = groups.due(batch_ms);
+  auto told = send(groups, batch_ms);
   REQUIRE(told.size() == 2);
   CHECK(ids_of(told[0]) == std::vector<group_watches::watcher>{3});
   CHECK(ids_of(told[1]) == std::vector<group_watches::watcher>{1, 3});
@@ -143,8 +169,8 @@ TEST_CASE("watching a group again starts a new interval") {
   groups.drop(1, tea);
   watch(groups, 1, tea);
   groups.changed(row("bob"), {tea}, 10);
-  CHECK(groups.due(batch_ms).empty());
-  const auto told = groups.due(10 + batch_ms);
+  CHECK(send(groups, batch_ms).empty());
+  const auto told = send(groups, 10 + batch_ms);
   REQUIRE(told.size() == 1);
   CHECK(told[0].event.rows.size() == 1);
 }
@@ -166,7 +192,7 @@ TEST_CASE("a block hides a presence change from one watcher, even if it is "
   groups.changed(row("ann"), {tea}, 0, {user_id{"cat"}});
   groups.changed(row("bob"), {tea}, 0);
   groups.withdraw(user_id{"bob"}, user_id{"dan"});
-  const auto batch = groups.due(batch_ms).at(0);
+  const auto batch = send(groups, batch_ms).at(0);
   CHECK_FALSE(batch.filter_for(batch.who.at(0), user_id{"eve"}));
   for (const auto& names : {std::pair{"cat", "bob"}, std::pair{"dan", "ann"}}) {
     const auto rows
@@ -195,10 +221,10 @@ TEST_CASE("with many watchers, batches are smaller and less frequent") {
   watch(groups, 1, den);
   for (int i = 0; i < 60; ++i)
     groups.changed(row("u" + std::to_string(i)), {tea, den}, 0);
-  CHECK(groups.due(batch_ms).at(0).event.conv == den);
+  CHECK(send(groups, batch_ms).at(0).event.conv == den);
   CHECK(groups.next() == 5000);
-  CHECK(groups.due(5000).at(0).event.rows.size() == 50);
-  CHECK(groups.due(10'000).at(0).event.rows.size() == 10);
+  CHECK(send(groups, 5000).at(0).event.rows.size() == 50);
+  CHECK(send(groups, 10'000).at(0).event.rows.size() == 10);
 }
 
 } // namespace group_watches_test
