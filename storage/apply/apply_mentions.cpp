@@ -70,17 +70,10 @@ struct message_mentions : state_machine {
     } else if (user == all_members) {
       mention.is_here
         = message.as<message_entry>()->mentions_all == mention_scope::here;
-      // If the list of group-wide mentions is full, evict an `@here` first, so
-      // that a few of them cannot displace every `@everyone`.
-      if (auto& all = conv.mentioned_by;
-          all.size() >= limits::listed_wide_mentions_max.in(version_))
-        if (const auto here = std::ranges::find_if(all, &authored_seq::is_here);
-            here != all.end())
-          all.erase(here);
-      note_author(conv.mentioned_by, mention);
+      note(conv.mentioned_by, user, mention);
     } else if (auto* member = view_.member(keys_, conv.conv, user);
                member != nullptr && member->row.read < mention.seq) {
-      note_author(member->row.mentioned_by, mention);
+      note(member->row.mentioned_by, user, mention);
       view_.changed(*member);
     }
     if (version_ >= version_1_0)
@@ -88,6 +81,19 @@ struct message_mentions : state_machine {
     if (version_ >= version_1_3 && mention.seq != message_seq{})
       view_.put(series_key(keys_, conv.conv, user, mention),
                 mention_row{mention});
+  }
+
+  /// A full list of group-wide mentions evicts an `@here` first, so that a few
+  /// of them cannot displace every `@everyone`.
+  void note(author_list& mentions, const user_id& user,
+            const authored_seq& mention) const {
+    if (user == all_members
+        && mentions.size() >= limits::listed_wide_mentions_max.in(version_))
+      if (const auto here
+          = std::ranges::find_if(mentions, &authored_seq::is_here);
+          here != mentions.end())
+        mentions.erase(here);
+    note_author(mentions, mention);
   }
 
   void forget(const user_id& user) {
@@ -102,14 +108,21 @@ struct message_mentions : state_machine {
     }
   }
 
-  /// Removes this message from `mentions`, and restores the earlier mention
-  /// that it had superseded, if any. Returns false if the list is unchanged.
+  /// Removes this message from `mentions`, and restores the mention
+  /// that it had displaced, if any. Returns false if the list is unchanged.
   bool take_out(author_list& mentions, const user_id& user) {
     const auto gone
       = std::ranges::find(mentions, message.seq, &authored_seq::message);
     if (gone == mentions.end())
       return false;
-    if (const auto earlier = find_replaced(*gone, user)) {
+    // Only a full list, or a group's, can have evicted another author.
+    if (version_ >= version_1_3
+        && (!has_series() || user == all_members
+            || mentions.size() >= limits::listed_authors_max)) {
+      mentions.clear();
+      for (const auto& mention : read_remaining(user))
+        note(mentions, user, mention);
+    } else if (const auto earlier = find_replaced(*gone, user)) {
       *gone = *earlier;
       std::ranges::stable_sort(mentions, {}, &authored_seq::seq);
     } else {
@@ -134,19 +147,55 @@ struct message_mentions : state_machine {
 
   std::vector<std::string> list_candidates(const authored_seq& gone,
                                            const user_id& user) {
-    if (version_ >= version_1_3
-        && view_.exists(keys_.directory(mention_series_mark)))
+    if (version_ >= version_1_3)
       return view_.keys_in(
         std::string{series_key(keys_, conv.conv, user, gone)} + '\0',
         end_of(keys_.mention(conv.conv, mention_series(user, gone))), 1);
-    // Without complete series, search the user's mentions, newest first. If an
-    // edit added `gone`, the replaced one may be in a newer message.
+    // If an edit added `gone`, the replaced one may be in a newer message.
     const std::string all = keys_.mention(conv.conv, user);
     const std::string own = key_of(user);
     return view_.keys_in(gone.is_edit() ? all : own, end_of(all),
-                         version_ >= version_1_3
-                           ? UINT32_MAX
-                           : limits::mention_search_max.in(version_));
+                         limits::mention_search_max.in(version_));
+  }
+
+  bool has_series() {
+    return view_.exists(keys_.directory(mention_series_mark));
+  }
+
+  /// Returns the user's mentions in other messages, oldest first. They include
+  /// the latest of each series.
+  std::vector<authored_seq> read_remaining(const user_id& user) {
+    const std::string all = keys_.mention(conv.conv, user);
+    std::vector<authored_seq> found;
+    for (const auto& key : has_series() ? list_series_heads(user)
+                                        : view_.keys_in(all, end_of(all)))
+      if (mention_row row; view_.read(row_key<mention_row>{key}, row)
+                           && row.mention.seq != message_seq{}
+                           && row.mention.message() != message.seq)
+        found.push_back(row.mention);
+    std::ranges::sort(found, {}, &authored_seq::seq);
+    return found;
+  }
+
+  /// Takes one seek for each series. Returns two keys of each, because the
+  /// first may be this message's.
+  std::vector<std::string> list_series_heads(const user_id& user) {
+    std::string from = keys_.mention(conv.conv, user);
+    from.back() = series_separator;
+    auto end = from;
+    ++end.back();
+    std::vector<std::string> heads;
+    for (;;) {
+      const auto keys = view_.keys_in(from, end, 2);
+      if (keys.empty())
+        return heads;
+      const auto series
+        = keys[0].substr(0, keys[0].size() - series_position({}).size());
+      for (const auto& key : keys)
+        if (key.starts_with(series))
+          heads.push_back(key);
+      from = end_of(series);
+    }
   }
 
   row_key<mention_row> key_of(const user_id& user) const {

@@ -18,17 +18,21 @@ inline const user_id all_members{"*"};
   return position + conv.value();
 }
 
+/// No real user id contains it.
+inline constexpr char series_separator = ' ';
+
 /// The placeholder user id under which one author's mentions of `user` are
 /// indexed again, if they replace each other in an `author_list`.
 [[nodiscard]] inline user_id mention_series(const user_id& user,
                                             const authored_seq& mention) {
-  return user_id{user.value() + ' ' + mention.from.value() + ' '
-                 + (mention.by_hook ? "w" : "") + (mention.is_here ? "h" : "")
+  return user_id{user.value() + series_separator + mention.from.value()
+                 + series_separator + (mention.by_hook ? "w" : "")
+                 + (mention.is_here ? "h" : "")
                  + (mention.is_edit() ? "e" : "")};
 }
 
 [[nodiscard]] inline bool is_mention_series(const user_id& user) {
-  return user.value().contains(' ');
+  return user.value().contains(series_separator);
 }
 
 /// The key suffix of a marker row under `data_keys::directory()`. If the row

@@ -18,7 +18,9 @@ using namespace caucus::storage;
 namespace {
 
 const user_id reader{"dan"};
-const std::vector authors{user_id{"ann"}, user_id{"bob"}, user_id{"cat"}};
+/// More than a list of mentions holds.
+const std::vector authors{user_id{"ann"}, user_id{"anna"}, user_id{"bob"},
+                          user_id{"cat"}, user_id{"cy"},   user_id{"dale"}};
 const conv_id group{"g:1"};
 
 struct mentioned_member : test::machine_fixture {
@@ -36,8 +38,12 @@ struct mentioned_member : test::machine_fixture {
                            node_id{1}, 0);
   }
   void mention(const user_id& from) {
-    const append_message message{group, from,     std::to_string(index),
-                                 "{}",  {reader}, next_id()};
+    append_message message{group, from, std::to_string(index),
+                           "{}",  {},   next_id()};
+    if (is_for_all)
+      message.mentions_all = mention_scope::everyone;
+    else
+      message.mentions = {reader};
     stored.push_back({from, test::position_in(run(message)).seq});
   }
   void remove(std::size_t at) {
@@ -50,8 +56,11 @@ struct mentioned_member : test::machine_fixture {
     author_list expected;
     for (const auto& one : stored)
       note_author(expected, one);
-    REQUIRE(row<member_row>(keys.member(group, reader.value()))->mentioned_by
-            == expected);
+    REQUIRE(
+      (is_for_all
+         ? row<conversation_row>(keys.conversation(group))->mentioned_by
+         : row<member_row>(keys.member(group, reader.value()))->mentioned_by)
+      == expected);
   }
 
   /// Long runs of one author separate the mentions of the others.
@@ -75,15 +84,25 @@ struct mentioned_member : test::machine_fixture {
 
   author_list stored;
   std::mt19937 random;
+  bool is_for_all = false;
 };
 
 } // namespace
 
 TEST_CASE_FIXTURE(mentioned_member,
-                  "deleting a mention restores its author's previous one") {
+                  "deleting a mention restores the one that it displaced") {
+  run(start_directory{});
   mention_in_runs(300);
   remove_down_to(0);
   CHECK_FALSE(has_mention_rows());
+}
+
+TEST_CASE_FIXTURE(mentioned_member,
+                  "deleting an @everyone restores the one that it displaced") {
+  is_for_all = true;
+  run(start_directory{});
+  mention_in_runs(300);
+  remove_down_to(0);
 }
 
 TEST_CASE("mentions of version 5 are restored before, during and after their "
