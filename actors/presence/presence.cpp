@@ -143,7 +143,7 @@ private:
           const auto profile = frame::profile_of(found.front());
           const auto units = presence_units(found.front().conversations.all);
           profile_replies_.emplace_back(to, frame::with_units(profile, units));
-          new_profile_ = std::make_unique<delivery>(profile_frame(profile));
+          profile_ = std::make_unique<delivery>(profile_frame(profile));
           refresh();
         },
         pass_error_to(to));
@@ -279,6 +279,8 @@ private:
             send_partial(event_for(request, hidden), request);
           else if (logic_.has_connections())
             notify_own_connections(logic_.own());
+          if (request.viewer != user_ && profile_)
+            repeat_profile(request, hidden);
           to.deliver(frame::reply{frame::done{}});
         },
         pass_error_to(to));
@@ -293,6 +295,20 @@ private:
     return {.users = std::make_shared<const std::vector<user_id>>(),
             .content = {presence_frame(shown)},
             .about = {shown, {request.group}, hidden}};
+  }
+
+  /// The new audience may have read the profile before it changed, but was not
+  /// yet in the user's lists.
+  void repeat_profile(const show_presence& request,
+                      const std::vector<user_id>& hidden) {
+    if (services_->settings.cluster_version() < version_1_3
+        || std::ranges::binary_search(hidden, request.viewer))
+      return;
+    auto event = event_for(request, hidden);
+    event.content = *profile_;
+    event.about.row = {user_};
+    event.about.is_profile = true;
+    send_partial(std::move(event), request);
   }
 
   /// Relays drop an event of an older term, and send its `request` again. Those
@@ -311,19 +327,18 @@ private:
   }
 
   void announce_profile(const audience& receivers) {
-    const auto profile = std::move(new_profile_);
-    if (!profile)
+    if (profile_replies_.empty())
       return;
     user_update about{{user_}, receivers.groups, receivers.hidden};
     about.is_profile = true;
     about.contacts = receivers.contacts;
     send_to_users(self_, services_->actors,
                   {.users = receivers.users,
-                   .content = *profile,
+                   .content = *profile_,
                    .by = origin_,
                    .about = about});
     send_to_users(self_, services_->actors,
-                  {.users = me_, .content = *profile, .by = origin_});
+                  {.users = me_, .content = *profile_, .by = origin_});
     for (auto& [to, reply] : std::exchange(profile_replies_, {}))
       to.deliver(std::move(reply));
   }
@@ -461,7 +476,7 @@ private:
   frame_origin origin_;
   presence_logic logic_;
   shared_users me_;
-  std::unique_ptr<delivery> new_profile_; // not announced yet
+  std::unique_ptr<delivery> profile_; // null unless it has changed
   std::vector<
     std::pair<caf::typed_response_promise<frame::reply>, frame::reply>>
     profile_replies_;

@@ -91,6 +91,22 @@ TEST_CASE_FIXTURE(
 }
 
 TEST_CASE_FIXTURE(with_friends,
+                  "a changed profile is repeated to a new group or partner") {
+  const show_presence to_group{.user = ann, .group = conv_id{"g:7"}};
+  up("ann", 1);
+  REQUIRE(ask<frame::reply>(shard, to_group));
+  CHECK(events("profile").empty());
+  REQUIRE(ask<frame::reply>(shard, profile_changed{ann}));
+  forget();
+  REQUIRE(ask<frame::reply>(shard, to_group));
+  REQUIRE(ask<frame::reply>(shard, show_presence{ann, user_id{"eve"}}));
+  const auto repeated = events("profile");
+  REQUIRE(repeated.size() == 2);
+  CHECK(repeated[0].about.groups == std::vector{to_group.group});
+  CHECK(names(*repeated[1].users) == list{"eve"});
+}
+
+TEST_CASE_FIXTURE(with_friends,
                   "a new connection receives no presence events") {
   up("bob", 1);
   up("eve", 2);
