@@ -3,7 +3,7 @@
 
 #include "actors/messages/type_ids.hpp"
 #include "actors/runtime/actor_clock.hpp"
-#include "actors/services/retries.hpp"
+#include "actors/services/requests.hpp"
 
 #include <algorithm>
 
@@ -29,34 +29,44 @@ task<> member_updates::send_batch(group_watches::member_check check) {
   to_.rescheduled();
 }
 
-void member_updates::admit_profile(const fan_out& change) {
-  send_profile(change).detach();
+void member_updates::send_profile(const fan_out& change, watcher_set told) {
+  const auto& user = change.about.row.user;
+  // An earlier change must not follow this one, even through another group.
+  if (!change.about.partial)
+    for (auto i = profiles_.lower_bound({user, {}});
+         i != profiles_.end() && i->first.first == user;)
+      i = profiles_.erase(i);
+  const auto profile
+    = std::make_shared<pending_profile>(change, std::move(told));
+  // A later watcher learns of the change from `profiles_unchanged_ms`.
+  for (const auto& conv : change.about.groups)
+    if (watches_.is_watched(conv))
+      send_profile_in(conv, profile).detach();
 }
 
-task<> member_updates::send_profile(fan_out change) {
-  const auto user = change.about.row.user;
-  const auto number = latest_profiles_[user] = ++last_number_;
-  auto groups = std::exchange(change.about.groups, {});
-  // A later watcher learns of the change from `profiles_unchanged_ms`.
-  std::erase_if(groups,
-                [&](const auto& conv) { return !watches_.is_watched(conv); });
-  for (const auto& conv : groups) {
-    const auto query = make_query(conv, {user});
-    const retry_policy policy{mono_now(self_)};
-    const auto found = AWAIT_RESULT(
-      ask_with_retries(self_, services_.actors.router, query, policy));
-    if (const auto latest = latest_profiles_.find(user);
-        latest == latest_profiles_.end() || latest->second != number)
+task<>
+member_updates::send_profile_in(conv_id conv,
+                                std::shared_ptr<pending_profile> profile) {
+  const std::pair key{profile->change.about.row.user, conv};
+  const auto query = make_query(conv, {key.first});
+  profiles_[key] = profile;
+  for (;;) {
+    const auto found = AWAIT_RESULT(ask(self_, services_.actors.router, query));
+    if (!found) // the shard has no leader
+      AWAIT(delay(self_, limits::presence_batch_time));
+    const auto latest = profiles_.find(key);
+    if (latest == profiles_.end() || latest->second != profile)
       co_return;
-    if (!found) {
-      to_.resync();
-      break;
-    }
-    if (std::ranges::contains(found->members, user, &member_row::user))
-      change.about.groups.push_back(conv);
+    if (!found && watches_.is_watched(conv))
+      continue;
+    profiles_.erase(latest);
+    if (found
+        && std::ranges::contains(found->members, key.first, &member_row::user))
+      for (const auto watcher : watches_.watchers_of(conv))
+        if (profile->told.insert(watcher).second)
+          to_.profile(watcher, profile->change);
+    co_return;
   }
-  latest_profiles_.erase(user);
-  to_.profile(change);
 }
 
 read_conversation member_updates::make_query(conv_id conv,

@@ -7,7 +7,9 @@
 #include "actors/services/services.hpp"
 
 #include <functional>
-#include <unordered_map>
+#include <map>
+#include <memory>
+#include <unordered_set>
 
 namespace caucus {
 
@@ -16,12 +18,12 @@ namespace caucus {
 /// the update has arrived.
 class member_updates : actor_scoped {
 public:
+  using watcher_set = std::unordered_set<group_watches::watcher>;
+
   struct outputs {
     std::function<void(const group_watches::batch&)> batch;
-    /// Gets the profile change, with only the confirmed groups.
-    std::function<void(const fan_out&)> profile;
+    std::function<void(group_watches::watcher, const fan_out&)> profile;
     std::function<void()> rescheduled; // `group_watches::next` may have changed
-    std::function<void()> resync;      // watchers may have missed a profile
   };
 
   member_updates(caf::scheduled_actor* self, const node_services& services,
@@ -29,11 +31,19 @@ public:
     : self_(self), services_(services), watches_(watches), to_(std::move(to)) {}
 
   void send_due_batches(mono_ms now);
-  void admit_profile(const fan_out& change);
+  /// Passes a profile change once to each watcher of the user's groups, except
+  /// to those who were `told` already.
+  void send_profile(const fan_out& change, watcher_set told);
 
 private:
+  struct pending_profile {
+    fan_out change;
+    watcher_set told;
+  };
+
   task<> send_batch(group_watches::member_check check);
-  task<> send_profile(fan_out change);
+  task<> send_profile_in(conv_id conv,
+                         std::shared_ptr<pending_profile> profile);
   [[nodiscard]] read_conversation make_query(conv_id conv,
                                              std::vector<user_id> users) const;
 
@@ -41,10 +51,9 @@ private:
   const node_services& services_;
   group_watches& watches_;
   outputs to_;
-  /// Numbers each user's latest profile change while it is being checked, so
-  /// that an earlier one cannot follow it.
-  std::unordered_map<user_id, std::uint64_t> latest_profiles_;
-  std::uint64_t last_number_ = 0;
+  /// Each user's latest profile change that a group has yet to confirm.
+  std::map<std::pair<user_id, conv_id>, std::shared_ptr<pending_profile>>
+    profiles_;
 };
 
 } // namespace caucus

@@ -201,8 +201,6 @@ private:
     if (broadcast.users->empty() && !broadcast.group
         && !broadcast.is_about_user() && !broadcast.is_for_watchers())
       return;
-    if (broadcast.about.is_profile)
-      return member_updates_.admit_profile(broadcast);
     groups_.admit(broadcast);
   }
 
@@ -274,7 +272,7 @@ private:
         post_to(connections_of(user));
     });
     if (!broadcast.about.contacts.empty())
-      cost += tell_contacts(broadcast, msg);
+      cost += tell_contacts(broadcast);
     if (broadcast.arrived_ms > 0 && cost > 1)
       count_deliveries(broadcast.arrived_ms, cost - 1);
     if (broadcast.leaves)
@@ -588,29 +586,16 @@ private:
     return i->second.size();
   }
 
-  /// Returns the connections that get a profile change for watching a group.
-  [[nodiscard]] std::unordered_set<caf::actor_id>
-  find_profile_watchers(const user_update& about) const {
-    std::unordered_set<caf::actor_id> connections;
-    if (about.is_profile)
-      for (const auto& group : about.groups)
-        for (const auto id : group_watches_.watchers_of(group))
-          connections.insert(id);
-    return connections;
-  }
-
   /// Contacts outlast the permission to see them, which only each connection
   /// knows. Returns the number of connections.
-  std::size_t tell_contacts(const fan_out& broadcast, const caf::message& msg) {
+  std::size_t tell_contacts(const fan_out& broadcast) {
     auto content = broadcast.content;
     content.needs_find = true;
     const auto guarded = caf::make_message(std::move(content));
-    const auto co_members = find_profile_watchers(broadcast.about);
     std::size_t connections = 0;
     for (const auto& user : broadcast.about.contacts)
       for (const auto& conn : connections_of(user)) {
-        post_shared(self_, conn,
-                    co_members.contains(conn.id()) ? msg : guarded);
+        post_shared(self_, conn, guarded);
         ++connections;
       }
     return connections;
@@ -618,14 +603,26 @@ private:
 
   /// Forwards a profile change. These are rare, so they are not batched.
   std::size_t tell_profile(const fan_out& broadcast, const caf::message& msg) {
-    auto connections = find_profile_watchers(broadcast.about);
+    member_updates::watcher_set told;
     if (const auto i = watchers_.find(broadcast.about.row.user);
-        i != watchers_.end())
-      for (const auto& conn : i->second)
-        connections.insert(conn.id());
-    for (const auto id : connections)
-      tell_watcher(clients_.at(id), broadcast, msg);
-    return connections.size();
+        i != watchers_.end() && !broadcast.about.partial)
+      for (const auto& conn : i->second) {
+        tell_watcher(clients_.at(conn.id()), broadcast, msg);
+        told.insert(conn.id());
+      }
+    const auto count = told.size();
+    member_updates_.send_profile(broadcast, std::move(told));
+    return count;
+  }
+
+  /// A connection without the `find` permission has dropped the copy that it
+  /// got as a contact, but may see a co-member's profile.
+  void tell_co_member(const client& watcher, const fan_out& change) {
+    const auto msg = caf::make_message(change.content);
+    if (std::ranges::binary_search(change.about.contacts, watcher.user))
+      post_shared(self_, watcher.handle, msg);
+    else
+      tell_watcher(watcher, change, msg);
   }
 
   /// Forwards a presence or profile change to one subscriber. Skips the user
@@ -751,9 +748,11 @@ private:
     *services_,
     group_watches_,
     {.batch = [this](const auto& batch) { tell_batch(batch); },
-     .profile = [this](const fan_out& change) { deliver_or_queue(change); },
-     .rescheduled = [this] { arm_tick(); },
-     .resync = [this] { on_resync(); }}};
+     .profile =
+       [this](auto id, const fan_out& change) {
+         tell_co_member(clients_.at(id), change);
+       },
+     .rescheduled = [this] { arm_tick(); }}};
   profile_changes profile_changes_{mono_now(self_)};
   /// The highest Raft term seen in an event, per shard. Used to drop events
   /// from deposed leaders.

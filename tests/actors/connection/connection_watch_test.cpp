@@ -175,8 +175,25 @@ TEST_CASE_FIXTURE(watching_groups,
   fails_once = true;
   rename_in("g:1", "old");
   rename_in("g:1", "new");
-  advance(std::chrono::seconds{1});
+  advance(limits::presence_batch_time);
   CHECK(out->take() == std::vector<std::string>{"new"});
+  fails_once = true;
+  rename_in("g:1", "late");
+  advance(limits::presence_batch_time);
+  CHECK(out->take() == std::vector<std::string>{"late"});
+}
+
+TEST_CASE_FIXTURE(watching_groups, "a group without a leader delays a profile "
+                                   "only for its own watchers") {
+  auto conn = enter("alice", out);
+  say(conn, watch);
+  say(conn, R"({"op":"presence.watch","rid":3,"users":["bob"]})");
+  out->take();
+  fails_once = true;
+  rename_in("g:1");
+  CHECK(out->take() == std::vector<std::string>{"name"});
+  advance(limits::presence_batch_time);
+  CHECK(out->take().empty());
 }
 
 TEST_CASE_FIXTURE(watching_groups, "watching too many groups is refused") {

@@ -55,8 +55,9 @@ void check_audience(const model& facts, const connection& link,
     check_visible(facts, link, event, body["user"].text(), from);
   for (const auto& row : body["presence"].items()) {
     const auto& subject = row["user"].text();
+    // The accounts that only fill large groups never leave them.
     require(
-      !facts.find_log(conv)
+      !facts.find_log(conv) || !facts.state.users.contains(subject)
         || facts.get("member", subject, conv)
              .may_be("yes", find_origin(facts, event.queued), event.queued),
       "leak: expected only members of ", conv, ", but ", link, " saw ", body,
