@@ -284,6 +284,10 @@ private:
              "smtp://";
     if (code_ == CURLE_USE_SSL_FAILED)
       return "the SMTP server does not offer STARTTLS, and TLS is required";
+    if (code_ == CURLE_PEER_FAILED_VERIFICATION
+        && detail.contains("target host"))
+      return "the SMTP server's certificate is for another host (" + detail
+             + "); use that host's name in smtp-url";
     if (code_ == CURLE_PEER_FAILED_VERIFICATION)
       return "the SMTP server's certificate is not trusted (" + detail
              + "); for a private CA or a self-signed certificate, set "

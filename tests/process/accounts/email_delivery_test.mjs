@@ -249,7 +249,7 @@ describe("email delivery", { concurrency: true }, () => {
     for (const [url, cause] of [
       [`smtp://127.0.0.1:${smtp.tlsPort}`, /must begin with smtps:/],
       [`smtps://127.0.0.1:${smtp.port}`, /must begin with smtp:/],
-      [`smtp://localhost:${smtp.port}`, /certificate is not trusted .*localhost/],
+      [`smtp://localhost:${smtp.port}`, /certificate is for another host .*localhost.*smtp-url/],
       [`${good}/vm`, /Helo command rejected/],
     ])
       await expectMistake(
