@@ -32,9 +32,11 @@ void draw_small_limits(event_loop& loop) {
   LOWER(mark_batch_max, 1, 3);
   LOWER(lease_ids_max, 1, 4);
   LOWER(conversation_idle_timeout, 1, 3);
-  LOWER(outbox_worker_window, 1, 4);
-  limits::outbox_worker_window_min = 1;
-  LOWER(outbox_worker_rows_max, 1, 8);
+  // A window takes two commits. With fewer rows in it, a deleted group of seven
+  // delays other list events beyond the model's deadline.
+  LOWER(outbox_worker_window, 4, 6);
+  limits::outbox_worker_window_min = 4;
+  LOWER(outbox_worker_rows_max, 4, 8);
   LOWER(push_page, 1, 4);
   LOWER(presence_batch_max, 1, 3);
   LOWER(channels_per_mail_max, 1, 4);
