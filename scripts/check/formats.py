@@ -62,7 +62,7 @@ APPLY = [
     "model/conversations/conv_rules.hpp",
     "model/accounts/token_rule.hpp",
 ]
-# The state machine also reads these limits, through other files in model/. They are
+# The state machine also reads these limits, mostly through other files in model/. They are
 # pinned here, because the frozen formats.txt of 1.0.0 does not list them.
 INDIRECT_LIMITS = {
     "listed_authors_max": "4",
@@ -305,7 +305,8 @@ class Formats:
             if path.stem != "apply_view"
             for line in path.read_text().splitlines()
         )
-        limits = [self.named[name] for name in set(re.findall(r"\blimits::\w+", code))]
+        names = set(re.findall(r"\blimits::\w+", code)) - {f"limits::{name}" for name in INDIRECT_LIMITS}
+        limits = [self.named[name] for name in names]
         for limit in limits:  # the loop appends the limits that each limit is derived from
             limits += references(limit, CursorKind.VAR_DECL)
             kind, value = spell(limit)

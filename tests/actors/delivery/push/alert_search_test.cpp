@@ -1,4 +1,5 @@
 // Tests that neither later entries nor a wrong clock suppress a push.
+#include "actors/services/requests.hpp"
 #include "model/snowflake.hpp"
 #include "tests/actors/delivery/push/pusher_fixture.hpp"
 
