@@ -37,6 +37,9 @@ const IMPORT_BYTES_MAX = 120 * 1024;
 const PATIENCE_MS = 30_000;
 /** The long-poll duration of the event feed. This is the server's maximum. */
 const WAIT_S = 30;
+/** The default and the maximum size of a page of the event feed. */
+const EVENTS_DEFAULT = 100;
+const EVENTS_MAX = 500;
 /** The request timeout, which exceeds the longest time that the server takes to respond. */
 const RESPONSE_MS = (WAIT_S + 15) * 1000;
 /**
@@ -151,12 +154,14 @@ export class CaucusServer extends BatchCommands {
 
   async *events(options = {}) {
     const { after = "", save, types } = checkedOptions(options, "after", "save", "types");
-    for (let cursor = after; ; ) {
+    for (let cursor = after, isBehind = false; ; ) {
       const page = await this.#ask(
         "GET",
         `events${query({
           after: cursor,
           types: types?.join(","),
+          // The rate-limit cost grows with `limit`, even if the page is empty.
+          limit: isBehind ? EVENTS_MAX : undefined,
           // Without a cursor, do not long-poll: get the current position and save it immediately.
           wait_s: cursor ? WAIT_S : 0,
         })}`,
@@ -169,6 +174,7 @@ export class CaucusServer extends BatchCommands {
       }
       if (page.next !== (page.events.at(-1)?.cursor ?? cursor)) await save?.(page.next);
       cursor = page.next;
+      isBehind = page.events.length >= EVENTS_DEFAULT;
     }
   }
 

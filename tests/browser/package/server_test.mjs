@@ -290,6 +290,16 @@ describe("the event feed", () => {
     assert.equal(new URL(asked[0].url).searchParams.get("types"), "message,mark");
   });
 
+  it("asks for the largest pages only while it is behind", async () => {
+    const pages = [100, 500, 3, 1].map(length => ({ events: Array(length).fill({ cursor: "c" }), next: "c" }));
+    const { server, asked } = serverWith(...pages);
+    for await (const _ of server.events({ after: "c" })) if (asked.length === pages.length) break;
+    assert.deepEqual(
+      asked.map(({ url }) => new URL(url).searchParams.get("limit")),
+      [null, "500", "500", null],
+    );
+  });
+
   it("reports a cursor that is too old", async () => {
     const { server } = serverWith(rejection(410, "cursor_expired"));
     await assert.rejects(server.events({ after: "old" }).next(), { code: "cursor_expired" });
