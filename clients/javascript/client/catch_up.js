@@ -364,13 +364,13 @@ export class CatchUp {
    * Applies the conversation summary `row`. `head` is the latest seq that the client knew before the request. If the
    * summary has a lower seq, the server was restored from a backup.
    */
-  #takeRow(row, head = 0) {
+  #takeRow(row, head = 0, isOlder = false) {
     const { conv } = row;
     const isRestored = row.head < (this.#unconfirmed.get(conv) ?? head);
     // If the server was restored from a backup, the client discards its copy of the conversation. That includes live
     // events that arrived after this summary was read, so another sync must fetch them.
     this.#isBehind ||= isRestored;
-    this.#inbox.takeListedRow(row, isRestored);
+    this.#inbox.takeListedRow(row, isRestored, isOlder);
     this.#unconfirmed.delete(conv);
     this.#deferred.delete(conv);
   }
@@ -393,7 +393,7 @@ export class CatchUp {
       // The conversation list is incomplete, so ignore its cursor: syncing from it would report old messages as new.
       round.problem = new CaucusError("unavailable");
     else this.#cursor = page.cursor ?? null;
-    this.#takeList(page);
+    this.#takeList(page, { isOlder: false });
   }
 
   /**
@@ -420,13 +420,13 @@ export class CatchUp {
     this.#takeList(page);
   }
 
-  #takeList({ conversations, next, partial }) {
+  #takeList({ conversations, next, partial }, { isOlder = true } = {}) {
     for (const row of conversations) {
       // How many of the latest events to treat as new, if this conversation is not loaded yet.
       const news = this.#hadAll
         ? NEW_ENTRIES_MAX
         : Math.max(0, row.head + 1 - (this.#deferred.get(row.conv) ?? Infinity));
-      this.#takeRow({ ...row, from_seq: Math.max(row.first_seq, row.head + 1 - news) });
+      this.#takeRow({ ...row, from_seq: Math.max(row.first_seq, row.head + 1 - news) }, 0, isOlder);
     }
     if (next || partial) return;
     for (const conv of this.#unconfirmed.keys()) this.#inbox.drop(conv);

@@ -121,9 +121,9 @@ export class Inbox {
 
   /**
    * Applies a conversation summary from `conv.list` or `sync`. `isRestored` means that the server was restored from an
-   * older backup, so the conversation's local state must be discarded.
+   * older backup, so the conversation's local state must be discarded. For `isOlder`, see `takeRow`.
    */
-  takeListedRow(row, isRestored) {
+  takeListedRow(row, isRestored, isOlder) {
     const restored = isRestored && this.conversations.get(row.conv);
     if (restored) {
       restored.forget(startOf(row));
@@ -134,7 +134,7 @@ export class Inbox {
           this.#outbox.setState(entry, "queued");
     }
     this.#invalidateRequest(row.conv);
-    this.takeRow(row, isRestored);
+    this.takeRow(row, isRestored, isOlder);
     if (restored) this.#emit("restarted", restored);
   }
 
@@ -192,9 +192,10 @@ export class Inbox {
 
   /**
    * Applies a conversation summary from `conv.list`, `conv.info` or `sync`. `isFirst`: the conversation has no local
-   * state.
+   * state. `isOlder`: the summary is from beyond the first page of `conv.list`. Such a summary gets no delivery receipt,
+   * because listing thousands of conversations would otherwise cost one write for each.
    */
-  takeRow(row, isFirst = false) {
+  takeRow(row, isFirst = false, isOlder = false) {
     const { conv, head } = row;
     const before = this.conversations.get(conv);
     if (!isFirst && before?.unknown === false && before.start < row.start) this.drop(conv);
@@ -212,6 +213,7 @@ export class Inbox {
     // A response without `changed` omits edits to older messages, so appending it to an existing log would lose those
     // edits. In that case, holes.js fetches the missing events.
     if (row.messages && (isFirst || row.changed)) this.#takePage(one, row);
+    else if (isOlder) this.#holes.lookAt(one);
     else this.#announce(one, []);
     this.#streams.takeRow(one, row);
     for (const mention of unreadMentions(one))
@@ -428,6 +430,7 @@ export class Inbox {
     this.#streams.follow(one, lines);
     this.#settle(lines.filter(isMessage));
     this.#emit("older", one);
+    this.#tellDelivered(one);
     return lines;
   }
 

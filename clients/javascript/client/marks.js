@@ -3,23 +3,27 @@
 import { retryWaitMs } from "./backoff.js";
 import { sendThreadMarks } from "./threads.js";
 
-/** Delivery receipts are delayed by this long, because a read receipt may make them redundant. */
+/** Delivery receipts wait for up to this long, because a read receipt may make them redundant. */
 const DELIVERED_WAIT_MS = 250;
 /** Minimum interval between two receipts of the same kind in one conversation. */
 const PAUSE_MS = 1000;
 /** Maximum number of receipts in flight. Leaves the rest of the connection's request limit for messages. */
 const IN_FLIGHT_MAX = 32;
+/** A backlog continues only when this few are in flight. Otherwise each response would trigger a frame with one receipt. */
+const IN_FLIGHT_REFILL = 16;
 
 export class Marks {
   #socket;
   #timers;
   #random;
   #onDone;
-  /** Receipts waiting to be sent: "KIND CONV" -> {conversation, kind, tries}. */
+  /** Receipts waiting to be sent: "KIND CONV" -> {conversation, kind, tries, isWaiting}. */
   #owed = new Map();
   /** One throttle timer per receipt kind and conversation. No further such receipt is sent until the timer fires. */
   #pauses = new Map();
   #inFlight = new Set();
+  /** One timer ends the wait of all delivery receipts, so that they share a WebSocket frame. */
+  #waitTimer = null;
 
   /** `onDone(conversation, kind)` is called when a receipt has been acknowledged or abandoned. */
   constructor({ socket, timers, random, onDone }) {
@@ -32,16 +36,23 @@ export class Marks {
   /** Queues a receipt for the conversation's current position. `kind` is "read", "thread" or "delivered". */
   owe(conversation, kind, tries = 1) {
     const key = `${kind} ${conversation.conv}`;
-    this.#owed.set(key, { conversation, kind, tries });
+    const isWaiting = kind === "delivered" && !this.#pauses.has(key);
+    this.#owed.set(key, { conversation, kind, tries, isWaiting });
     if (kind !== "delivered") this.sendDue();
-    else if (!this.#pauses.has(key)) this.#pause(key, DELIVERED_WAIT_MS);
+    else if (isWaiting) this.#waitTimer ??= this.#timers.set(() => this.#endWait(), DELIVERED_WAIT_MS);
+  }
+
+  #endWait() {
+    this.#waitTimer = null;
+    for (const mark of this.#owed.values()) mark.isWaiting = false;
+    this.sendDue();
   }
 
   /** Sends the queued receipts that are not throttled. Also call it after reconnecting. */
   sendDue() {
     for (const [key, mark] of this.#owed) {
       if (!this.#socket.online || this.#inFlight.size >= IN_FLIGHT_MAX) return;
-      if (!this.#pauses.has(key)) this.#send(key, mark);
+      if (!mark.isWaiting && !this.#pauses.has(key)) this.#send(key, mark);
     }
   }
 
@@ -61,6 +72,8 @@ export class Marks {
     this.flush();
     this.#pauses.forEach(timer => this.#timers.clear(timer));
     this.#pauses.clear();
+    this.#timers.clear(this.#waitTimer);
+    this.#endWait();
   }
 
   #pause(key, delayMs) {
@@ -101,7 +114,7 @@ export class Marks {
     } else if (!error) {
       this.#onDone(conversation, kind);
     }
-    this.sendDue();
+    if (this.#inFlight.size <= IN_FLIGHT_REFILL) this.sendDue();
   }
 
   /** Returns the unacknowledged receipts, for the cache. */

@@ -18,6 +18,8 @@ export class FakeNode {
   conversations = new Map();
   /** Every command that clients sent, in order. */
   heard = [];
+  /** The number of WebSocket frames that carried those commands. */
+  frames = 0;
   sockets = new Set();
   /** Called with each command. If it returns true, the fake node does nothing
    * more with the command. */
@@ -114,6 +116,7 @@ export class FakeNode {
 
   #hear(socket, text) {
     const frame = JSON.parse(text);
+    ++this.frames;
     for (const command of Array.isArray(frame) ? frame : [frame]) {
       this.heard.push(command);
       if (this.intercept(command, socket)) continue;
