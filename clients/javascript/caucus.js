@@ -163,6 +163,7 @@ export class CaucusClient extends BatchCommands {
       onMarked: conv => this.#onMarked(conv),
       hasAll: () => this.#catchUp.hasAll,
       syncNow: () => this.#catchUp.syncNow(),
+      nodeTime: () => this.nodeTime(),
       emit: (name, detail) => this.emit(name, detail),
     });
     this.#catchUp = new CatchUp({
@@ -599,7 +600,9 @@ export class CaucusClient extends BatchCommands {
 
   async setDraft(conv, draft) {
     const response = await super.setDraft(conv, draft);
-    await this.#inbox.loadRow(conv); // the `conv.preferences` event may be late or lost
+    // The `conv.preferences` event may be late or lost.
+    if (JSON.stringify(this.conversations.get(conv)?.draft) !== JSON.stringify(draft ?? null))
+      await this.#inbox.loadRow(conv);
     return response;
   }
 

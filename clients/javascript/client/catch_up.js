@@ -153,7 +153,7 @@ export class CatchUp {
     if (this.#cursor === null) return;
     ++this.#syncWaiters;
     try {
-      await this.#round.catch(() => {}); // a running round may have started too early
+      if (this.#isRunning) await this.#round.catch(() => {}); // a running round may have started too early
       if (!socket.online) throw CaucusError.disconnected();
       await (this.#isRunning ? this.#round : this.#startRound(socket));
     } finally {

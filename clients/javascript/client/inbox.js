@@ -11,6 +11,8 @@ import { hasOmittedReplies, mayChangeReplies } from "./threads.js";
 
 const ROW_RETRY_MS = 1500;
 const HISTORY_PAGE_MAX = 100;
+/** A message of this age was stored before now, despite the error in the client's estimate of the server's time. */
+const CERTAINLY_PAST_MS = 10_000;
 
 /** Returns the seq after which the local log starts, for a conversation first seen in the summary `row`. */
 function startOf({ from_seq, head }) {
@@ -37,9 +39,10 @@ export class Inbox {
   #emit;
   #hasAll;
   #syncNow;
+  #nodeTime;
   #holes;
   #streams;
-  /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded}. */
+  /** In-flight `conv.info` requests: conv -> {promise, isStale, wasAdded, wasListed}. */
   #asked = new Map();
   #rechecked = new Set();
   /** The conversations that had a `conv.added` event since the last `sync` began. */
@@ -51,8 +54,10 @@ export class Inbox {
    * `onMarked(conv)` is called after sending a receipt, because the server does not echo it as an event.
    * `hasAll()` returns whether all conversations are loaded, in which case any unknown conversation is new.
    * `syncNow()` fetches all changes since the sync cursor.
+   * `nodeTime()` returns the server's time.
    */
-  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, syncNow, longestHole }) {
+  constructor({ socket, outbox, timers, random, emit, onMarked, hasAll, syncNow, nodeTime, longestHole }) {
+    this.#nodeTime = nodeTime;
     this.#hasAll = hasAll;
     this.#syncNow = syncNow;
     this.#socket = socket;
@@ -133,7 +138,7 @@ export class Inbox {
           // The server was restored from a backup that may lack this acknowledged message, so send it again.
           this.#outbox.setState(entry, "queued");
     }
-    this.#invalidateRequest(row.conv);
+    this.#invalidateRequest(row.conv, { wasListed: true });
     this.takeRow(row, isRestored, isOlder);
     if (restored) this.#emit("restarted", restored);
   }
@@ -166,22 +171,32 @@ export class Inbox {
     return !this.conversations.has(conv) && !this.#hasAll();
   }
 
+  /** Fetches a conversation's summary, and runs a `sync` that covers the summary's messages if one is needed. */
+  async #fetchRow(conv, withSync) {
+    const pastMs = this.#nodeTime() - CERTAINLY_PAST_MS;
+    const [row] = await Promise.all([this.#socket.request("conv.info", { conv }), withSync && this.#syncNow()]);
+    // The server may have run the `sync` first, and stored a message before it read the summary.
+    const isCovered = withSync && !(row.last?.ts > pastMs);
+    if (!isCovered && this.#needsSync(conv)) await this.#syncNow();
+    return row;
+  }
+
   async #askRow(conv, asked) {
-    let row, error;
+    let row, error, isSynced;
     do {
-      asked.isStale = asked.wasAdded = false;
-      [row, error] = await this.#socket.request("conv.info", { conv }).then(
+      asked.isStale = asked.wasAdded = asked.wasListed = false;
+      const withSync = this.#needsSync(conv);
+      [row, error] = await this.#fetchRow(conv, withSync).then(
         response => [response],
         failure => [null, failure],
       );
-      if (row && this.#needsSync(conv))
-        await this.#syncNow().catch(failure => {
-          [row, error] = [null, failure];
-        });
+      // The summary from the `sync` replaces the response, because that `sync` began after this request.
+      isSynced = withSync && asked.wasListed && this.conversations.get(conv)?.log.head >= row?.head;
+      asked.isStale ||= asked.wasListed && !isSynced;
     } while (!error?.retry && (asked.isStale || (error && asked.wasAdded)));
     this.#asked.delete(conv);
     if (row) {
-      this.takeRow(row);
+      if (!isSynced) this.takeRow(row);
       return this.conversations.get(conv);
     }
     if (!error.retry) this.drop(conv);

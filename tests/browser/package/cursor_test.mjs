@@ -16,6 +16,12 @@ function manyConversations() {
   return node;
 }
 
+/** Moves all messages into the past. The fake node dates them at the start of the fake clock. */
+function aged(node) {
+  for (const { log } of node.conversations.values()) for (const entry of log) entry.ts -= LONG_MS;
+  return node;
+}
+
 /** Responds to the next `op` command with `reply(command)`. */
 function respondOnce(node, op, reply) {
   node.intercept = (command, socket) => {
@@ -60,7 +66,7 @@ for (const [kind, text] of [
     node.addConversation("old", 1, { read: 1, delivered: 1 });
     for (let i = 1; i < 5000; ++i)
       node.addConversation(`c${1000 + i}`, 1, { read: i < 4000 ? 2 : 1, delivered: 2 }).say("ben", text);
-    const { client, timers, shown } = await connected(node);
+    const { client, timers, shown } = await connected(aged(node));
     const store = new Store(client);
     client.loadImportantConversations();
     await timers.advance(0);
@@ -89,7 +95,7 @@ it("lists all conversations once five pages of important ones are not enough", a
 });
 
 it("a conversation that is requested while the list loads interrupts it, but cannot starve it", async () => {
-  const node = manyUnread();
+  const node = aged(manyUnread());
   const { client, timers } = await connected(node);
   const all = client.loadAllConversations();
   const pagesAtOpen = [];
@@ -106,7 +112,7 @@ it("a conversation that is requested while the list loads interrupts it, but can
   };
   await Promise.all([all, timers.advance(LONG_MS)]);
   await opened;
-  assert.deepEqual(pagesAtOpen, [4, 5, 6, 7, 8]);
+  assert.deepEqual(pagesAtOpen, [3, 4, 5, 6, 7]);
   assert.equal(client.conversations.size, 1000);
 });
 
@@ -167,6 +173,50 @@ for (const [name, load, ...sent] of [
     await timers.advance(LONG_MS);
     assert.deepEqual([shown, client.outbox.pending()], [["new", ...sent], []]);
   });
+
+it("loads an unlisted conversation without recent messages in one frame", async () => {
+  const node = manyConversations();
+  const { client, timers } = await connected(node);
+  await timers.advance(LONG_MS);
+  const { frames } = node;
+  await client.known("old");
+  assert.deepEqual([node.frames - frames, node.count("sync")], [1, 1]);
+});
+
+it("a message that `conv.info` reports, but the `sync` beside it does not, is new", async () => {
+  const node = manyConversations();
+  const { client, timers, shown } = await connected(node);
+  await timers.advance(LONG_MS);
+  respondOnce(node, "sync", ({ cursor }) => ({ ok: { conversations: [], cursor } }));
+  node.conversations.get("old").put("ben", { body: { text: "new" }, ts: timers.now() });
+  await client.known("old");
+  assert.deepEqual(shown, ["new"]);
+});
+
+it("joining a group takes two frames, although older conversations are unlisted", async () => {
+  const node = manyConversations();
+  const { client } = await connected(node);
+  respondOnce(node, "conv.join", () => {
+    node.addConversation("large", 1, { kind: "group", title: "Large", joined_after: 1 });
+    return { ok: {} };
+  });
+  const { frames } = node;
+  assert.equal((await client.join("large")).title, "Large");
+  assert.equal(node.frames - frames, 2);
+});
+
+it("saving a draft fetches the conversation only if its event has not arrived", async () => {
+  const node = oneConversation(1);
+  const { client } = await connected(node);
+  respondOnce(node, "conv.draft", ({ draft }) => {
+    node.tell({ ev: "conv.preferences", ...node.conversations.get("c").rowFor("anna"), draft });
+    return { ok: {} };
+  });
+  await client.setDraft("c", { text: "one" });
+  assert.equal(node.count("conv.info"), 0);
+  await client.setDraft("c", { text: "two" });
+  assert.deepEqual(client.conversations.get("c").draft, { text: "two" });
+});
 
 it("renews a group subscription after a reconnect and a resync, until it is cancelled", async () => {
   const node = oneConversation();
