@@ -297,15 +297,19 @@ export class Store extends Users {
   }
 
   /**
-   * Thread-only replies are loaded too, so that threads open at once and offline, until they fill most of a page. From
-   * then on the server skips them, and loading continues until the open conversation has enough to show.
+   * Thread-only replies are loaded too, so that threads open at once and offline, until they fill most of a page or
+   * the newest message is in a long thread. From then on the server skips them, and loading continues until the open
+   * conversation has enough to show.
    */
   async #loadTimeline(conv, limit) {
     const { client } = this;
-    const log = client.conversations.get(conv)?.log;
+    const { log, last } = client.conversations.get(conv) ?? {};
+    const endsInLongThread = last?.thread_only && last.reply_number > PAGE / 2;
     const countHidden = lines => lines.filter(line => line.thread_only).length;
     const skipsReplies = () =>
-      log && hasVersion6(client) && (log.repliesBase > log.base || countHidden(log.lines.slice(0, PAGE)) > PAGE / 2);
+      log &&
+      hasVersion6(client) &&
+      (endsInLongThread || log.repliesBase > log.base || countHidden(log.lines.slice(0, PAGE)) > PAGE / 2);
     const isShort = () => conv === this.openConv && log.lines.length - countHidden(log.lines) < PAGE / 2;
     let base;
     do {

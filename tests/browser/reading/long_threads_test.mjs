@@ -31,12 +31,12 @@ async function open(clusterVersion = 6) {
 
 it("a conversation opens past a long thread, and stays in sync", async () => {
   const { node, group, one } = await open();
-  assert.equal(node.count("msg.history"), 2);
+  assert.equal(node.count("msg.history"), 1);
   assert.ok(one.log.at(ROOT));
   node.tellEntry(group.erase("ben", 100));
   node.tellEntry(group.say("ben", "new"));
   await settled();
-  assert.deepEqual([one.log.missing, one.last.body.text, node.count("msg.history")], [0, "new", 2]);
+  assert.deepEqual([one.log.missing, one.last.body.text, node.count("msg.history")], [0, "new", 1]);
 });
 
 it("the filter is not sent during an upgrade", async () => {
