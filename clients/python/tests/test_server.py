@@ -214,6 +214,13 @@ class Server(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(done, ["c0", 1, "c1", 2, "c2", "c3", 3])
         self.assertEqual([one.url.params.get("after") for one in self.asked], [None, "c0", "c0", "c0", "c3"])
 
+    async def test_the_feed_asks_for_large_pages_only_while_it_is_behind(self) -> None:
+        self.responses = [{"events": [{"cursor": "c"}] * count, "next": "c"} for count in (100, 500, 7, 1)]
+        events = self.caucus.events(after="old")
+        for _ in range(608):
+            await anext(events)
+        self.assertEqual([one.url.params.get("limit") for one in self.asked], [None, "500", "500", None])
+
     async def test_the_feed_reports_an_old_cursor(self) -> None:
         self.responses = [rejection(410, "cursor_expired")]
         with self.assertRaises(CaucusError) as raised:

@@ -29,6 +29,8 @@ from .transport import Access, bearer, path_of, send_request
 from .types import CheckOptions, Event, ImportedMessage, Webhook
 from .urls import Urls
 
+_EVENTS_DEFAULT = 100
+_EVENTS_MAX = 500
 _IMPORT_MESSAGES_MAX = 64
 _IMPORT_BYTES_MAX = 120 * 1024
 """The size of an import batch, below the server's limit of 128 KiB per request."""
@@ -121,11 +123,12 @@ class CaucusServer(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         if save:
             checked_type(save, Callable, "save", "a function, such as CursorFile.save")
         wanted = ",".join(checked_list(types, "types")) or None
+        limit = None  # the rate-limit cost grows with `limit`, so only a reader that is behind raises it
         while True:
             # Without a cursor, do not long-poll: get the current position and save it immediately.
-            page = await self._ask(
-                "GET", "events", given(after=after or None, types=wanted, wait_s=WAIT_S if after else 0), math.inf
-            )
+            fields = given(after=after or None, types=wanted, limit=limit, wait_s=WAIT_S if after else 0)
+            page = await self._ask("GET", "events", fields, math.inf)
+            limit = _EVENTS_MAX if len(page["events"]) >= _EVENTS_DEFAULT else None
             for event in page["events"]:
                 yield event
                 await keep(event["cursor"])
