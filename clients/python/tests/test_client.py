@@ -186,6 +186,31 @@ class Client(unittest.IsolatedAsyncioTestCase):
             self.assertEqual((await anext(again))["seq"], 7)
         self.assertEqual(self.node.ops("sync")[-1]["since"], {"g": 6})
 
+    async def test_connecting_lists_all_conversations_four_pages_at_a_time(self) -> None:
+        ids = [f"a:{number}" for number in range(1000, 3000)]
+        positions: list[int] = []  # of each answered request in its chain of round trips
+        errors = [CaucusError("rate_limited", "", retry=True)]
+
+        async def request(op: str, fields: dict[str, Any]) -> dict[str, Any]:
+            if op != "conv.list":
+                return self.node.respond(op)
+            if "after" in fields and errors:
+                raise errors.pop()
+            position = max(positions, default=0) + 1
+            await asyncio.sleep(0)
+            await asyncio.sleep(0)
+            positions.append(position)
+            page = ids[::20] if "order" in fields else [id_ for id_ in ids if id_ > fields.get("after", "")][:100]
+            rows = [{"conv": id_, "head": 1} for id_ in page]
+            return {"conversations": rows, **({"next": page[-1]} if len(page) == 100 else {})}
+
+        self.enterContext(mock.patch("caucus_chat.client.Connection.request", side_effect=request))
+        self.enterContext(mock.patch("caucus_chat.conversation_list.retry_wait", return_value=0))
+        async with CaucusClient(self.url, "new") as client:
+            self.assertEqual(sorted(client.since), ids)
+        self.assertLessEqual(max(positions), 12)
+        self.assertLessEqual(len(positions), 22)
+
     async def test_close_ends_the_events(self) -> None:
         client = CaucusClient(self.url, "new")
         await client.connect()

@@ -18,6 +18,7 @@ from .batches import BatchCommands
 from .buttons import ButtonCommands
 from .checks import Token, checked_fields, checked_token, checked_type
 from .connection import Connection
+from .conversation_list import list_all_conversations
 from .errors import CaucusError, backoff, is_removed_already, report_retry, report_superseded, retry_wait
 from .files import FileCommands
 from .inbox import Inbox
@@ -444,9 +445,6 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         page = await connection.request("conv.list", {"order": "recent", "limit": 100})
         cursor = None if page.get("partial") else page.get("cursor")
         rows = page["conversations"]
-        after: dict[str, Any] = {}
-        while "next" in page or page.get("partial"):  # paginate in id order, which is stable
-            page = await connection.request("conv.list", {"limit": 100, **after})
-            rows += page["conversations"]
-            after = {"after": page.get("next")}
+        if "next" in page or page.get("partial"):
+            rows += await list_all_conversations(connection, [row["conv"] for row in rows])
         self._inbox.start_at(rows, cursor)

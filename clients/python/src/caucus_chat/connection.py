@@ -17,7 +17,7 @@ from .errors import CaucusError
 _FRAME_BYTES_MAX = 60 * 1024
 """Stays below 64 KiB: the server closes the connection after a larger WebSocket frame."""
 _RESPONSE_S = 20.0
-_PAGES_IN_FLIGHT_MAX = 4
+PAGES_IN_FLIGHT_MAX = 4
 
 
 class Connection:
@@ -28,7 +28,7 @@ class Connection:
         self._on_event = on_event
         self._rids = itertools.count(1)
         self._waiting: dict[int, asyncio.Future[dict[str, Any]]] = {}
-        self._pages = asyncio.Semaphore(_PAGES_IN_FLIGHT_MAX)
+        self._pages = asyncio.Semaphore(PAGES_IN_FLIGHT_MAX)
 
     async def request(self, op: str, fields: dict[str, Any]) -> dict[str, Any]:
         """Sends a command. Returns the response's `ok` field, or raises a CaucusError."""
