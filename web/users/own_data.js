@@ -10,6 +10,8 @@ import { nodes } from "../nodes.js";
 import { hasVersion6 } from "../state/versions.js";
 
 const PAGE_MAX = 100;
+/** The server runs four paginated requests of a connection at a time. One is left for the rest of the web client. */
+const CONCURRENT_CONVERSATIONS = 3;
 
 const linesFile = (name, rows) => ({ name, input: new Blob(rows.map(row => `${JSON.stringify(row)}\n`)) });
 
@@ -31,6 +33,7 @@ class OwnData {
   #client;
   #options;
   #paths = new Set();
+  #entries = [];
   missing = 0;
   left = [];
 
@@ -39,24 +42,45 @@ class OwnData {
     this.#options = options;
   }
 
-  async *entries() {
+  /** Returns the entries of the zip file. */
+  async collect() {
+    const [conversations, account, left] = await Promise.all([
+      this.#conversations(),
+      this.#account(),
+      hasVersion6(this.#client) ? this.#rows("conv.list", "left", { left: true }) : [],
+    ]);
+    this.left = left;
+    const reason = t("You are no longer in these conversations. The server's operator can export your messages.");
+    const left_out = left.length > 0 ? { reason, conversations: left } : undefined;
+    return [
+      ...this.#entries,
+      linesFile("conversations.jsonl", conversations),
+      linesFile("users.jsonl", [account]),
+      linesFile("export.json", [{ format: "caucus", version: 1, user: this.#options.user, left_out }]),
+    ];
+  }
+
+  async #conversations() {
     const { user, onProgress } = this.#options;
     const all = await this.#rows("conv.list", "conversations");
     const rows = [];
-    for (const { conv, title, role, folder, draft, notify } of all) {
-      onProgress(rows.length, all.length);
-      const messages = `messages/${rows.length + 1}.jsonl`;
-      const votes = [];
-      yield linesFile(messages, yield* this.#messages(conv, votes));
-      const members = role && [{ user, role }];
-      rows.push({ conv, title: title || undefined, members, messages, folder, draft, notify, votes });
-    }
-    yield linesFile("conversations.jsonl", rows);
-    yield linesFile("users.jsonl", [yield* this.#account()]);
-    if (hasVersion6(this.#client)) this.left = await this.#rows("conv.list", "left", { left: true });
-    const reason = t("You are no longer in these conversations. The server's operator can export your messages.");
-    const left_out = this.left.length > 0 ? { reason, conversations: this.left } : undefined;
-    yield linesFile("export.json", [{ format: "caucus", version: 1, user, left_out }]);
+    const queue = all.entries();
+    let done = 0;
+    const exportQueued = async () => {
+      for (const [index, { conv, title, role, folder, draft, notify }] of queue) {
+        this.#options.signal.throwIfAborted();
+        onProgress(done, all.length);
+        const messages = `messages/${index + 1}.jsonl`;
+        const votes = [];
+        const file = linesFile(messages, await this.#messages(conv, votes));
+        this.#entries.push(file);
+        const members = role && [{ user, role }];
+        rows[index] = { conv, title: title || undefined, members, messages, folder, draft, notify, votes };
+        done += 1;
+      }
+    };
+    await Promise.all(Array.from({ length: CONCURRENT_CONVERSATIONS }, exportQueued));
+    return rows;
   }
 
   #ask(op, fields) {
@@ -89,28 +113,37 @@ class OwnData {
     }
   }
 
-  // The next three generators yield zip entries for the files that they download, and return JSON records.
-
-  async *#account() {
-    const { user } = this.#options;
+  async #profile() {
     const {
       profiles: [{ name, about, avatar }],
-    } = await this.#ask("profile.get", { users: [user] });
+    } = await this.#ask("profile.get", { users: [this.#options.user] });
+    return { name, about: about || undefined, avatar: avatar && (await this.#file({ id: avatar })) };
+  }
+
+  async #account() {
+    const [{ name, about, avatar }, contacts, blocks, notifications, sessions, email] = await Promise.all([
+      this.#profile(),
+      this.#rows("contact.list", "contacts"),
+      this.#rows("block.list", "users"),
+      this.#ask("notifications.get", {}),
+      this.#sessions(),
+      this.#email(),
+    ]);
     return {
-      user,
+      user: this.#options.user,
       name,
-      about: about || undefined,
+      about,
       role: this.#client.hello.role,
-      avatar: avatar && (yield* this.#file({ id: avatar })),
-      contacts: (await this.#rows("contact.list", "contacts")).map(row => row.user),
-      blocks: await this.#rows("block.list", "users"),
-      notifications: await this.#ask("notifications.get", {}),
-      sessions: await this.#sessions(),
-      ...(await this.#email()),
+      avatar,
+      contacts: contacts.map(row => row.user),
+      blocks,
+      notifications,
+      sessions,
+      ...email,
     };
   }
 
-  async *#messages(conv, votes) {
+  async #messages(conv, votes) {
     const numbers = new Map(); // seq -> message number in the export
     const rows = [];
     const selection = hasVersion6(this.#client) && { filter: "own" };
@@ -125,7 +158,7 @@ class OwnData {
         if (vote) votes.push({ number, action: vote.id, label: vote.label });
         if (from !== this.#options.user) continue;
         const files = [];
-        for (const file of message.files ?? []) files.push(yield* this.#file(file));
+        for (const file of message.files ?? []) files.push(await this.#file(file));
         rows.push({
           number,
           cid,
@@ -152,7 +185,7 @@ class OwnData {
   }
 
   /** Adds one file to the export. Returns nothing if the server no longer has the file. */
-  async *#file({ id, sha256 = id, name, type, width, height, preview }) {
+  async #file({ id, sha256 = id, name, type, width, height, preview }) {
     const {
       links: [link],
     } = await this.#ask("file.link", { ids: [id] });
@@ -166,8 +199,10 @@ class OwnData {
     type ??= response.headers.get("content-type");
     const path = `files/${sha256}${extensionOf(name ?? type)}`;
     if (this.#paths.has(path)) await response.body.cancel();
-    else yield { name: path, input: await response.blob() };
-    this.#paths.add(path);
+    else {
+      this.#paths.add(path); // before the download, because another conversation may have the same file
+      this.#entries.push({ name: path, input: await response.blob() });
+    }
     return { path, type, name, width, height, preview };
   }
 }
@@ -178,9 +213,12 @@ class OwnData {
  * because the user is no longer in them.
  */
 export async function packOwnData(client, options) {
-  const data = new OwnData(client, options);
+  const ended = new AbortController();
+  options.signal.addEventListener("abort", () => ended.abort(), { signal: ended.signal });
+  options.signal.throwIfAborted();
+  const data = new OwnData(client, { ...options, signal: ended.signal });
   // Collect all zip entries first. Errors thrown while streaming into a Response would lose their message.
-  const entries = [];
-  for await (const entry of data.entries()) entries.push(entry);
+  // If one request fails, the abort stops the concurrent ones.
+  const entries = await data.collect().finally(() => ended.abort());
   return { zip: await downloadZip(entries).blob(), missing: data.missing, left: data.left.length };
 }

@@ -12,6 +12,8 @@ export class GroupScene {
   clients = {};
   /** The commands that Anna's web client has sent. */
   requests = [];
+  /** The same commands, as one array for each WebSocket frame. */
+  frames = [];
 
   static async found(scene, title = "Chess club") {
     const group = Object.assign(new GroupScene(), { scene });
@@ -69,7 +71,10 @@ export class GroupScene {
     const before = async page => {
       if (connectAfter) await page.routeWebSocket(/ws/, socket => connectAfter.then(() => socket.connectToServer()));
       page.on("websocket", socket =>
-        socket.on("framesent", ({ payload }) => this.requests.push(...[JSON.parse(payload)].flat())),
+        socket.on("framesent", ({ payload }) => {
+          this.frames.push([JSON.parse(payload)].flat());
+          this.requests.push(...this.frames.at(-1));
+        }),
       );
       if (loggedIn)
         await page.addInitScript(

@@ -91,6 +91,15 @@ withNode(
       assert.deepEqual(votes, [{ number: 2, action: "yes", label: "Yes" }]);
       assert.equal(club.requests.filter(({ filter }) => filter === "own").length, 2);
       assert.ok(club.count("msg.history") <= 10, "including the requests that opened the conversation");
+      const opsOf = frame => frame.map(({ op }) => op);
+      const first = club.frames.findLast(frame => opsOf(frame).includes("notifications.get"));
+      assert.deepEqual(opsOf(first).sort(), [
+        "block.list",
+        "contact.list",
+        "conv.list",
+        "notifications.get",
+        "profile.get",
+      ]);
       await user.leave();
     });
   },
