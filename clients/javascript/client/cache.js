@@ -18,6 +18,8 @@ const HEAD = "";
 const CONVERSATIONS_MAX = 500;
 /** Important conversations may exceed `CONVERSATIONS_MAX`: if one is missing, each start must list them again. */
 const WITH_IMPORTANT_MAX = 2000;
+/** This many conversations whose history was loaded most recently are kept, however old they are. */
+const OPENED_MAX = 20;
 const CHARS_MAX = 3_000_000;
 /**
  * Once the cache reaches this size, the remaining conversations are saved with only their last message. The size is
@@ -55,6 +57,8 @@ export class Cache {
   #parts = new Map();
   /** When data last arrived from the server. This time is saved and restored with the cache. */
   #heardAt = 0;
+  /** The ids of the conversations whose history was loaded, the most recent first. */
+  #opened = [];
   #chars = 0;
   #timer = null;
   #dueAt = Infinity;
@@ -70,6 +74,9 @@ export class Cache {
         this.#heardAt = Math.max(this.#heardAt + 1, options.timers.now());
       }),
     );
+    client.on("older", ({ conv }) => {
+      this.#opened = [...new Set([conv, ...this.#opened])].slice(0, OPENED_MAX);
+    });
     CHANGES.forEach(name => client.on(name, () => this.saveSoon()));
     REMOVALS.forEach(name => client.on(name, () => this.#saveWithin(WAIT_MS)));
     client.on(
@@ -147,6 +154,7 @@ export class Cache {
         hello: { ...this.#client.hello, rights: this.#client.rights, status: this.#client.status },
         clockOffsetMs: tokenManager.clockOffsetMs,
         position,
+        opened: this.#opened.filter(conv => records.has(conv)),
         marks: inbox.marks.save(),
         parts: [...this.#parts].map(([name, part]) => [name, part.save()]),
       }),
@@ -157,7 +165,8 @@ export class Cache {
     const newest = [...this.#client.conversations.values()]
       .filter(({ unknown }) => !unknown)
       .sort((a, b) => b.activeAt - a.activeAt);
-    const preferred = new Set([...newest.slice(0, CONVERSATIONS_MAX / 2), ...newest.filter(mayBeImportant)]);
+    const opened = newest.filter(({ conv }) => this.#opened.includes(conv));
+    const preferred = new Set([...opened, ...newest.slice(0, CONVERSATIONS_MAX / 2), ...newest.filter(mayBeImportant)]);
     const count = Math.min(WITH_IMPORTANT_MAX, Math.max(CONVERSATIONS_MAX, preferred.size));
     const charsWithLines = CHARS_WITH_LINES_MAX / (count > CONVERSATIONS_MAX ? 2 : 1);
     const records = new Map();
@@ -197,7 +206,7 @@ export class Cache {
     else if (records.size > 0) this.#empty();
   }
 
-  #restore({ heardAt, hello, clockOffsetMs, position, marks, parts }, records) {
+  #restore({ heardAt, hello, clockOffsetMs, position, opened = [], marks, parts }, records) {
     const { inbox, catchUp, tokenManager, onHello } = this.#options;
     tokenManager.clockOffsetMs = clockOffsetMs;
     // Parse all records first, so that a corrupt record leaves the inbox empty.
@@ -206,6 +215,7 @@ export class Cache {
     );
     parts.forEach(([name, saved]) => this.#parts.get(name)?.restore(saved));
     this.#heardAt = heardAt;
+    this.#opened = opened;
     conversations.forEach(restored => inbox.conversations.set(restored.conv, restored));
     catchUp.restore(position);
     inbox.marks.restore(marks, inbox.conversations);

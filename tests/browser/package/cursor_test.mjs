@@ -5,7 +5,7 @@ import { it } from "node:test";
 
 import { UserSearch } from "../../../web/users/search.js";
 import { Store } from "../../../web/state/store.js";
-import { connected, LONG_MS, oneConversation, reconnect } from "../support/client.mjs";
+import { connected, LONG_MS, MemoryStorage, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
 
 /** Creates so many conversations that the one named "old" is not among the newest 100. */
@@ -114,6 +114,22 @@ it("a conversation that is requested while the list loads interrupts it, but can
   await opened;
   assert.deepEqual(pagesAtOpen, [3, 4, 5, 6, 7]);
   assert.equal(client.conversations.size, 1000);
+});
+
+it("the cache keeps an old conversation that was opened, however many others are unread", async () => {
+  const node = new FakeNode();
+  node.addConversation("old", 1, { read: 1 });
+  for (let i = 0; i < 600; ++i) node.addConversation(`c${100 + i}`, 2, { delivered: 2 });
+  const storage = new MemoryStorage();
+  for (let visit = 0; visit < 3; ++visit) {
+    const { client, timers } = await connected(node, { storage });
+    client.loadImportantConversations();
+    if (visit === 0) await client.loadOlder("old");
+    await timers.advance(LONG_MS);
+    assert.equal(client.conversations.get("old")?.log.lines.length, 1);
+    client.close();
+  }
+  assert.equal(node.count("conv.info"), 1);
 });
 
 it("the web client's user search loads the older conversations", async () => {
