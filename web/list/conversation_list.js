@@ -35,6 +35,12 @@ export class ConversationList {
   );
   #readAll = iconButton("checks", t("Mark all as read"), () => this.#markAllRead());
   #older = h("p", { class: "list-older", hidden: true }, t("Loading older conversations…"));
+  #searchOlder = h(
+    "button",
+    { type: "button", class: "quiet list-search-older", hidden: true, onClick: () => this.#listOlder() },
+    t("Search older conversation names"),
+  );
+  #wantsOlder = false;
   #empty = h("p", { class: "list-empty", hidden: true });
   toolbar = h("div", { class: "list-filters" }, h("div", {}, this.#buttons), this.#readAll);
 
@@ -44,7 +50,7 @@ export class ConversationList {
     this.#onOpen = onOpen;
     this.#sections = new Sections(store);
     this.#rows = new Rows(store);
-    this.element = h("div", {}, this.#rows.element, this.#older, this.#empty);
+    this.element = h("div", {}, this.#rows.element, this.#older, this.#searchOlder, this.#empty);
     new IntersectionObserver(entries => entries.at(-1).isIntersecting && store.loadAllConversations()).observe(
       this.#older,
     );
@@ -60,17 +66,23 @@ export class ConversationList {
     return this.shown.length === 0 && this.#older.hidden && this.#empty.hidden;
   }
 
-  /** `wanted` is the search query, normalised with `foldName`. Searches include archived conversations. */
-  draw(wanted) {
+  /**
+   * `wanted` is the search query, normalised with `foldName`. Searches include archived conversations. The server cannot
+   * search titles, so a complete search downloads the whole list. With `defersOlder`, that waits for a click.
+   */
+  draw(wanted, { defersOlder = false } = {}) {
     const store = this.#store;
     const { client } = store;
-    if (wanted || this.#filter === "direct") store.loadAllConversations();
+    const isDeferred = defersOlder && !this.#wantsOlder;
+    if (!isDeferred && (wanted || this.#filter === "direct")) store.loadAllConversations();
     const isFound = one => foldName(`${store.titleOf(one)} ${one.peer ?? ""}`).includes(wanted);
     const items = wanted ? store.sorted().filter(isFound) : this.#sections.arrange(this.#filter);
     this.toolbar.hidden = wanted !== "" || client.conversations.size === 0;
     for (const button of this.#buttons) button.ariaPressed = String(button.value === this.#filter);
     this.#readAll.disabled = client.state !== "online";
-    this.#older.hidden = client.hasAllConversations || client.state !== "online";
+    const hasOlder = !client.hasAllConversations && client.state === "online";
+    this.#older.hidden = !hasOlder || isDeferred;
+    this.#searchOlder.hidden = !hasOlder || !isDeferred;
     this.#empty.hidden = items.length > 0 || this.toolbar.hidden || !this.#older.hidden;
     this.#empty.textContent = listFilters()[this.#filter].empty;
     this.#rows.draw(items);
@@ -91,6 +103,12 @@ export class ConversationList {
     this.#rows.reveal(one);
     this.#store.open(one.conv); // immediately, because key repeat can be faster than `hashchange`
     this.#onOpen(one);
+  }
+
+  #listOlder() {
+    this.#wantsOlder = true;
+    this.element.parentElement.focus({ preventScroll: true }); // the button is about to be hidden
+    this.#store.changed();
   }
 
   #choose(filter) {

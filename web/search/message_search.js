@@ -91,6 +91,8 @@ export class MessageSearch {
       this.isIncomplete ||= page.incomplete === true;
       if (page.messages.length > 0 || !page.next || page.problem) break;
     }
+    // A result is shown only once its conversation is loaded. The SDK retries temporary failures.
+    if (isCurrent()) await Promise.allSettled(page.messages.map(({ conv }) => this.#store.client.known(conv)));
     return { ...page, resolved };
   }
 

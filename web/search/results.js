@@ -83,7 +83,7 @@ function coverageOf({ query, resolved: { fields } }, store) {
 }
 
 /**
- * Builds the list of search results. Returns {element, draw(query)}. `query`: the fields of `msg.search`, or null to
+ * Builds the list of search results. Returns {element, draw(query), search}. `query`: the fields of `msg.search`, or null to
  * hide the element. `rowOf(message)` returns {version, build}. `input` is the search box.
  */
 export function resultList(store, { rowOf, input, title = "" }) {
@@ -143,15 +143,22 @@ export function resultList(store, { rowOf, input, title = "" }) {
     coverage.textContent = coverageOf(search, store);
     again.hidden = !search.problem && !search.isIncomplete;
   }
-  return { element, draw };
+  return { element, draw, search };
 }
 
-/** The sidebar's message results across all conversations. Returns {element, draw(text)}. */
+/**
+ * The sidebar's message results across all conversations. Returns {element, draw(text), mayHaveResults()}.
+ * `mayHaveResults` is true while the search is running, and if it has found messages.
+ */
 export function searchResults(store, input) {
-  const { element, draw } = resultList(store, {
+  const { element, draw, search } = resultList(store, {
     rowOf: message => resultOf(message, store),
     input,
     title: t("Messages"),
   });
-  return { element, draw: typed => draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null) };
+  return {
+    element,
+    draw: typed => draw(store.client.hello.search && typed.trim() ? { text: typed.trim() } : null),
+    mayHaveResults: () => search.isLoading || search.shown.length > 0,
+  };
 }

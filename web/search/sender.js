@@ -59,6 +59,7 @@ async function findMatches(store, parsed, conv) {
   if (!hasAt && name.toLowerCase() === "me") return [{ user: me, text: join(before, after) }];
   const members = conv ? await searchProfiles(store, parsed, { conv, with_disabled: true }) : [];
   if (members.length > 0 && !hasAt) return bestMatches(parsed, members);
+  await store.wantContacts();
   const known = [me, ...store.knownUsers()];
   const hasDirectory = client.hello.directory !== "off" && store.may("find");
   if (!hasDirectory) await profiles.load(known);

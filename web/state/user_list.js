@@ -2,7 +2,8 @@
 
 import { StaleGuard } from "../client/stale_guard.js";
 
-const PAGE = 100;
+/** The longest possible list. A server that allows only smaller pages lowers the limit. */
+const PAGE = 1000;
 
 export class UserList {
   loaded = false;

@@ -24,6 +24,8 @@ export class Users extends Emitter {
   /** The subscription to the open conversation's typing and presence events, as {conv, end()}, or null. */
   #watch = null;
   #notified = false;
+  /** The promise of `wantContacts`, or null before its first call. */
+  #contactsWanted = null;
 
   constructor(client) {
     super();
@@ -45,8 +47,7 @@ export class Users extends Emitter {
     client.cache.keep("blocks", this.blocks);
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
-    for (const name of ["ready", "rights.changed"])
-      client.on(name, () => this.may("find") && !this.contacts.loaded && this.contacts.load().catch(() => {}));
+    for (const name of ["ready", "rights.changed"]) client.on(name, () => this.#contactsWanted && this.#loadContacts());
     for (const name of ["rights", "entries"]) client.on(name, () => this.changed());
   }
 
@@ -81,6 +82,7 @@ export class Users extends Emitter {
 
   /** Opens a user's profile dialog. */
   showUser(user) {
+    this.wantContacts(); // the dialog shows a contact's presence
     this.emit("person", user);
   }
 
@@ -124,7 +126,20 @@ export class Users extends Emitter {
       .map(user => this.profiles.nameOf(user));
   }
 
-  /** Users for autocompletion: contacts, direct-message peers and loaded group members. */
+  /**
+   * Loads the contacts once, and never rejects. They are not loaded at startup, because each reload would fetch the whole
+   * list.
+   */
+  wantContacts() {
+    return (this.#contactsWanted ??= this.#loadContacts());
+  }
+
+  async #loadContacts() {
+    if (this.#client.state === "online" && this.may("find") && !this.contacts.loaded)
+      await this.contacts.load().catch(() => {});
+  }
+
+  /** Users for autocompletion: the loaded contacts, direct-message peers and group members. */
   knownUsers() {
     const users = new Set(this.contacts.users);
     for (const { peer } of this.#client.conversations.values()) users.add(peer);

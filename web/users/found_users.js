@@ -25,7 +25,7 @@ export function foundUsers(store, { onTalk, redraw }) {
 
   function draw(text, conversations) {
     const skip = user => conversations.some(({ peer }) => peer === user);
-    const users = text && store.may("start") ? search.find(text, { skip }) : [];
+    const users = text && store.may("start") ? search.find(text, { skip, listsOlder: false }) : [];
     element.hidden = users.length === 0;
     reconcile(
       element,

@@ -31,16 +31,23 @@ export class UserSearch {
 
   /**
    * Returns the matching user ids known so far, best match first. `conv` restricts the search to its members, and
-   * `skip(id)` excludes users. `asAuthors` includes the current user and disabled accounts.
+   * `skip(id)` excludes users. `asAuthors` includes the current user and disabled accounts. `listsOlder` allows
+   * loading all conversations, to match the peers of older direct conversations.
    */
-  find(typed, { conv, asAuthors = false, skip = () => false, limit = 6 } = {}) {
+  find(typed, { conv, asAuthors = false, listsOlder = !conv, skip = () => false, limit = 6 } = {}) {
     const store = this.#store;
     const text = typed.trim().replace(/^@/, "");
     this.#askSoon(text, conv, asAuthors);
-    if (text && !conv) store.loadAllConversations(); // for the peers of older direct conversations
+    // The full directory has every match, so the users that the client could match itself matter only if the response
+    // is truncated. Loading them all takes many requests.
+    const reliesOnDirectory =
+      text && !conv && store.client.hello.directory === "all" && store.may("find") && !this.#query.response?.more;
+    if (!conv && !reliesOnDirectory) store.wantContacts();
+    if (text && listsOlder && !reliesOnDirectory) store.loadAllConversations();
+    const nameOf = user => (reliesOnDirectory ? store.profiles.loadedNameOf(user) : store.profiles.get(user).name);
     const known = conv ? (store.membersOf(conv)?.keys() ?? []) : store.knownUsers();
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
-    const matching = users => suggestions(text, [...users].filter(isWanted), user => store.profiles.get(user).name);
+    const matching = users => suggestions(text, [...users].filter(isWanted), nameOf);
     const found = this.#query.response ? this.#found.filter(isWanted) : matching(this.#found);
     const familiar = matching(known).filter(user => !this.isComplete || found.includes(user));
     return [...new Set([...found.filter(user => user === text), ...familiar, ...found])].slice(0, limit);

@@ -118,6 +118,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     subtitle.classList.toggle("live", live === true);
     find.hidden = !store.client.hello.search;
     users.hidden = one.kind === "direct";
+    if (one.kind === "direct") store.wantContacts();
     contact.hidden = one.kind !== "direct" || one.peer === store.me || !store.contacts.loaded || !store.may("find");
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }

@@ -75,8 +75,8 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     contacts.hidden = !store.may("find");
     start.hidden = !store.may("start");
     const wanted = foldName(filter.value);
-    list.draw(wanted);
     results.draw(filter.value);
+    list.draw(wanted, { defersOlder: results.mayHaveResults() });
     users.draw(parseSender(filter.value) ? "" : filter.value.trim(), list.shown);
     steps.draw();
     empty.hidden = !list.isBlank || [users, results, steps].some(part => !part.element.hidden);

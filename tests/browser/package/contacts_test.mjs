@@ -9,11 +9,12 @@ import { Store } from "../../../web/state/store.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
-async function storeOf(node) {
+async function storeOf(node, { withContacts = true } = {}) {
   const { client, timers } = await connected(node, {});
   const store = new Store(client);
   // Emit `ready` again, because the client-side state store was created after the client's first `ready` event.
   client.emit("ready", { resumed: false });
+  if (withContacts) store.wantContacts();
   await settled();
   return { store, timers };
 }
@@ -38,7 +39,20 @@ describe("a presence event survives a stale response to", () => {
 });
 
 describe("contacts", () => {
-  it("are loaded at the start, page by page, with their presence", async () => {
+  it("are not loaded before a view needs them", async () => {
+    const node = oneConversation();
+    await storeOf(node, { withContacts: false });
+    assert.equal(node.count("contact.list"), 0);
+  });
+
+  it("and blocks ask for a page that holds the longest list", async () => {
+    const node = oneConversation();
+    await storeOf(node);
+    const limitOf = list => node.heard.find(({ op }) => op === list).limit;
+    assert.deepEqual([limitOf("contact.list"), limitOf("block.list")], [1000, 1000]);
+  });
+
+  it("are loaded page by page, with their presence", async () => {
     const node = oneConversation();
     const names = Array.from({ length: 250 }, (_, i) => `user${1000 + i}`);
     names.forEach(name => node.contacts.add(name));

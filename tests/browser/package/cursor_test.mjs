@@ -116,6 +116,13 @@ it("a conversation that is requested while the list loads interrupts it, but can
   assert.equal(client.conversations.size, 1000);
 });
 
+it("lists the rest in the largest pages that the server allows", async () => {
+  const node = manyConversations();
+  const { client, timers } = await connected(node);
+  await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
+  assert.equal(node.heard.findLast(({ op }) => op === "conv.list").limit, 1000);
+});
+
 it("the cache keeps an old conversation that was opened, however many others are unread", async () => {
   const node = new FakeNode();
   node.addConversation("old", 1, { read: 1 });
@@ -137,6 +144,23 @@ it("the web client's user search loads the older conversations", async () => {
   new UserSearch(new Store(client), () => {}).find("b");
   await timers.advance(LONG_MS);
   assert.ok(client.hasAllConversations);
+});
+
+it("the user search loads no conversations, contacts or names unless the directory has too many results", async () => {
+  const node = manyConversations();
+  const { client, timers } = await connected(node);
+  client.hello.directory = "all";
+  const { promise: responded, resolve } = Promise.withResolvers();
+  const search = new UserSearch(new Store(client), resolve);
+  const counts = () => ["conv.list", "contact.list", "profile.get"].map(op => node.count(op));
+  respondOnce(node, "user.search", () => ({ ok: { profiles: [], more: true } }));
+  search.find("b");
+  await responded;
+  await timers.advance(LONG_MS);
+  assert.deepEqual(counts(), [1, 0, 0]);
+  search.find("b");
+  await timers.advance(LONG_MS);
+  assert.deepEqual(counts(), [3, 1, 1]);
 });
 
 it("fetches every missed message, in pages, also of unlisted conversations", async () => {

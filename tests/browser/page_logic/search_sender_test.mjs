@@ -10,6 +10,7 @@ const BOT = { user: "deploy" };
 /** A store without a directory. The only member of any conversation is Ben Adler. */
 const store = {
   me: "ann",
+  wantContacts() {},
   knownUsers: () => Object.keys(NAMES),
   client: { hello: { directory: "off" }, profiles: users => ({ profiles: users.includes(BOT.user) ? [BOT] : [] }) },
   profiles: {

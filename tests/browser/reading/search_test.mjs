@@ -39,4 +39,31 @@ withNode("searching", scene => {
     await page.getByText("No messages found.").waitFor();
     await club.close();
   });
+
+  it("older conversations are listed only on request, or if no message is found", { timeout: LIMIT_MS }, async () => {
+    const club = await GroupScene.found(scene);
+    await club.say("ben", "The opening went well");
+    await club.createGroup("Opening night");
+    const create = title => club.clients.anna.ask("conv.create", { kind: "group", title, members: [] });
+    for (let i = 0; i < 100; ++i) club.conv = (await create(`Room ${i}`)).conv;
+    const listings = () => club.requests.filter(({ op, order }) => op === "conv.list" && !order).length;
+    const search = async text => {
+      const { page } = await club.arrive();
+      await page.locator("#composer").waitFor();
+      await page.getByRole("searchbox", { name: "Search", exact: true }).fill(text);
+      return page;
+    };
+    const sees = (page, title) => page.locator(".conversation", { hasText: title }).waitFor();
+
+    const page = await search("opening");
+    await page.locator("a.result", { hasText: "Chess club" }).waitFor();
+    assert.equal(listings(), 0);
+    await checkScreen(page, "search_older");
+    await page.getByRole("button", { name: "Search older conversation names" }).click();
+    await sees(page, "Opening night");
+    await club.anna.leave();
+
+    await sees(await search("night"), "Opening night");
+    await club.close();
+  });
 });

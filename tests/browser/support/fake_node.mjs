@@ -193,7 +193,7 @@ export class FakeNode {
             .sort()
             .filter(name => name > after)
             .map(row),
-          limit,
+          Math.min(limit, 100),
         );
       case "presence.get":
         return { presence: users.map(row) };
