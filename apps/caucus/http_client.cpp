@@ -62,7 +62,8 @@ struct http_client::impl {
     // Otherwise a proxy would see the token even in requests to localhost.
     set(CURLOPT_PROXY, "");
     set(CURLOPT_NOSIGNAL, 1L);
-    set(CURLOPT_QUICK_EXIT, 1L); // do not wait for DNS after the deadline
+    set(CURLOPT_MAXCONNECTS, 1L); // a new connection replaces the old one
+    set(CURLOPT_QUICK_EXIT, 1L);  // do not wait for DNS after the deadline
     set(CURLOPT_ERRORBUFFER, error_text.data());
     set(CURLOPT_WRITEFUNCTION, keep_response);
     set(CURLOPT_WRITEDATA, &response);
@@ -120,6 +121,8 @@ struct http_client::impl {
     const auto left
       = std::chrono::ceil<std::chrono::milliseconds>(deadline - clock::now());
     set(CURLOPT_TIMEOUT_MS, std::max<long>(left.count(), 1)); // 0: no limit
+    set(CURLOPT_FRESH_CONNECT,
+        std::exchange(needs_new_connection, false) ? 1L : 0L);
     response.clear();
     if (const auto code = curl_easy_perform(handle.get()); code != CURLE_OK)
       throw std::runtime_error{describe(code)};
@@ -161,6 +164,7 @@ struct http_client::impl {
   std::string token;
   std::string ca_file;
   clock::time_point deadline;
+  bool needs_new_connection = false;
   std::string response;
   std::array<char, CURL_ERROR_SIZE> error_text{};
   // Declared last, because the handle points to the members above.
@@ -199,6 +203,14 @@ std::string http_client::header(const char* name) const {
 
 void http_client::set_deadline(clock::time_point deadline) {
   impl_->deadline = deadline;
+}
+
+void http_client::disconnect() {
+  impl_->needs_new_connection = true;
+}
+
+void http_client::set_token(std::string token) {
+  impl_->token = std::move(token);
 }
 
 } // namespace caucus::cli

@@ -48,6 +48,9 @@ public:
   [[nodiscard]] std::string header(const char* name) const;
 
   void set_deadline(clock::time_point deadline);
+  void set_token(std::string token);
+  /// Makes the next request open a new connection.
+  void disconnect();
 
 private:
   struct impl;

@@ -153,11 +153,12 @@ int print_reset_link(const admin_options& options) {
 }
 
 int list_two_factor_users(const admin_options& options) {
+  admin_connection node{options};
   std::string lines = "2FA\tROLE\tUSER\n";
   std::string after;
   do {
     const auto page = json::parse(
-      ask(options, "GET", "/api/v1/admin/second-factors?after=" + after));
+      node.ask("GET", "/api/v1/admin/second-factors?after=" + after));
     for (const auto& row : page.at("users"))
       lines += (row.at("enabled").get<bool>() ? "on\t" : "off\t")
                + row.at("role").get<std::string>() + '\t'

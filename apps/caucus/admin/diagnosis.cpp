@@ -138,9 +138,10 @@ int explain_message(const admin_options& options) {
   const auto path = "/api/v1/admin/deliveries/" + conv.value() + '/'
                     + std::to_string(options.seq) + "?user=" + options.user
                     + "&after=";
-  auto all = json::parse(ask(options, "GET", path));
+  admin_connection node{options};
+  auto all = json::parse(node.ask("GET", path));
   for (auto after = all.value("next", ""); !after.empty();) {
-    const auto page = json::parse(ask(options, "GET", path + after));
+    const auto page = json::parse(node.ask("GET", path + after));
     for (const auto& member : page.at("members"))
       all.at("members").push_back(member);
     after = page.value("next", "");

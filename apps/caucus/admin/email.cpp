@@ -23,12 +23,12 @@ std::string write_csv_field(const std::string& text) {
 }
 
 /// Repeats the request while the page's emails wait for the SMTP server.
-nlohmann::json wait_for_page(const admin_options& options,
+nlohmann::json wait_for_page(admin_connection& node,
                              const nlohmann::json& request) {
   for (;;) {
     try {
       return nlohmann::json::parse(
-        ask(options, "POST", "/api/v1/admin/activations", request));
+        node.ask("POST", "/api/v1/admin/activations", request));
     } catch (const rejected_request& why) {
       const auto problem = nlohmann::json::parse(why.body, nullptr, false);
       if (!problem.is_object() || problem.value("code", "") != "rate_limited")
@@ -40,13 +40,12 @@ nlohmann::json wait_for_page(const admin_options& options,
 }
 
 /// A failure names where to continue, which saves a retry the earlier pages.
-nlohmann::json request_page(const admin_options& options,
-                            nlohmann::json request) {
+nlohmann::json request_page(admin_connection& node, nlohmann::json request) {
   const std::string after = request.at("after");
   if (after.empty())
     request.erase("after");
   try {
-    return wait_for_page(options, request);
+    return wait_for_page(node, request);
   } catch (const std::runtime_error&) {
     if (!after.empty())
       std::cerr << "to continue, add --after '" << after << "'\n";
@@ -66,11 +65,12 @@ int invite_all(const admin_options& options) {
     {"email", options.by_email},    {"days", options.days},
     {"language", options.language}, {"after", options.after},
     {"run", draw_run_number()},     {"resend", options.resends}};
+  admin_connection node{options};
   std::size_t sent = 0;
   std::size_t skipped = 0;
   std::size_t printed = 0;
   do {
-    const auto page = request_page(options, request);
+    const auto page = request_page(node, request);
     for (const auto& row : page.at("users")) {
       if (row.contains("error"))
         std::cerr << row.value("user", "") << ": " << row.value("error", "")

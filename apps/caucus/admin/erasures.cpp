@@ -17,12 +17,13 @@
 namespace caucus::cli {
 
 int print_erasures(const admin_options& options) {
+  admin_connection node{options};
   std::string lines;
   std::string after;
   std::size_t unfinished = 0;
   do {
     const auto page = nlohmann::json::parse(
-      ask(options, "GET", "/api/v1/admin/erasures?after=" + after));
+      node.ask("GET", "/api/v1/admin/erasures?after=" + after));
     for (const auto& erasure : page.at("erasures")) {
       lines += erasure.dump() + '\n';
       unfinished += erasure.at("done") == erasure.at("total") ? 0 : 1;

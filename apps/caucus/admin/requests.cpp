@@ -97,28 +97,31 @@ target node_to_ask(const admin_options& options) {
   return *where;
 }
 
-std::string ask(const admin_options& options, std::string_view method,
-                const std::string& path, const json& body,
-                seconds response_timeout, seconds retry_time,
-                steady_clock::time_point deadline) {
-  const auto where = node_to_ask(options);
+admin_connection::admin_connection(const admin_options& options)
+  : options_(options), node_(node_to_ask(options), {}, {}, options.ca_file) {}
+
+std::string admin_connection::ask(std::string_view method,
+                                  const std::string& path, const json& body,
+                                  seconds response_timeout, seconds retry_time,
+                                  steady_clock::time_point deadline) {
   const auto until = steady_clock::now() + retry_time;
   for (;;) {
-    const bool has_no_key = runs_without_key(options.data);
-    const auto token
-      = options.data.empty() ? options.token
-        : has_no_key         ? "none"
-                     : make_token(options.data, limits::admin_token_default);
-    http_client node{where,
-                     std::min(steady_clock::now() + response_timeout, deadline),
-                     token, options.ca_file};
-    auto reply = send_to_node(node, method, path, body);
+    const bool has_no_key = runs_without_key(options_.data);
+    node_.set_token(options_.data.empty() ? options_.token
+                    : has_no_key
+                      ? "none"
+                      : make_token(options_.data, limits::admin_token_default));
+    node_.set_deadline(
+      std::min(steady_clock::now() + response_timeout, deadline));
+    auto reply = send_to_node(node_, method, path, body);
+    if (reply.status != 200)
+      node_.disconnect(); // a load balancer may then choose another node
     if (reply.status == 200)
       return std::move(reply.body);
     if (reply.status == 401 && has_no_key) {
       // Retry with the node's signing key. `authority_of` throws if the node
       // still has not stored one.
-      (void)authority_of(options.data);
+      (void)authority_of(options_.data);
       continue;
     }
     if (reply.status == 401) // the CLI uses tokens, not passwords
@@ -134,6 +137,19 @@ std::string ask(const admin_options& options, std::string_view method,
       throw no_response_error{reply.problem()};
     std::this_thread::sleep_for(limits::admin_poll);
   }
+}
+
+std::string admin_connection::ask(std::string_view method,
+                                  const std::string& path) {
+  return ask(method, path, json{});
+}
+
+std::string ask(const admin_options& options, std::string_view method,
+                const std::string& path, const json& body,
+                seconds response_timeout, seconds retry_time,
+                steady_clock::time_point deadline) {
+  return admin_connection{options}.ask(method, path, body, response_timeout,
+                                       retry_time, deadline);
 }
 
 std::string ask(const admin_options& options, std::string_view method,

@@ -69,4 +69,26 @@ std::string ask(const admin_options& options, std::string_view method,
 std::string ask(const admin_options& options, std::string_view method,
                 const std::string& path);
 
+/// Sends a series of requests on one connection, which saves the TCP and TLS
+/// handshakes of each. Use it only for idempotent requests: libcurl repeats a
+/// request if a reused connection closes before the response.
+class admin_connection {
+public:
+  /// `options` must outlive the connection.
+  explicit admin_connection(const admin_options& options);
+
+  /// Both overloads behave like the free function `ask`.
+  std::string ask(std::string_view method, const std::string& path,
+                  const nlohmann::json& body,
+                  std::chrono::seconds response_timeout = admin_request_time,
+                  std::chrono::seconds retry_time = admin_retry_time,
+                  http_client::clock::time_point deadline
+                  = http_client::clock::time_point::max());
+  std::string ask(std::string_view method, const std::string& path);
+
+private:
+  const admin_options& options_;
+  http_client node_;
+};
+
 } // namespace caucus::cli

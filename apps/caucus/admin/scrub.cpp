@@ -29,7 +29,9 @@ std::string describe_scrub_progress(const nlohmann::json& scrub) {
 }
 
 nlohmann::json wait_for_scrub(const admin_options& options) {
-  const auto started = nlohmann::json::parse(ask(options, "POST", scrub_path));
+  admin_connection connection{options};
+  const auto started
+    = nlohmann::json::parse(connection.ask("POST", scrub_path));
   auto scrub = started;
   auto print_at = std::chrono::steady_clock::now();
   for (std::string text; !(text = describe_scrub_progress(scrub)).empty();) {
@@ -38,7 +40,7 @@ nlohmann::json wait_for_scrub(const admin_options& options) {
       print_at = now + scrub_progress_pause;
     }
     std::this_thread::sleep_for(scrub_poll_pause);
-    scrub = nlohmann::json::parse(ask(options, "GET", scrub_path));
+    scrub = nlohmann::json::parse(connection.ask("GET", scrub_path));
   }
   // A node that has missed the start reports an older scrub.
   for (auto& node : scrub.at("nodes")) {
