@@ -9,6 +9,7 @@
 #include "support/text.hpp"
 
 #include <iostream>
+#include <mutex>
 #include <thread>
 #include <utility>
 
@@ -44,6 +45,11 @@ struct unknown_key : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
+/// The API key is over its rate limit, which is routine for a bulk transfer.
+struct throttled_request : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 template <class Attempt>
 auto retry_through_outage(Attempt attempt) {
   std::optional<steady_clock::time_point> until;
@@ -61,8 +67,9 @@ auto retry_through_outage(Attempt attempt) {
       if (until)
         continue;
       until = steady_clock::now() + api_outage_timeout;
-      std::cerr << "  " << why.what() << "; retrying for "
-                << api_outage_timeout.count() << " s\n";
+      if (dynamic_cast<const throttled_request*>(&why) == nullptr)
+        std::cerr << "  " << why.what() << "; retrying for "
+                  << api_outage_timeout.count() << " s\n";
     }
   }
 }
@@ -98,9 +105,14 @@ public:
   std::string run(const std::string& commands) {
     http_.set_deadline(steady_clock::now() + api_response_timeout);
     auto reply = require_success(http_.post("/api/v1/commands", commands));
-    for (const auto response : list_retried(reply.body))
-      if (response["err"]["retry"].is_true() && !is_internal_error(response))
-        throw std::runtime_error{response["err"]["text"].text()};
+    for (const auto response : list_retried(reply.body)) {
+      const auto error = response["err"];
+      if (!error["retry"].is_true() || is_internal_error(response))
+        continue;
+      if (error["code"].text() == "rate_limited")
+        throw throttled_request{error["text"].text()};
+      throw std::runtime_error{error["text"].text()};
+    }
     return std::move(reply.body);
   }
 
@@ -251,6 +263,38 @@ private:
   bool has_lasting_error_ = false;
 };
 
+/// Gives each background request a connection of its own, and reuses it later.
+/// Thread safe.
+class background_connections {
+public:
+  background_connections(target where, service_options options)
+    : where_(std::move(where)), options_(std::move(options)) {}
+
+  std::string run(const std::string& commands) {
+    auto api = take_connection();
+    auto reply = api->run_with_retries(commands);
+    const std::scoped_lock lock{mutex_};
+    idle_.push_back(std::move(api));
+    return reply;
+  }
+
+private:
+  std::unique_ptr<http_api> take_connection() {
+    const std::scoped_lock lock{mutex_};
+    if (idle_.empty())
+      return std::make_unique<http_api>(where_, options_,
+                                        retried_commands::first);
+    auto api = std::move(idle_.back());
+    idle_.pop_back();
+    return api;
+  }
+
+  target where_;
+  service_options options_;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<http_api>> idle_;
+};
+
 } // namespace
 
 void add_service_options(CLI::App& command, service_options& into) {
@@ -283,9 +327,8 @@ node_api open_http_api(const service_options& options) {
                         "use https://, or allow it with --allow-remote"};
   const auto api
     = std::make_shared<http_api>(*where, options, retried_commands::all);
-  // Has its own connection, because `api` uploads files meanwhile.
   const auto background
-    = std::make_shared<http_api>(*where, options, retried_commands::first);
+    = std::make_shared<background_connections>(*where, options);
   return {[api](const std::string& commands) {
             return api->run_with_retries(commands);
           },
@@ -302,7 +345,7 @@ node_api open_http_api(const service_options& options) {
           [background](std::string commands) {
             return std::async(std::launch::async,
                               [background, request = std::move(commands)] {
-                                return background->run_with_retries(request);
+                                return background->run(request);
                               });
           }};
 }

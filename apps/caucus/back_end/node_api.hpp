@@ -47,9 +47,9 @@ struct node_api {
     download{};
   /// Whether registration is open to anyone.
   std::function<bool()> is_open_to_all{};
-  /// Like `run`, but in the background, one request at a time. It retries only
-  /// for the first command, so the caller must resend later ones that fail.
-  /// Optional.
+  /// Like `run`, but in the background. Concurrent requests are unordered. It
+  /// retries only for the first command, so the caller must resend later ones
+  /// that fail. Optional.
   std::function<std::future<std::string>(std::string commands)> start{};
 };
 

@@ -4,6 +4,7 @@
 #include "apps/caucus/export/exporter.hpp"
 
 #include "apps/caucus/back_end/node_calls.hpp"
+#include "apps/caucus/export/read_ahead.hpp"
 #include "apps/caucus/export/readable_history.hpp"
 #include "apps/caucus/load/progress.hpp"
 #include "model/ids.hpp"
@@ -16,6 +17,7 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <span>
 #include <sstream>
 #include <unordered_set>
 
@@ -67,7 +69,8 @@ class export_run {
 public:
   export_run(const node_api& node, const std::string& directory,
              std::string user)
-    : node_(node), directory_(directory), user_(std::move(user)) {}
+    : live_node_(node), reads_(node, [this] { return predict_reads(); }),
+      node_(reads_.api()), directory_(directory), user_(std::move(user)) {}
 
   export_summary work() {
     if (!user_.empty())
@@ -84,7 +87,12 @@ public:
                                 + directory_.string()};
     std::filesystem::create_directory(directory_ / "messages");
     std::filesystem::create_directory(directory_ / "files");
+    // A whole server's export must read a group's members after its messages,
+    // or an import could show a removed member the later messages.
+    if (!user_.empty())
+      unpredicted_ = convs;
     write_conversations(convs);
+    unpredicted_ = {};
     write_users(); // last, to include members who joined during the export
     auto head = json_object{}
                   .set("format", "caucus")
@@ -126,11 +134,28 @@ private:
       return; // a service cannot act as this user
     read_all_rows(node_, make_read_as("conv.list", user_), "conversations",
                   [&](json_view row) {
+                    own_convs_.insert(row["conv"].text());
                     const auto state
                       = json_object{}.copy(row, {"folder", "draft", "notify"});
                     if (state.text() != "{}")
                       own_state_[row["conv"].text()] = state;
                   });
+  }
+
+  /// Returns the commands that the next conversation takes. The user's own
+  /// lists cannot replace the scan of all conversations, because an import
+  /// also stores messages whose author has never been a member.
+  std::vector<json_object> predict_reads() {
+    if (unpredicted_.empty())
+      return {};
+    const auto& conv = unpredicted_.front();
+    unpredicted_ = unpredicted_.subspan(1);
+    std::vector reads{make_first_history_read(conv)};
+    if (!is_direct(conv_id{conv}))
+      reads.push_back(make_members_read(conv));
+    if (!is_direct(conv_id{conv}) && own_convs_.contains(conv))
+      reads.push_back(make_info_read(conv));
+    return reads;
   }
 
   /// Returns the ID of the button that the user chose, or an empty string.
@@ -189,8 +214,7 @@ private:
       } catch (const node_rejection& reason) {
         // Not an error if the conversation was deleted during the export.
         read_or_report(conv, [&] {
-          if (!call_node(node_, make_op("conv.info").set("conv", conv),
-                         "conv_not_found")
+          if (!call_node(live_node_, make_info_read(conv), "conv_not_found")
                  .ok()
                  .is_null())
             summary_.lost.add(conv + ": " + reason.what());
@@ -222,9 +246,10 @@ private:
     const bool has_content
       = write_messages(conv, path, seqs, votes) || has_state || !votes.empty();
     row.set("conv", conv).set_list("votes", votes);
-    const auto info = call_node(node_, make_op("conv.info").set("conv", conv));
+    auto info = node_response{"{}"};
     if (user_.empty())
-      row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
+      info = call_node(node_, make_info_read(conv));
+    row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
     if (is_direct(conv_id{conv})) {
       const auto participants = participants_of(conv_id{conv});
       if (has_content)
@@ -236,6 +261,8 @@ private:
     // A former member must not see the group's current title.
     if (!user_.empty() && members.empty())
       return has_content ? std::optional{row} : std::nullopt;
+    if (!user_.empty())
+      info = call_node(node_, make_info_read(conv));
     row.copy(info.ok(), {"title"});
     if (user_.empty()) {
       row.copy(info.ok(), {"topic", "open", "public", "data", "keep_messages_s",
@@ -246,11 +273,20 @@ private:
     return row.set_list("members", members);
   }
 
+  static json_object make_info_read(const std::string& conv) {
+    return make_op("conv.info").set("conv", conv);
+  }
+
+  [[nodiscard]] json_object make_members_read(const std::string& conv) const {
+    auto command = make_op("conv.members").set("conv", conv);
+    return user_.empty() ? command : command.set("users", std::vector{user_});
+  }
+
   std::vector<std::string>
   read_members(const std::string& conv,
                const std::vector<std::uint64_t>& seqs) {
     std::vector<std::string> members;
-    read_all_rows(node_, make_op("conv.members").set("conv", conv), "members",
+    read_all_rows(node_, make_members_read(conv), "members",
                   [&](json_view member) {
                     members_.insert(member["user"].text());
                     if (is_wanted(member["user"].text()))
@@ -316,9 +352,12 @@ private:
       add_attachments(row, message, conv);
       file.add(row);
     };
-    read_readable_messages(node_, conv, take, [this](const std::string& loss) {
-      summary_.lost.add(loss);
-    });
+    const auto skip = [&](std::uint64_t seq) { seqs.push_back(seq); };
+    const auto on_loss = [&](const auto& loss) { summary_.lost.add(loss); };
+    if (user_.empty())
+      read_readable_messages(node_, conv, take, on_loss);
+    else
+      read_messages_of_user(node_, conv, user_, take, skip, on_loss);
     file.close();
     summary_.messages += cids.size();
     return !cids.empty();
@@ -473,12 +512,17 @@ private:
     return type;
   }
 
-  const node_api& node_;
+  const node_api& live_node_;
+  read_ahead reads_;
+  const node_api& node_; // may return responses that `reads_` has fetched
   std::filesystem::path directory_;
   std::string user_;              // empty: all users
   std::set<std::string> members_; // of all conversations so far
   /// The folder, draft and notification level of `user_`, by conversation.
   std::map<std::string, json_object> own_state_;
+  std::set<std::string> own_convs_; // of `user_`
+  /// The conversations whose reads `reads_` has not been told yet.
+  std::span<const std::string> unpredicted_;
   std::vector<std::string> new_files_; // first saved for this conversation
   export_summary summary_;
 };
