@@ -289,8 +289,11 @@ public:
     error_code not_pollable;
     input_.assign(STDIN_FILENO, not_pollable);
     client().start(clock::now());
-    if (screen_ != nullptr)
+    if (screen_ != nullptr) {
       client().note_input();
+      // The status line counts the unread messages of all conversations.
+      presenter_.load_all_with_names([] {});
+    }
     while (!ends_) {
       client().run(clock::now());
       if (login_due_)
@@ -307,7 +310,8 @@ public:
     std::vector<std::string> problems;
     for (const auto& one : client().unsent().all())
       problems.push_back("! not sent: " + safe_text(one.text));
-    if (screen_ == nullptr && lines_.next() && !presenter_.quits())
+    if (screen_ == nullptr && (lines_.next() || presenter_.awaits_list())
+        && !presenter_.quits())
       problems.emplace_back("! some input was not processed");
     if (const auto count = presenter_.failed_lines();
         screen_ == nullptr && count > 0)

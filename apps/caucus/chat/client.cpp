@@ -144,6 +144,7 @@ void client::on_hello(const packet& response) {
   registry_.names.mark_outdated();
   set_state(client_state::catching_up);
   catch_up_at_.reset();
+  may_lack_events_ = true;
   catch_up();
 }
 
@@ -226,6 +227,7 @@ void client::on_closed(std::uint16_t code, const std::string& why,
     conversation.filling = false;
     conversation.typists.clear();
   }
+  stop_listing();
   rows_asked_.clear();
   texts_wanted_.clear();
   registry_.users.clear();
@@ -348,11 +350,13 @@ void client::take_event(const packet& packet) {
   } else if (ev == "typing") {
     take_typing(packet);
   } else if (ev == "heads") {
+    may_lack_events_ = true;
     take_heads(packet);
     // `heads` means that the node dropped events, possibly including receipts.
     if (!cursor_.empty())
       plan_catch_up(random_up_to(retry_delay.count()));
   } else if (ev == "resync") {
+    may_lack_events_ = true;
     registry_.names.mark_outdated();
     plan_catch_up(random_up_to(packet.within_ms));
     later(random_up_to(packet.within_ms), [this] { reload_presence(); });
@@ -369,6 +373,8 @@ void client::take_entry(const entry& entry) {
   if (entry.kind == entry_kind::member_removed
       && std::ranges::count(entry.members, options_.user) > 0)
     return drop(entry.conv, {.code = "not_member"});
+  if (awaits_sync(entry.conv))
+    return plan_catch_up(hole_grace);
   auto& conversation = registry_.ensure(entry.conv, entry.seq - 1);
   if (conversation.known())
     return deliver(conversation, {entry});
@@ -410,6 +416,8 @@ void client::take_first_seq(conversation& conversation,
 
 void client::take_heads(const packet& packet) {
   for (const auto& [conv, head] : packet.heads) {
+    if (awaits_sync(conv))
+      continue;
     auto& conversation = registry_.ensure(conv, head);
     if (!conversation.known())
       load_row(conv);
@@ -553,6 +561,11 @@ std::map<std::string, std::uint64_t> client::since(const std::string& after) {
   return result;
 }
 
+bool client::awaits_sync(const std::string& conv) {
+  return may_lack_events_ && has_list_ && !has_all_
+         && registry_.at(conv) == nullptr && !rows_asked_.contains(conv);
+}
+
 void client::touch(const std::string& conv) {
   if (!cursor_.empty() && touched_.insert(conv).second
       && touched_.size() == touched_max + 1)
@@ -580,7 +593,7 @@ void client::catch_up() {
   if (has_list_)
     verify_newest_entry(false);
   else
-    load_list({{"order", "recent"}});
+    load_newest();
 }
 
 void client::verify_newest_entry(bool linearizable) {
@@ -630,7 +643,9 @@ void client::reload_everything() {
   registry_.all().clear();
   unverified_.clear();
   marks_owed_.clear();
-  has_list_ = false;
+  has_list_ = has_all_ = false;
+  is_reloaded_ = true;
+  stop_listing();
   catch_up();
 }
 
@@ -638,8 +653,10 @@ void client::end_catch_up(const packet& last_page) {
   is_catching_up_ = false;
   if (!last_page.rejected) {
     has_list_ = true;
+    may_lack_events_ = may_lack_events_ && catch_up_at_.has_value();
     touched_.clear();
     go_online();
+    serve_list_waiters();
   } else if (state_ == client_state::catching_up) {
     lose("server error: " + last_page.rejected->code); // try another node
   } else if (connected()) {
@@ -647,19 +664,87 @@ void client::end_catch_up(const packet& last_page) {
   }
 }
 
-void client::load_list(json command) {
-  const bool is_first = command.contains("order");
-  command.update({{"op", "conv.list"}, {"limit", limits::list_page_max}});
-  ask(command, [this, is_first](const packet& page) {
-    if (is_first)
-      cursor_ = page.partial ? std::string{} : page.cursor;
+void client::load_newest() {
+  ask({{"op", "conv.list"},
+       {"order", "recent"},
+       {"limit", limits::list_page_max}},
+      [this](const packet& page) {
+        cursor_ = page.partial ? std::string{} : page.cursor;
+        if (page.rejected)
+          return end_catch_up(page);
+        for (const auto& row : page.rows)
+          take_row(row);
+        has_all_ = page.next.empty() && !page.partial;
+        // Without a cursor, `sync` must name every conversation. After a
+        // reload, the open conversation may be an older one.
+        if (has_all_ || (!cursor_.empty() && !is_reloaded_))
+          end_catch_up(page);
+        else
+          start_listing();
+      });
+}
+
+void client::load_all(std::function<void()> then) {
+  list_waiters_.push_back(std::move(then));
+  serve_list_waiters();
+}
+
+void client::serve_list_waiters() {
+  if (has_all_)
+    for (const auto& then : std::exchange(list_waiters_, {}))
+      then();
+  else if (!list_waiters_.empty() && has_list_ && open_ranges_ == 0
+           && state_ == client_state::online)
+    start_listing();
+}
+
+/// Paginates by ID, which is a stable order. The loaded conversations are a
+/// sample of all, so their IDs split the list into ranges of similar length.
+void client::start_listing() {
+  const auto& loaded = registry_.all();
+  const auto count
+    = loaded.size() < limits::list_page_max ? 1 : limits::pages_in_flight_max;
+  std::vector<std::string> bounds(count + 1);
+  for (std::size_t i = 1; i < count; ++i)
+    bounds[i]
+      = std::next(loaded.begin(),
+                  static_cast<std::ptrdiff_t>(i * loaded.size() / count))
+          ->first;
+  open_ranges_ = count;
+  for (std::size_t i = 0; i < count; ++i)
+    load_range(bounds[i], bounds[i + 1]);
+}
+
+void client::stop_listing() {
+  open_ranges_ = 0;
+  ++listing_;
+}
+
+void client::load_range(const std::string& after, const std::string& last) {
+  json command{{"op", "conv.list"}, {"limit", limits::list_page_max}};
+  if (!after.empty())
+    command["after"] = after;
+  ask(command, [this, after, last, mine = listing_](const packet& page) {
+    if (mine != listing_ || !connected())
+      return;
+    if (page.rejected && page.rejected->code != "rate_limited")
+      return lose("server error: " + page.rejected->code); // try another node
+    if (page.rejected || page.partial)
+      return later(retry_delay, [this, after, last, mine] {
+        if (mine == listing_)
+          load_range(after, last);
+      });
     for (const auto& row : page.rows)
       take_row(row);
-    if (page.next.empty() && !page.partial)
-      return end_catch_up(page);
-    // `/open` needs every conversation. Paginate by ID, which is a stable
-    // order.
-    load_list(is_first ? json::object() : json{{"after", page.next}});
+    if (!page.next.empty() && (last.empty() || page.next < last))
+      return load_range(page.next, last);
+    if (--open_ranges_ > 0)
+      return;
+    has_all_ = true;
+    if (has_list_)
+      serve_list_waiters();
+    else
+      end_catch_up(page);
   });
 }
 

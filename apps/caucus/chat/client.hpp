@@ -154,6 +154,9 @@ public:
   /// error, or null.
   void load_older(const std::string& conv,
                   std::function<void(const failure* problem)> then);
+  /// The client starts with only the most recent conversations. This loads the
+  /// others, if necessary after a reconnect, and then calls `then`.
+  void load_all(std::function<void()> then);
 
   /// Stores a conversation summary from a response.
   void take_row(const row& from);
@@ -175,6 +178,7 @@ public:
   [[nodiscard]] chat::conversation_registry& registry() noexcept {
     return registry_;
   }
+  [[nodiscard]] bool has_all() const noexcept { return has_all_; }
   [[nodiscard]] bool shows_names() const noexcept { return shows_names_; }
   [[nodiscard]] const send_queue& unsent() const noexcept {
     return send_queue_;
@@ -230,7 +234,8 @@ private:
   void send_marks();
   void send_mark(const conversation& conversation, mark_kind kind);
   // -- syncing missed events
-  /// Fetches the changes since the cursor, or all conversations the first time.
+  /// Fetches the changes since the cursor, or the most recent conversations the
+  /// first time.
   void catch_up();
   /// Schedules `catch_up`, unless it is already scheduled earlier.
   void plan_catch_up(clock::duration delay);
@@ -241,7 +246,16 @@ private:
   void verify_newest_entry(bool linearizable);
   void report_rollback();
   void reload_everything();
-  void load_list(json command);
+  void load_newest();
+  void serve_list_waiters();
+  void start_listing();
+  void stop_listing();
+  /// Loads the conversations from after `after` up to at least `last`. An empty
+  /// ID means no bound.
+  void load_range(const std::string& after, const std::string& last);
+  /// Whether to leave an unloaded conversation to the next `sync`, which alone
+  /// can tell where its missed events begin.
+  [[nodiscard]] bool awaits_sync(const std::string& conv);
   void load_changes(const std::string& cursor, const std::string& after);
   /// Records that a conversation has changed since the last `sync`.
   void touch(const std::string& conv);
@@ -289,7 +303,13 @@ private:
   std::size_t url_ = 0;
   std::string next_url_; // from `goaway`; empty: use `options_.urls`
   std::uint64_t goaway_delay_ms_ = 0;
-  bool has_list_ = false; // whether the conversation list is fully loaded
+  bool has_list_ = false;    // whether enough is loaded to resume with `sync`
+  bool has_all_ = false;     // whether every conversation is loaded
+  bool is_reloaded_ = false; // whether the cache has ever been dropped
+  bool may_lack_events_ = false; // until the next `sync` has ended
+  std::vector<std::function<void()>> list_waiters_; // of `load_all`
+  std::size_t open_ranges_ = 0;                     // of the running listing
+  std::uint64_t listing_ = 0;                       // generation number
   // The sync cursor. If empty, a `sync` request must list all conversations.
   std::string cursor_;
   std::set<std::string> touched_;

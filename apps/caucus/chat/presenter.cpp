@@ -2,6 +2,7 @@
 #include "apps/caucus/chat/presenter.hpp"
 
 #include "apps/caucus/chat/safe_text.hpp"
+#include "model/ids.hpp"
 #include "model/limits.hpp"
 
 #include <nlohmann/json.hpp>
@@ -73,7 +74,8 @@ bool presenter::takes(std::string_view line) const {
   const auto action = read_line(typed_text(line)).action;
   if (action == verb::quit || action == verb::help)
     return true;
-  if (in_flight_ > 0 || client_.unsent().size() >= unsent_pause)
+  if (in_flight_ > 0 || awaits_list()
+      || client_.unsent().size() >= unsent_pause)
     return false;
   // A message is accepted even while offline, because the send queue holds it.
   if (action == verb::send && !current_.empty())
@@ -82,7 +84,8 @@ bool presenter::takes(std::string_view line) const {
 }
 
 bool presenter::idle() const {
-  return in_flight_ == 0 && client_.unsent().empty() && details_.idle();
+  return in_flight_ == 0 && !awaits_list() && client_.unsent().empty()
+         && details_.idle();
 }
 
 void presenter::take_line(std::string_view line) {
@@ -109,7 +112,7 @@ void presenter::run(const line_command& line) {
         view_.notice(help);
       return;
     case verb::quit: quits_ = true; return;
-    case verb::list: return list();
+    case verb::list: return load_all([this] { list(); });
     case verb::open: return open_named(line.text, /*may_be_prefix=*/true);
     case verb::direct:
     case verb::group:
@@ -179,15 +182,62 @@ void presenter::list() {
     view_.notice(list_line(*conversation, client_.registry()));
 }
 
+void presenter::load_all(std::function<void()> next) {
+  if (client_.has_all())
+    return next();
+  ++list_waits_;
+  load_all_with_names([this, next = std::move(next)] {
+    --list_waits_;
+    next();
+  });
+}
+
+void presenter::load_all_with_names(std::function<void()> next) {
+  client_.load_all([this, next = std::move(next)] { load_peer_names(next); });
+}
+
+void presenter::load_peer_names(std::function<void()> next) {
+  std::vector<std::string> users{client_.user()};
+  for (const auto* conversation : client_.registry().sorted())
+    users.push_back(conversation->about.peer);
+  details_.load_names(users, std::move(next));
+}
+
+/// Only an ID or a number is unambiguous before all conversations are loaded.
 void presenter::open_named(const std::string& name, bool may_be_prefix) {
   const auto found = client_.registry().find(name, may_be_prefix);
-  if (!found)
+  if (found
+      && (client_.has_all() || found.value()->conv() == name
+          || std::to_string(found.value()->number) == name))
+    return open(*found.value());
+  if (client_.has_all())
     return fail(found.error());
-  open(*found.value());
+  // Text that is typed meanwhile must not reach the previous conversation.
+  current_.clear();
+  const auto retry = [this, name, may_be_prefix, mine = ++openings_] {
+    if (mine == openings_)
+      open_named(name, may_be_prefix);
+  };
+  if (!valid_conv_id(name))
+    return load_all(retry);
+  ++in_flight_;
+  client_.ask({{"op", "conv.info"}, {"conv", name}},
+              [this, name, retry](const packet& response) {
+                --in_flight_;
+                if (response.rejected || response.info.conv != name)
+                  return load_all(retry); // a title can look like an ID
+                client_.take_row(response.info);
+                ++in_flight_;
+                load_peer_names([this, retry] {
+                  --in_flight_;
+                  retry();
+                });
+              });
 }
 
 void presenter::open(conversation& conversation) {
   current_ = conversation.conv();
+  ++openings_;
   shows_stale_seqs_ = false;
   client_.watch(conversation);
   shown_from_ = conversation.log.seen() + 1;
@@ -311,10 +361,7 @@ void presenter::state_changed() {
   view_.state(client_.state(), state_line(client_));
   if (client_.state() != client_state::online)
     return;
-  std::vector<std::string> users{client_.user()};
-  for (const auto* conversation : client_.registry().sorted())
-    users.push_back(conversation->about.peer);
-  details_.load_names(users, [this] { load_details(); });
+  load_peer_names([this] { load_details(); });
 }
 
 void presenter::joined(conversation& conversation,

@@ -32,6 +32,8 @@ public:
   [[nodiscard]] bool takes(std::string_view line) const;
   /// Whether no request or message is pending.
   [[nodiscard]] bool idle() const;
+  /// Whether a command is waiting for the list of all conversations.
+  [[nodiscard]] bool awaits_list() const noexcept { return list_waits_ > 0; }
   [[nodiscard]] bool quits() const noexcept { return quits_; }
   /// How many messages and commands this client or the node has rejected.
   [[nodiscard]] std::size_t failed_lines() const noexcept {
@@ -40,6 +42,9 @@ public:
 
   /// Loads a page of older lines of the open conversation, then calls `next`.
   void load_page(std::function<void()> next);
+
+  /// Loads all conversations and their users' names, without delaying input.
+  void load_all_with_names(std::function<void()> next);
 
   /// Starts or stops the user's typing indicator.
   void typing(bool on);
@@ -64,6 +69,9 @@ private:
   void run(const line_command& line);
   void run_here(const line_command& line, conversation& conversation);
   void list();
+  /// Like `load_all_with_names`, but a script's next line waits.
+  void load_all(std::function<void()> next);
+  void load_peer_names(std::function<void()> next);
   void open(conversation& conversation);
   void open_named(const std::string& name, bool may_be_prefix);
   /// Loads the summary of a new conversation and opens it.
@@ -89,6 +97,8 @@ private:
   std::uint64_t shown_from_ = 0;            // seq of the oldest line shown
   std::map<std::string, std::string> told_; // last presence shown, by user
   std::size_t in_flight_ = 0;
+  std::size_t list_waits_ = 0;
+  std::uint64_t openings_ = 0; // lets a later `/open` cancel a waiting one
   std::size_t failed_lines_ = 0;
   /// The server has lost data, so the message numbers on screen may be wrong.
   /// Reset by the next `/open`.
