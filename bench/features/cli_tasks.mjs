@@ -84,8 +84,9 @@ const asBackend = data => ["--url", data.url, "--key", data.accounts.backend.tok
 
 /** @type {(hasThreads: boolean) => Case} */
 const importSlack = hasThreads => async data => {
-  const args = ["import", "slack", writeSlackExport(data, hasThreads), "--allow-open-registration", ...asBackend(data)];
   const items = data.counts.imported;
+  const zip = writeSlackExport(data, { dir: data.server.dir, count: items, hasThreads });
+  const args = ["import", "slack", zip, "--allow-open-registration", ...asBackend(data)];
   return trialOf(args, { trips: 6 + Math.ceil(items / MESSAGES_PER_REQUEST), items });
 };
 

@@ -4,18 +4,18 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { times } from "./dataset.mjs";
 
-/** @typedef {import("./dataset.mjs").Dataset} Dataset */
+/** @typedef {Pick<import("./dataset.mjs").Dataset, "newId" | "newText" | "random">} Generator */
 
 const MESSAGES_PER_DAY = 500;
 
 /**
  * Returns the path of the zip file. With threads, every tenth message starts a thread of three replies.
- * @param {Dataset} data
- * @param {boolean} hasThreads
+ * @param {Generator} data
+ * @param {{ dir: string, count: number, hasThreads: boolean }} options `count` is the number of messages
  */
-export function writeSlackExport(data, hasThreads) {
+export function writeSlackExport(data, { dir, count, hasThreads }) {
   const name = data.newId();
-  const cwd = join(data.server.dir, name);
+  const cwd = join(dir, name);
   mkdirSync(join(cwd, name), { recursive: true });
   /** @type {(file: string, content: unknown) => void} */
   const write = (file, content) => writeFileSync(join(cwd, file), JSON.stringify(content));
@@ -26,7 +26,7 @@ export function writeSlackExport(data, hasThreads) {
   );
   write("channels.json", [{ id: `C${name}`, name, creator: ids[0], members: ids }]);
   const secondsOf = (/** @type {number} */ i) => 1_699_920_000 + Math.floor((86400 * i) / MESSAGES_PER_DAY);
-  const messages = times(data.counts.imported, i => ({
+  const messages = times(count, i => ({
     type: "message",
     user: data.random.pick(ids),
     ts: `${secondsOf(i)}.000100`,
