@@ -77,7 +77,9 @@ public:
                              .set("allow_disabled", true);
       const auto response = call_or_ignore(command);
       const auto page = response.ok();
-      if (page.is_null() || page["first_seq"].number() > after_ + 1)
+      // Release 1.2 ignores the filter, and then includes `changed`.
+      if (page.is_null() || !page["changed"].is_null()
+          || page["first_seq"].number() > after_ + 1)
         return;
       take_filtered_page(page, skip);
     }

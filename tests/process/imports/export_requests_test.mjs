@@ -35,6 +35,8 @@ before(async () => {
   await parallel(range(300), 16, i => ask("conv.put", { conv: `a:other${i}`, members: ["bob"] }));
   await ask("conv.put", { conv: "a:member", members: ["ann", "bob", ...users] });
   await fill("a:member", 6000, [1, 5000]);
+  await ask("conv.put", { conv: "a:member", title: "A system message has no number" });
+  await ask("msg.send", { as: "ann", conv: "a:member", cid: "last", body: { text: "last" } });
   await ask("conv.put", { conv: "a:never-joined", members: ["bob"] });
   await fill("a:never-joined", 1000, [150, 999]);
   await ask("conv.put", { conv: "a:hidden", members: ["bob"], history: "joined" });
@@ -90,7 +92,7 @@ async function exportAnn(name, change) {
   assert.deepEqual(Object.fromEntries(found), {
     "a:hidden": numbered([201], 1),
     "a:left": numbered([50, 100, 150, 200, 250]),
-    "a:member": numbered([2, 5001], 1),
+    "a:member": [...numbered([2, 5001], 1), ...numbered([6001])],
     "a:never-joined": numbered([151, 1000], 1),
   });
   return counts;
@@ -102,10 +104,14 @@ test("a user's export batches its reads, and downloads little of the other membe
   assert(bytes <= 600e3, `${bytes} bytes`);
 });
 
-test("a user's export is the same if the server rejects the history filter", async () => {
-  const { requests } = await exportAnn("unfiltered", body => body.replaceAll('"filter":"own"', '"filter":"unknown"'));
-  assert(requests <= 45, `${requests} requests`);
-});
+for (const [verb, field] of [
+  ["rejects", '"filter":"unknown"'],
+  ["ignores", '"unknown":"own"'],
+])
+  test(`a user's export is the same if the server ${verb} the history filter`, async () => {
+    const { requests } = await exportAnn(verb, body => body.replaceAll('"filter":"own"', field));
+    assert(requests <= 45, `${requests} requests`);
+  });
 
 for (const words of [["erasures"], ["list-second-factors"], ["invite-all"], ["explain", "a:member", "1"], ["scrub"]])
   test(`admin ${words[0]} sends all its requests on one connection`, async () => {
