@@ -100,7 +100,7 @@ const STORY = {
 
 /// All the commands that user 0 sends in some parts of the story.
 const COSTS = {
-  "writing to one person": ["msg.history", "conv.members", "typing", "msg.send"],
+  "writing to one person": ["msg.history", "conv.members", "contact.list", "typing", "msg.send"],
   "an unknown author": ["notifications.get"],
   // The checkpoint has reported new receipts in the small and the direct conversation. `profile.get` is absent.
   "a second look": [

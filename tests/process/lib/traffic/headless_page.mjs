@@ -46,6 +46,7 @@ export class HeadlessPage {
       store.presenceOf(conversation.peer);
       if (conversation.last) store.profiles.authorOf(conversation.last);
     }
+    if (store.current?.kind === "direct") store.wantContacts();
     store.presenceOf(store.current?.peer, { withLastSeen: true });
     for (const user of store.membersOf(store.openConv)?.keys() ?? []) store.presenceOf(user);
     for (const line of store.current?.log.lines ?? []) store.profiles.authorOf(line);
