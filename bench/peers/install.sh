@@ -46,7 +46,7 @@ install_debian() {
 install_npm() {
   cp "$root"/bench/peers/*.mjs "$peers/node/"
   ! cmp -s "$root/bench/peers/package.json" "$peers/node/.done" || return 0
-  say "fetching socket.io and the clients of redis and NATS from npm"
+  say "fetching socket.io and the redis client from npm"
   cp "$root/bench/peers/package.json" "$peers/node/"
   (cd "$peers/node" && npm install --ignore-scripts --no-package-lock --no-audit \
     --no-fund --loglevel=error >/dev/null)
@@ -68,4 +68,6 @@ install_debian || echo "    skipping redis and ejabberd: apt-get could not fetch
 install_npm || echo "    skipping the servers that run on Node: npm could not install their packages"
 install_go centrifugo github.com/centrifugal/centrifugo/v6@v6.9.1
 # Debian's NATS is too old for `sync_interval`.
-install_go nats-server github.com/nats-io/nats-server/v2@v2.14.5
+install_go nats-server github.com/nats-io/nats-server/v2@v2.15.4
+# JetStream's load generator. Go's build cache makes a second run quick.
+[ ! -x "$peers/bin/nats-server" ] || go build -C "$root/bench/peers/jetstream" -o "$peers/bin/jetstream"

@@ -95,7 +95,7 @@ start_jetstream() { start_nats "$1" jetstream; }
 # Starts three servers. Usage: start_jetstream_cluster DIR SYNC_INTERVAL
 start_jetstream_cluster() {
   local ports i
-  [ -x "$peers/bin/nats-server" ] && [ -e "$peers/node/.done" ] || return 1
+  [ -x "$peers/bin/nats-server" ] && [ -x "$peers/bin/jetstream" ] || return 1
   read -ra ports < <(free_ports 6)
   for i in 0 1 2; do
     port="${ports[i]}"

@@ -44,7 +44,7 @@ room() {
 # Usage: measure PEER
 measure() {
   if [[ "$1" = jetstream_3* ]]; then
-    node "$peers/node/jetstream.mjs" "$port" 5 "${pids[@]}" \
+    "$peers/bin/jetstream" "$port" 5 "${pids[@]}" \
       | tee "$results/replicas-$1.json" || echo "    $1: the load failed"
     return 0
   fi
