@@ -35,8 +35,10 @@ std::string position_of_segment(const conv_id& conv,
 
 /// Converts an index lookup into a rate-limit cost, measured in database rows
 /// read.
-std::size_t rows_for(const lookup& found) {
-  return 2 + found.bytes / 2048 + found.candidates.size() / 16;
+std::size_t rows_for(const lookup& found, std::size_t terms) {
+  if (found.candidates.empty())
+    return 3 + terms;
+  return 4 + found.bytes / 2048 + found.candidates.size() / 16;
 }
 
 class page_finder {
@@ -55,10 +57,12 @@ public:
     // Start the work budget only after skipping to the cursor, so that every
     // page of results makes progress.
     const auto units_max = result_.work.units() + limits::search_page_units;
-    while (!queue_.empty())
-      if ((result_.work.units() > units_max && !result_.stopped_at.empty())
-          || !take_next())
+    while (!queue_.empty()) {
+      const bool must_end = result_.work.units() > units_max;
+      const auto position = must_end ? queue_.begin()->first : std::string{};
+      if (!take_next(must_end) || (must_end && result_.stopped_at == position))
         return result_;
+    }
     result_.stopped_at.clear();
     return result_;
   }
@@ -95,16 +99,21 @@ private:
   }
 
   /// Looks up the next range of messages in the index, or verifies the next
-  /// possible match. Returns false if the result page is full.
-  bool take_next() {
+  /// possible match. Returns false if the result page is full. A range without
+  /// candidates moves the cursor only if the page `must_end`, because that
+  /// needs the user's membership.
+  bool take_next(bool must_end = false) {
     auto next = queue_.extract(queue_.begin());
     auto& [id, seqs, candidates] = next.mapped();
+    const bool is_range = candidates.empty();
+    if (is_range)
+      candidates = look_up(id, seqs);
+    if (candidates.empty() && !must_end)
+      return true;
     const auto& conv = find_readable(id);
     if (!conv || seqs.last < conv->first_seq)
       return true;
-    if (candidates.empty())
-      candidates = look_up(*conv, seqs);
-    else if (!check_candidate(*conv, candidates.back().seq, next.key()))
+    if (!is_range && !check_candidate(*conv, candidates.back().seq, next.key()))
       return false;
     if (next.key() > asked_.after)
       result_.stopped_at = next.key();
@@ -119,13 +128,19 @@ private:
     return true;
   }
 
-  std::vector<candidate> look_up(const conversation_row& conv, seq_range seqs) {
-    // Exclude the messages hidden from this user, or the pagination cursor
-    // could reveal that one of them contains the search term.
-    seqs.after = std::max(seqs.after, previous_seq(conv.first_seq));
-    auto found = index_.find(conv.conv, seqs, asked_.wanted.terms());
+  /// Reads the user's membership only if there are candidates. Hidden ones must
+  /// affect neither the result nor the cost, or the pagination cursor could
+  /// reveal that one of them contains the search term.
+  std::vector<candidate> look_up(const conv_id& id, seq_range seqs) {
+    auto found = index_.find(id, seqs, asked_.wanted.terms());
     result_.is_complete &= found.is_complete;
-    result_.work.rows += rows_for(found);
+    if (!found.candidates.empty()) {
+      const auto& conv = find_readable(id);
+      std::erase_if(found.candidates, [&](const candidate& message) {
+        return !conv || message.seq < conv->first_seq;
+      });
+    }
+    result_.work.rows += rows_for(found, asked_.wanted.terms().size());
     std::erase_if(found.candidates, [&](const candidate& message) {
       return message.sent_ms < asked_.wanted.filter().since_ms;
     });
@@ -156,7 +171,6 @@ private:
     const auto [known, is_new] = readable_.try_emplace(conv);
     if (!is_new)
       return known->second;
-    result_.work.rows += 2;
     if (const auto row = store_.conversation_for(conv, asked_.user))
       known->second = {.conv = conv, .first_seq = row->first_seq};
     return known->second;

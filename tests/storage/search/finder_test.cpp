@@ -207,6 +207,25 @@ TEST_CASE_FIXTURE(rig,
   CHECK(index->failures() == 0);
 }
 
+TEST_CASE_FIXTURE(rig,
+                  "only a conversation with a candidate costs a row, and a "
+                  "hidden candidate changes no cost") {
+  fill_shard(20);
+  for (const auto& conv : convs)
+    say("coffee", 1, conv);
+  say("tea");
+  run_round();
+  const auto& counts = db->handles().counts;
+  const auto before = counts.rows_read + counts.cache_hits;
+  CHECK(find("tea") == seqs{2});
+  CHECK(counts.rows_read + counts.cache_hits - before < 10);
+  const auto work_of = [&](const std::string& text) {
+    CHECK(find(text, user_id{"eve"}).empty());
+    return last.work.rows;
+  };
+  CHECK(work_of("coffee") == work_of("absent"));
+}
+
 TEST_CASE_FIXTURE(rig, "only members find a message") {
   say("tea");
   CHECK(find("tea", user_id{"eve"}).empty());
