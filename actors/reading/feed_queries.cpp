@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <map>
 #include <string_view>
 
 namespace caucus {
@@ -22,12 +23,39 @@ feed_position end_of_feed(storage::state_store& store, shard_id shard) {
   return position_of(log_index{store.applied(shard).value() + 1}, 0);
 }
 
+/// Loads the entries of one page, which repeats its conversations and authors.
+class entry_loader {
+public:
+  explicit entry_loader(storage::state_store& store) : store_(store) {}
+
+  std::optional<conv_entry> load(const conv_id& conv, message_seq seq) {
+    auto& row = convs_[conv];
+    if (!row || row->head < seq)
+      row = store_.conversation(conv);
+    if (!row)
+      return std::nullopt;
+    const auto shard = shard_of(conv);
+    return load_entry(store_, *row, seq, [this, shard](const user_id& user) {
+      const auto [known, is_new] = erased_.try_emplace({shard, user});
+      if (is_new)
+        known->second = store_.erasures(shard)(user);
+      return known->second;
+    });
+  }
+
+private:
+  storage::state_store& store_;
+  std::map<conv_id, std::optional<conversation_row>> convs_;
+  std::map<std::pair<shard_id, user_id>, bool> erased_;
+};
+
 std::optional<frame::event> load_event(storage::state_store& store,
+                                       entry_loader& entries,
                                        const feed_row& row) {
   switch (row.kind) {
     case feed_kind::entry: {
       const conv_id conv{row.name};
-      if (auto entry = load_entry(store, conv, row.seq))
+      if (auto entry = entries.load(conv, row.seq))
         return frame::entry_event{conv, std::move(*entry)};
       break;
     }
@@ -119,7 +147,7 @@ public:
     if (events_.size() == query_.limit || rows_ == limits::feed_rows_max)
       return false;
     ++rows_;
-    const auto event = load_event(store_, row);
+    const auto event = load_event(store_, entries_, row);
     auto json = event ? net::encode_event(*event) : std::string{};
     if (!event || !(query_.types.empty() || has_type(json, query_.types)))
       return true;
@@ -143,6 +171,7 @@ public:
 private:
   storage::state_store& store_;
   const read_feed& query_;
+  entry_loader entries_{store_};
   std::vector<feed_item> events_;
   std::size_t rows_ = 0;
   std::size_t bytes_ = 0;

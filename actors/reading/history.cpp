@@ -91,6 +91,12 @@ void finish_page(frame::history_page& page, bool newest) {
     std::ranges::reverse(page.messages);
 }
 
+/// Returns what remains of `range` for a scan that has passed `seq`.
+frame::seq_range beyond(frame::seq_range range, message_seq seq, bool newest) {
+  return newest ? frame::seq_range{range.from, previous_seq(seq)}
+                : frame::seq_range{next_seq(seq), range.to};
+}
+
 } // namespace
 
 frame::history_page history_reader::read(const frame::msg_history& request) {
@@ -151,11 +157,16 @@ frame::history_page history_reader::read_filtered(history_filter filter,
   auto rest = range; // not scanned yet
   auto count = limit + 1;
   for (std::size_t batches = 1; rest.size() > 0 && !page.more; ++batches) {
+    const auto part = filter == history_filter::own
+                        ? skip_foreign_blocks(page, rest, newest)
+                        : rest;
+    if (page.more || rest.size() == 0)
+      break;
     auto batch
-      = store_.messages(conv_.conv, previous_seq(rest.from), next_seq(rest.to),
+      = store_.messages(conv_.conv, previous_seq(part.from), next_seq(part.to),
                         count, newest, limits::page_bytes_max);
     if (batch.empty())
-      break;
+      rest = beyond(rest, newest ? part.from : part.to, newest);
     if (newest)
       std::ranges::reverse(batch);
     for (auto& entry : batch) {
@@ -163,8 +174,7 @@ frame::history_page history_reader::read_filtered(history_filter filter,
       page.more = !add_or_skip(page, entry, filter, limit);
       if (page.more)
         break;
-      rest = newest ? frame::seq_range{rest.from, previous_seq(seq)}
-                    : frame::seq_range{next_seq(seq), rest.to};
+      rest = beyond(rest, seq, newest);
     }
     if (batches == limits::history_batches_max)
       page.more = rest.size() > 0;
@@ -179,6 +189,35 @@ frame::history_page history_reader::read_filtered(history_filter filter,
   }
   skip_expired(page);
   return page;
+}
+
+/// Advances `rest` past the blocks in which the user has nothing, without
+/// reading their messages. Returns the range to scan next.
+frame::seq_range history_reader::skip_foreign_blocks(frame::history_page& page,
+                                                     frame::seq_range& rest,
+                                                     bool newest) {
+  using storage::authors_row;
+  const auto next = [&] { return newest ? rest.to : rest.from; };
+  while (rest.size() > 0 && !page.more) {
+    const auto last = authors_row::block_of(next());
+    const auto authors = store_.authors(conv_.conv, last);
+    if (!authors || !authors->non_messages)
+      return rest;
+    if (authors->may_have(user_))
+      return {std::max(rest.from,
+                       message_seq{last.value() - authors_row::block_size + 1}),
+              std::min(rest.to, last)};
+    page.more = ++work_.rows >= limits::history_lookups_max;
+    while (rest.size() > 0 && authors_row::block_of(next()) == last
+           && !page.more) {
+      page.more
+        = !authors->non_messages->contains(authors_row::offset_of(next()))
+          && !list_skipped(page, next());
+      if (!page.more)
+        rest = beyond(rest, next(), newest);
+    }
+  }
+  return rest;
 }
 
 /// Returns false if the page must end before `entry`.
@@ -422,20 +461,19 @@ std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
 }
 
 std::optional<conv_entry> load_entry(storage::state_store& store,
-                                     const conv_id& conv, message_seq seq) {
-  const auto row = store.conversation(conv);
-  if (!row)
-    return std::nullopt;
-  auto entry = store.entry(*row, seq);
+                                     const conversation_row& conv,
+                                     message_seq seq,
+                                     const erasure_lookup& is_erased) {
+  auto entry = store.entry(conv, seq);
   if (!entry)
     return std::nullopt;
-  fill_change(store, *row, *entry, nullptr, newest_version); // only as JSON
-  redact_erased(*entry, store.erasures(shard_of(conv)));
-  redact_overwritten(*entry, *row);
+  fill_change(store, conv, *entry, nullptr, newest_version); // only as JSON
+  redact_erased(*entry, is_erased);
+  redact_overwritten(*entry, conv);
   // A backend that mirrors the settings must not see them cleared in between.
   if (auto* settings = entry->as<settings_entry>()) {
-    settings->title = row->title;
-    settings->data = row->data;
+    settings->title = conv.title;
+    settings->data = conv.data;
   }
   return entry;
 }

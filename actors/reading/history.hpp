@@ -59,6 +59,9 @@ private:
                                                   frame::seq_range range,
                                                   std::size_t limit,
                                                   bool newest);
+  [[nodiscard]] frame::seq_range skip_foreign_blocks(frame::history_page& page,
+                                                     frame::seq_range& rest,
+                                                     bool newest);
   [[nodiscard]] bool add_or_skip(frame::history_page& page, conv_entry& entry,
                                  history_filter filter, std::size_t limit);
   [[nodiscard]] bool is_own(const conv_entry& entry);
@@ -95,6 +98,7 @@ std::size_t fill_own_vote(storage::state_store& store, const conv_id& conv,
 /// Returns the conversation entry at `seq` in its client-facing form, if it
 /// exists.
 [[nodiscard]] std::optional<conv_entry>
-load_entry(storage::state_store& store, const conv_id& conv, message_seq seq);
+load_entry(storage::state_store& store, const conversation_row& conv,
+           message_seq seq, const erasure_lookup& is_erased);
 
 } // namespace caucus

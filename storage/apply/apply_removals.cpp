@@ -175,6 +175,21 @@ void add_block_authors(apply_view& view, row_key<authors_row> key,
     view.put(std::move(key), row);
 }
 
+/// Adds what only a row with `non_messages` records, so that a reader can skip
+/// the block.
+void describe_in_block(apply_view& view, const row_key<authors_row>& key,
+                       const conv_entry& entry) {
+  authors_row row;
+  if (!view.read(key, row) || !row.non_messages)
+    return;
+  if (const auto* message = entry.as<message_entry>())
+    return add_block_authors(view, key, {message->buttons->decision->by});
+  if (entry.is_message())
+    return add_block_authors(view, key, {entry.from});
+  row.non_messages->push_back(authors_row::offset_of(entry.seq));
+  view.put(key, row);
+}
+
 } // namespace
 
 erasure_lookup state_machine::erasures() {
@@ -204,12 +219,16 @@ void state_machine::note_authors(const conversation_row& conv,
   if (const auto before = previous_seq(entry.seq);
       version_ >= version_1_1
       && (before == conv.start || authors_row::block_of(before) != block))
-    view_.put(key_of(entry.seq), authors_row{});
+    view_.put(key_of(entry.seq), version_ < version_1_3
+                                   ? authors_row{}
+                                   : authors_row{.non_messages = ""});
   if (entry.as<reaction_entry>() != nullptr
       || entry.as<click_entry>() != nullptr)
     for (const auto seq : {entry.seq, *entry.target()})
       add_block_authors(view_, key_of(seq), {entry.from});
   const auto* message = entry.as<message_entry>();
+  if (message == nullptr || (message->buttons && message->buttons->decision))
+    describe_in_block(view_, key_of(entry.seq), entry);
   if (message == nullptr)
     return;
   // Hot path: the sender's previous message has already recorded the sender.

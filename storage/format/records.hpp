@@ -192,7 +192,17 @@ struct authors_row {
   static constexpr std::size_t users_max = 1024;
 
   std::vector<std::uint32_t> hashes{}; // sorted
+  /// One byte for each entry that is not a user's message, with its
+  /// `offset_of`. Only if this is set, `hashes` also covers imported deletions
+  /// and decisions.
+  std::optional<std::string> non_messages{};
 
+  static constexpr std::tuple added_fields{
+    added_field{&authors_row::non_messages, 6}};
+
+  [[nodiscard]] static char offset_of(message_seq seq) {
+    return static_cast<char>(seq.value() % block_size);
+  }
   /// Returns the last seq of the block that contains `seq`.
   [[nodiscard]] static message_seq block_of(message_seq seq) {
     return message_seq{(seq.value() + block_size - 1) / block_size

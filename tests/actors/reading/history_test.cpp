@@ -303,8 +303,12 @@ TEST_CASE_FIXTURE(fixture, "nobody reads an entry before first_seq") {
   CHECK(read(before(3)).range == range(4, 3));
   CHECK(seqs(read(after(5)).changed.value()) == seq_list{4});
   CHECK(read(frame::conv_pins{tea}).messages.empty());
-  CHECK_FALSE(load_entry(store, tea, message_seq{3}));
-  CHECK_FALSE(load_entry(store, tea, message_seq{7})->as<edit_entry>()->body);
+  const auto load = [&](std::uint64_t seq) {
+    return load_entry(store, *store.conversation(tea), message_seq{seq},
+                      store.erasures(shard_of(tea)));
+  };
+  CHECK_FALSE(load(3));
+  CHECK_FALSE(load(7)->as<edit_entry>()->body);
 }
 
 TEST_CASE_FIXTURE(fixture, "sync and the unread count begin at first_seq") {
@@ -403,6 +407,36 @@ TEST_CASE_FIXTURE(fixture,
   CHECK(rest.skipped == range_list{range(5, 5), range(7, 8)});
 }
 
+TEST_CASE_FIXTURE(fixture,
+                  "the filter `own` reads only the blocks in which the "
+                  "user has something") {
+  say(300);
+  edit(1, 3);
+  pin(2);
+  reply(2);
+  const auto own = head();
+  say(2000);
+  edit(5);
+  erase(400);
+  say(300);
+  seq_list others;
+  for (const auto& entry :
+       store.messages(tea, {}, message_seq{head() + 1}, head(), false))
+    if (entry.is_message() && entry.seq.value() != own)
+      others.push_back(entry.seq.value());
+  for (const auto& request : {newest(), after(0)}) {
+    const auto page = read(filtered(history_filter::own, request), bob);
+    CHECK(rows_read < 300);
+    CHECK(seqs(page.messages) == seq_list{own});
+    seq_list skipped;
+    for (const auto& [from, to] : page.skipped)
+      for (auto seq = from.value(); seq <= to.value(); ++seq)
+        skipped.push_back(seq);
+    CHECK(skipped == others);
+    CHECK_FALSE(page.more);
+  }
+}
+
 TEST_CASE_FIXTURE(fixture, "a filtered page ends after a bounded scan") {
   // Each batch ends at its second message.
   constexpr std::uint64_t scanned = 2 * limits::history_batches_max;
@@ -410,6 +444,10 @@ TEST_CASE_FIXTURE(fixture, "a filtered page ends after a bounded scan") {
   const auto own = [&](const frame::msg_history& request) {
     return read(filtered(history_filter::own, request), bob);
   };
+  // Without this row, the block may have messages of any user.
+  const auto authors = storage::data_keys{shard_of(tea)}.authors(
+    tea, storage::authors_row::block_of(message_seq{1}));
+  REQUIRE(rocks.db->Delete({}, rocks.data, authors).ok());
   const auto first = own(after(0));
   CHECK(first.messages.empty());
   CHECK(first.range == range(1, scanned));
