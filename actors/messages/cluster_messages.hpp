@@ -307,9 +307,12 @@ struct link_batch {
   /// The sender's full record of synced disk writes, for rollback detection.
   /// Sent once per connection, with the first non-zero `synced`.
   std::optional<cluster::disk_history> disk{};
+  /// If not 0, replaces a `link_ack` with this `seq`.
+  std::uint64_t acked = 0;
 
   static constexpr std::tuple added_fields{added_field{&link_batch::synced, 4},
-                                           added_field{&link_batch::disk, 4}};
+                                           added_field{&link_batch::disk, 4},
+                                           added_field{&link_batch::acked, 6}};
 };
 
 /// Acknowledges batches up to `seq`, which restores flow-control credit.

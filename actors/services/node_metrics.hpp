@@ -7,6 +7,7 @@
 #include "actors/services/read_floor.hpp"
 #include "model/time.hpp"
 
+#include <array>
 #include <atomic>
 
 namespace caucus {
@@ -59,6 +60,14 @@ struct frame_counts {
   std::atomic<std::uint64_t> silent_streams{0};
 };
 
+/// What this node has sent to other nodes.
+struct link_counts {
+  static constexpr std::size_t types = 400;
+
+  std::array<std::atomic<std::uint64_t>, types> messages{}; // by wire id
+  std::atomic<std::uint64_t> batches{0};
+};
+
 /// File upload and download metrics.
 struct transfer_counts {
   std::atomic<std::uint64_t> uploaded_bytes{0};
@@ -102,6 +111,7 @@ struct node_metrics {
   std::atomic<std::uint64_t> wrong_password_count{0};
   std::atomic<std::uint64_t> wrong_otp_count{0};
   frame_counts frames;
+  link_counts links;
   command_stats commands;
   hook_post_counts hook_posts;
   webhook_counts webhooks;

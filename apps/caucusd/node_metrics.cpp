@@ -218,7 +218,8 @@ std::string node::metrics_text() {
   append_check_metrics(out, services_->metrics.checks);
   append_job_metrics(out, services_->metrics.maintenance);
   gauges_.append(out, services_->actors.links);
-  append_link_metrics(out, services_->status.link_latencies.get());
+  append_link_metrics(out, services_->metrics.links,
+                      services_->status.link_latencies.get());
   append_server_metrics(out, server_->counts());
   append_disk_metrics(out, "caucus_log_writer", *core_->stats().log);
   disk_stats appliers;

@@ -191,6 +191,17 @@ function sizingRows({ report, usage, total, pushes, pushDelay, linkBytes, diskBy
     .concat(serialShareRow(usage));
 }
 
+/// The most frequent messages between nodes. If only the batches grow with the cluster, the cause is poor batching.
+function linkRows({ report, usage }) {
+  return [
+    ["batches", usage.get("caucus_link_batches_sent_total")],
+    ...usage.series("caucus_link_messages_sent_total").slice(0, 20),
+  ].map(([name, count]) => ({
+    name: `between nodes, per user and minute: ${name}`,
+    value: (60 * count) / (report.users * usage.seconds),
+  }));
+}
+
 /// Returns the user count for the long run: the largest count that passed a probe, or else the next count to try.
 async function search(deployment, first, probes) {
   let [users, passed, failed] = [first, 0, Infinity];
@@ -240,6 +251,7 @@ export function measureCosts(nodes, baselineDir, { users = nodes === 1 ? 1050 : 
       const value = (60_000 * busySeconds) / users;
       return [...sizingRows(run), { name: "per user and minute: CPU, without idle work", value, unit: "ms" }];
     });
+    if (nodes > 1) printRows(linkRows(runs[0]));
     const rows = own.map((row, i) => {
       const before = baseline?.[i].value;
       const max = CPU_RATIOS_MAX[row.name] * before || undefined;

@@ -158,7 +158,10 @@ private:
                                    message.match_elements<link_forward>()
                                      ? relayed_batch_bytes_max
                                      : limits::link_item_bytes_max);
-    if (bytes == 0)
+    static_assert(wire_ids_end == link_counts::types);
+    if (bytes != 0)
+      ++deps_.services->metrics.links.messages.at(message.type_at(0));
+    else
       deps_.services->events.add(
         log_level::error, "link_item_refused", {"node", peer_.node.value()},
         "a message cannot be sent over the cluster link ("
@@ -225,12 +228,15 @@ private:
 
   void send_batch() {
     requests_.all_sent();
+    ++deps_.services->metrics.links.batches;
     const auto seq = connection_->next_batch();
     // Read the Raft log positions last, so that they are at least as recent as
     // every message in the batch.
     link_batch batch{connection_->epoch(), seq, writer_.take(),
                      floor_told_.take(deps_.services->status.reads)};
     rollback_.stamp(batch);
+    if (deps_.services->settings.cluster_version() >= version_1_3)
+      batch.acked = connection_->ack_now();
     send_to_peer(caf::make_message(std::move(batch)));
   }
 
@@ -323,6 +329,8 @@ private:
       return down("a batch from the peer was malformed");
     if (const auto seq = connection_->ack())
       send_to_peer(caf::make_message(link_ack{connection_->epoch(), *seq}));
+    if (batch.acked != 0)
+      on_ack({batch.epoch, batch.acked});
   }
 
   void on_ack(const link_ack& ack) {

@@ -124,8 +124,16 @@ public:
     if (last_arrived_ - last_confirmed_ < limits::link_batches_in_flight_max / 2
         && unconfirmed_bytes_ < limits::link_batch_bytes_max)
       return {};
+    return ack_now();
+  }
+
+  /// Returns the batch number to acknowledge in an outgoing batch, where that
+  /// is free, or 0 if there is nothing new.
+  [[nodiscard]] std::uint64_t ack_now() noexcept {
     unconfirmed_bytes_ = 0;
-    return last_confirmed_ = last_arrived_;
+    return std::exchange(last_confirmed_, last_arrived_) == last_arrived_
+             ? 0
+             : last_arrived_;
   }
 
   // -- liveness ---------------------------------------------------------------

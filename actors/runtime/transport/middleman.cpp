@@ -21,8 +21,8 @@
 #include <caf/io/network/default_multiplexer.hpp>
 #include <caf/io/network/doorman_impl.hpp>
 #include <caf/io/network/interfaces.hpp>
-#include <caf/io/network/scribe_impl.hpp>
-#include <caf/io/network/stream_impl.hpp>
+#include <caf/io/network/stream.hpp>
+#include <caf/policy/tcp.hpp>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <openssl/err.h>
@@ -96,10 +96,9 @@ void start_handshake_timeout(caf::io::scribe& connection) {
 /// can choose differently: if they dial simultaneously, or if only one has
 /// noticed a disconnect. Each then times out and dials again while the other
 /// still holds its own useless route, which can repeat many times.
-template <class Scribe>
-class closed_unless_routed : public Scribe {
+class closed_unless_routed : public caf::io::scribe {
 public:
-  using Scribe::Scribe;
+  using scribe::scribe;
 
   bool consume(caf::execution_unit* unit, const void* bytes,
                std::size_t size) override {
@@ -113,25 +112,11 @@ public:
       this->io_failure(unit, mux::operation::read);
       return false;
     }
-    return Scribe::consume(unit, bytes, size);
+    return scribe::consume(unit, bytes, size);
   }
 
 private:
   int handshake_reads_ = 2; // its header and its payload
-};
-
-/// A connection without TLS.
-class plain_scribe : public closed_unless_routed<mux::scribe_impl> {
-public:
-  using closed_unless_routed::closed_unless_routed;
-
-  void configure_read(caf::io::receive_policy::config how) override {
-    if (!launched_)
-      start_handshake_timeout(*this);
-    scribe_impl::configure_read(how);
-  }
-
-  void remove_from_loop() override { leave_loop(stream_); }
 };
 
 enum class tls_side : std::uint8_t { client, server };
@@ -157,7 +142,7 @@ struct shared_tls {
 };
 
 /// TLS on a non-blocking socket, which this class does not own. It is a policy
-/// for CAF's stream_impl, which dictates the method names.
+/// for CAF's stream, which dictates the method names.
 ///
 /// Clears OpenSSL's error queue before each call. The queue is per thread, and
 /// one thread serves all connections. CAF's own TLS omits this, so any client's
@@ -207,11 +192,10 @@ public:
                [&](int max) { return SSL_write(ssl_.get(), from, max); });
   }
 
-  /// Whether OpenSSL has buffered at least `threshold` decrypted bytes, which
-  /// polling the socket would not report.
-  bool must_read_more(native_socket, std::size_t threshold) {
-    return ssl_
-           && static_cast<std::size_t>(SSL_pending(ssl_.get())) >= threshold;
+  /// Whether OpenSSL has buffered bytes, which polling the socket would not
+  /// report.
+  bool must_read_more(native_socket, std::size_t) {
+    return ssl_ && SSL_has_pending(ssl_.get()) == 1;
   }
 
 private:
@@ -246,6 +230,9 @@ private:
     const auto done = SSL_do_handshake(ssl_.get());
     if (done == 1) {
       shaken_ = true;
+      // Saves a system call per record. The handshake also runs in write
+      // events, which would not deliver the bytes that it had read ahead.
+      SSL_set_read_ahead(ssl_.get(), 1);
       tls_->pending.done(socket_);
       return rw_state::success;
     }
@@ -274,13 +261,44 @@ private:
   bool shaken_ = false;
 };
 
-/// A connection with TLS: like CAF's scribe_impl, but with a tls_stream.
-class tls_scribe : public closed_unless_routed<caf::io::scribe> {
+/// Like CAF's stream_impl, which polls the socket before each write. That takes
+/// three more system calls.
+template <class Policy>
+class eager_stream : public mux::stream {
 public:
-  tls_scribe(mux::default_multiplexer& loop, mux::native_socket socket,
-             std::shared_ptr<shared_tls> tls, tls_side side)
+  eager_stream(mux::default_multiplexer& loop, mux::native_socket socket,
+               auto&&... arguments)
+    : stream(loop, socket),
+      policy_(std::forward<decltype(arguments)>(arguments)...) {}
+
+  void handle_event(mux::operation op) override {
+    handle_event_impl(op, policy_);
+  }
+
+  /// Writes a small output buffer at once, as far as the socket takes it. After
+  /// an error, the next attempt fails too, and the event loop reports that.
+  void try_write() {
+    auto& out = wr_buf();
+    std::size_t written = 0;
+    if (!state_.writing && !out.empty()
+        && out.size() <= SSL3_RT_MAX_PLAIN_LENGTH
+        && policy_.write_some(written, fd(), out.data(), out.size())
+             == mux::rw_state::success)
+      out.erase(out.begin(), out.begin() + static_cast<std::ptrdiff_t>(written));
+  }
+
+private:
+  Policy policy_;
+};
+
+/// A connection, like CAF's scribe_impl. `Policy` is tls_stream or plain TCP.
+template <class Policy>
+class link_scribe : public closed_unless_routed {
+public:
+  link_scribe(mux::default_multiplexer& loop, mux::native_socket socket,
+              auto&&... arguments)
     : closed_unless_routed(mux::conn_hdl_from_socket(socket)),
-      stream_(loop, socket, std::move(tls), socket, side) {}
+      stream_(loop, socket, std::forward<decltype(arguments)>(arguments)...) {}
 
   void configure_read(caf::io::receive_policy::config how) override {
     if (how.second > limits::remoting_message_bytes_max)
@@ -291,14 +309,20 @@ public:
       start_handshake_timeout(*this);
       stream_.start(this);
       // Makes the event loop poll for writing, which the TLS handshake needs.
-      stream_.force_empty_write(this);
+      if constexpr (std::is_same_v<Policy, tls_stream>)
+        stream_.force_empty_write(this);
     }
+  }
+
+  void flush() override {
+    if (launched_)
+      stream_.try_write();
+    stream_.flush(this);
   }
 
   void ack_writes(bool enable) override { stream_.ack_writes(enable); }
   caf::byte_buffer& wr_buf() override { return stream_.wr_buf(); }
   caf::byte_buffer& rd_buf() override { return stream_.rd_buf(); }
-  void flush() override { stream_.flush(this); }
   void add_to_loop() override { stream_.activate(this); }
   void remove_from_loop() override { leave_loop(stream_); }
 
@@ -319,8 +343,11 @@ public:
 
 private:
   bool launched_ = false;
-  mux::stream_impl<tls_stream> stream_;
+  eager_stream<Policy> stream_;
 };
+
+using plain_scribe = link_scribe<caf::policy::tcp>;
+using tls_scribe = link_scribe<tls_stream>;
 
 /// Wraps open sockets as CAF connections, with TLS if it is configured.
 struct connection_maker {
@@ -330,7 +357,7 @@ struct connection_maker {
                                  tls_side side) const {
     if (!tls->context->get())
       return caf::make_counted<plain_scribe>(loop, socket);
-    return caf::make_counted<tls_scribe>(loop, socket, tls, side);
+    return caf::make_counted<tls_scribe>(loop, socket, tls, socket, side);
   }
 };
 

@@ -314,8 +314,18 @@ void append_disk_metrics(std::string& out, const std::string& prefix,
                    "Time to write one batch.", stats.batch_us, us_as_seconds);
 }
 
-void append_link_metrics(std::string& out,
+void append_link_metrics(std::string& out, const link_counts& sent,
                          const cluster::link_latencies& links) {
+  std::vector<metric> numbers{{"caucus_link_batches_sent_total",
+                               "Batches of messages sent to other nodes.",
+                               sent.batches}};
+  for (caf::type_id_t type = 0; type < link_counts::types; ++type)
+    if (const std::uint64_t count = sent.messages[type]; count > 0)
+      numbers.push_back({"caucus_link_messages_sent_total",
+                         "Messages sent to other nodes.", count,
+                         fmt::format("{{type=\"{}\"}}",
+                                     to_string(caf::query_type_name(type)))});
+  append_numbers(out, numbers);
   constexpr std::string_view name = "caucus_link_round_trip_seconds";
   out += fmt::format("# HELP {0} Median round-trip time to a peer.\n"
                      "# TYPE {0} gauge\n",

@@ -52,8 +52,8 @@ void append_job_metrics(std::string& out, const maintenance_counts& counts);
 void append_disk_metrics(std::string& out, const std::string& prefix,
                          const disk_stats& stats);
 
-/// The round-trip time of each cluster link that is up.
-void append_link_metrics(std::string& out,
+/// The traffic between nodes, and the round-trip time of each link that is up.
+void append_link_metrics(std::string& out, const link_counts& sent,
                          const cluster::link_latencies& links);
 
 /// The node's role in the cluster. Cached from its last status report to the

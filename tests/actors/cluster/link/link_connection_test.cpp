@@ -108,6 +108,17 @@ TEST_CASE("batches are acknowledged after half the window or many bytes") {
   CHECK(link.ack() == seq);
 }
 
+TEST_CASE("a link that sends batches too needs no separate acknowledgements") {
+  link_connection link{1, start_ms};
+  for (std::uint64_t seq = 1; seq <= limits::link_batches_in_flight_max;
+       ++seq) {
+    CHECK(link.arrived(seq, limits::link_batch_bytes_max / 2));
+    CHECK_FALSE(link.ack());
+    CHECK(link.ack_now() == seq);
+    CHECK(link.ack_now() == 0);
+  }
+}
+
 TEST_CASE("a peer counts as dead only after the full timeout") {
   using std::chrono::milliseconds;
   const auto patience = milliseconds{limits::link_timeout}.count();
