@@ -168,6 +168,7 @@ void web_page::open(std::size_t index) {
   if (was_group && !moves)
     ask("presence.unwatch", conv_field_of(*before));
   watch_current(moves ? R"(,"replaces":")" + before->room->conv + '"' : "");
+  load_contacts();
   draw();
 }
 
@@ -521,15 +522,21 @@ void web_page::send_mark(chat& shown, own_mark& mark) {
 
 void web_page::on_ready() {
   presence_.mark_unverified(~user_set{});
-  ask("block.list", R"(,"limit":100)");
-  if (!std::exchange(has_contacts_, true))
-    ask("contact.list", R"(,"limit":100)");
+  ask("block.list", R"(,"limit":1000)");
+  load_contacts();
   watch_current();
   for (auto& each : chats_) {
     send_mark(each, each.read);
     send_mark(each, each.delivered);
     fill_hole(each);
   }
+}
+
+/// The header of a direct conversation shows whether the peer is a contact.
+void web_page::load_contacts() {
+  if (current_ && current_->room->is_direct()
+      && !std::exchange(has_contacts_, true))
+    ask("contact.list", R"(,"limit":1000)");
 }
 
 void web_page::alert() {

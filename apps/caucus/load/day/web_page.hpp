@@ -127,6 +127,7 @@ private:
 
   // These functions imitate the web client in web/.
   void on_ready();
+  void load_contacts();
   void watch_current(const std::string& fields = {});
   void alert();
   void draw();
