@@ -54,6 +54,18 @@ const closeStream = (data, { conv, seq }) => data.run("msg.close", { conv, seq, 
 /** @type {Case["undo"]} */
 const removeWebhook = (data, { name }) => data.server.operate("DELETE", `webhooks/${name}`);
 
+/**
+ * Each conversation records which members have a device, and a first device stores what is already unread.
+ * @type {Case["need"]}
+ */
+const firstDevice = ({ counts }) => ({ stored: counts.conversations + counts.unread });
+
+/** @param {Dataset} data */
+async function addDevice(data) {
+  await data.run("push.register", device(data), "ann");
+  return { device: "phone" };
+}
+
 /** @param {Dataset} data */
 async function leaveLobby(data) {
   await data.run("conv.add", { conv: data.lobby, members: ["ann"] });
@@ -178,18 +190,9 @@ const commandCases = {
   "profile.set": using(data => ({ about: data.newText() })),
   "user.search": using(() => ({ ...everywhere(), text: "n" })),
   "notifications.set": using(data => ({ quiet_hours: { from: data.random.below(60), to: 61, time_zone: "UTC" } })),
-  "push.register": using(device, { undo: removeDevice }),
-  "push.test": using(
-    async data => {
-      await data.run("push.register", device(data), "ann");
-      return {};
-    },
-    { undo: removeDevice },
-  ),
-  "push.unregister": using(async data => {
-    await data.run("push.register", device(data), "ann");
-    return { device: "phone" };
-  }),
+  "push.register": using(device, { undo: removeDevice, need: firstDevice }),
+  "push.test": using(data => addDevice(data).then(() => ({})), { undo: removeDevice }),
+  "push.unregister": using(addDevice, { need: ({ counts }) => ({ stored: counts.conversations }) }),
   "link.preview": using(data => {
     const path = `/${data.newId()}`;
     data.server.sites.pages[path] = article({ title: data.newText() });
