@@ -23,6 +23,7 @@ public:
       [this](const read_memberships& query) { return links(query); },
       [](const read_summaries&) { return std::vector<frame::conv_summary>{}; },
       [](const read_sync&) { return sync_rows{}; },
+      [](const read_changes&) { return change_summaries{}; },
       [](const read_users&) { return std::vector<user_row>{}; },
       [](const read_list&) { return list_part{}; },
       [](const read_credentials&) { return storage::credentials_row{}; },

@@ -76,9 +76,13 @@ struct read_memberships {
   /// log index. Some that were left earlier may be included too.
   log_index left_after{};
   bool only_left = false; // returns a page of those that the user has left
+  /// If set, returns all rows that have changed after this Raft log index
+  /// instead of a page, or errc::cursor_expired if the node no longer knows.
+  std::optional<log_index> changed_after{};
 
   static constexpr std::tuple added_fields{
-    added_field{&read_memberships::only_left, 6}};
+    added_field{&read_memberships::only_left, 6},
+    added_field{&read_memberships::changed_after, 6}};
 };
 
 /// Returns a frame::conv_summary for each membership whose conversation exists
@@ -93,9 +97,12 @@ struct read_summaries {
   /// If set, return only conversations with a message that warrants a push
   /// notification.
   std::optional<alert_filter> alerts{};
+  /// Return only conversations with something unread, and without `last`.
+  bool only_unread = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&read_summaries::alerts, 3}};
+    added_field{&read_summaries::alerts, 3},
+    added_field{&read_summaries::only_unread, 6}};
 };
 
 /// Returns a frame::sync_row for each conversation that has changed, up to the
@@ -111,10 +118,28 @@ struct read_sync {
   bool only_times = false; // return `times` instead of `rows`
   // With `only_times`: applies the `important` filter of `conv.list`.
   bool only_important = false;
+  // With `only_times`: each time is instead the `rank_of` the conversation's
+  // first row in `mention.list` or `thread.list`, if it has one.
+  bool ranks_mentions = false;
+  bool ranks_threads = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&read_sync::only_important, 3}};
+    added_field{&read_sync::only_important, 3},
+    added_field{&read_sync::ranks_mentions, 6},
+    added_field{&read_sync::ranks_threads, 6}};
 };
+
+/// Returns which conversations of each shard have changed after its position in
+/// `since`. `scatter_gather` omits unresponsive shards.
+struct read_changes {
+  static constexpr version_number added_in = 6;
+
+  user_id user; // the caller, for fair scheduling
+  std::vector<log_position> since;
+  cancel_token by{};
+};
+
+using change_summaries = std::vector<storage::change_summary>;
 
 /// When a conversation last had a message, or otherwise when the user joined.
 using conv_time = std::pair<unix_ms, conv_id>;

@@ -178,8 +178,13 @@ std::vector<membership_row> load_list_page(storage::state_store& store,
   return page;
 }
 
-std::vector<membership_row> load_memberships(storage::state_store& store,
-                                             const read_memberships& query) {
+caf::result<std::vector<membership_row>>
+load_memberships(storage::state_store& store, const read_memberships& query) {
+  if (query.changed_after) {
+    if (auto rows = store.changed_memberships(query.user, *query.changed_after))
+      return std::move(*rows);
+    return caf::make_error(errc::cursor_expired);
+  }
   if (query.only_left)
     return store.conversations_left_by(query.user, query.after, query.limit);
   if (query.left_among.empty())
@@ -302,6 +307,9 @@ public:
       [this](const read_sync& query) {
         return in_turn<sync_rows>(query, load_sync);
       },
+      [this](const read_changes& query) {
+        return in_turn<change_summaries>(query, load_changes);
+      },
       [this](const read_users& query) {
         return read_or_fail<std::vector<user_row>>(
           [&] { return load_users(*state_, query, adds_, mono_now(self_)); });
@@ -374,6 +382,11 @@ private:
     else if constexpr (requires { query.from; })
       return std::ranges::any_of(query.from, [this](const feed_start& start) {
         return floor_->lacks(start.shard);
+      });
+    else if constexpr (std::is_same_v<Query, read_changes>)
+      return std::ranges::any_of(query.since, [this](log_position since) {
+        return since.shard.value() >= limits::shard_count
+               || floor_->lacks(since.shard);
       });
     else if constexpr (requires { query.shards; })
       return std::ranges::any_of(query.shards, [this](shard_id shard) {

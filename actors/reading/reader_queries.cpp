@@ -2,6 +2,7 @@
 #include "actors/reading/reader_queries.hpp"
 
 #include "actors/reading/history.hpp"
+#include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/partial_responses.hpp"
 #include "actors/services/alert_finder.hpp"
@@ -61,7 +62,8 @@ namespace {
 /// account or a server admin) is treated as a new member with nothing unread.
 std::optional<frame::conv_summary>
 load_summary(storage::state_store& store, const user_id& user,
-             const membership_row& membership, bool privileged) {
+             const membership_row& membership, bool privileged,
+             bool only_unread = false) {
   auto row = store.conversation(membership.conv);
   if (!row)
     return std::nullopt;
@@ -72,7 +74,9 @@ load_summary(storage::state_store& store, const user_id& user,
                       .read = row->head,
                       .read_ordinal = row->ordinal,
                       .joined_after = row->head};
-  if (!self)
+  if (!self
+      || (only_unread && self->read >= row->head
+          && self->unread_replies.empty()))
     return std::nullopt;
   return summarize(
     store, privileged ? std::move(*row) : seen_by(std::move(*row), *self),
@@ -123,10 +127,10 @@ std::vector<frame::conv_summary> load_summaries(storage::state_store& store,
   for (const auto& membership : query.memberships) {
     auto row = query.alerts ? load_alert(store, query, membership)
                             : load_summary(store, query.user, membership,
-                                           query.privileged);
+                                           query.privileged, query.only_unread);
     if (!row)
       continue;
-    if (!row->news)
+    if (!row->news && !query.only_unread)
       row->last = load_last(store, row->conv, query.user);
     out.push_back(std::move(*row));
     if (!budget.take(net::encoded_size(out.back())))
@@ -350,18 +354,30 @@ bool is_important(const frame::conv_summary& row) {
          || has_attention(row, std::numeric_limits<unix_ms>::max());
 }
 
+void add_rank(storage::state_store& store, const read_sync& query,
+              const conv_id& conv, sync_rows& out) {
+  const auto rank
+    = query.ranks_mentions
+        ? find_first_rank(store, mentions_query{query.user, {conv}}, out.work)
+        : find_first_rank(store, threads_query{query.user, {conv}}, out.work);
+  if (rank)
+    out.times.emplace_back(*rank, conv);
+}
+
 void add_conv_time(storage::state_store& store, const read_sync& query,
                    const membership_row& membership, sync_rows& out) {
-  if (query.only_important) {
-    out.work.rows += summary_rows;
-    const auto row = load_summary(store, query.user, membership, false);
-    if (!row || !is_important(*row))
-      return;
-  }
   ++out.work.rows;
   const auto conv = store.conversation(membership.conv);
   if (!conv)
     return;
+  if (query.only_important) {
+    out.work.rows += summary_rows - 1;
+    const auto self = store.member(membership.conv, query.user);
+    if (!self
+        || !is_important(
+          summarize(store, seen_by(*conv, *self), *self, membership)))
+      return;
+  }
   auto time = conv->last_message_ms;
   // The list's order and cursor must not reveal the time of a hidden message.
   if (const auto self = time <= membership.since_ms
@@ -391,13 +407,23 @@ sync_rows load_sync(storage::state_store& store, const read_sync& query) {
       out.applied.emplace_back(shard, store.applied(shard));
   sync_reader reader{store, query, out};
   for (const auto& membership : query.memberships) {
-    if (query.only_times)
+    if (query.ranks_mentions || query.ranks_threads)
+      add_rank(store, query, membership.conv, out);
+    else if (query.only_times)
       add_conv_time(store, query, membership, out);
     else
       out.more = reader.add(membership);
     if (out.more)
       break;
   }
+  return out;
+}
+
+change_summaries load_changes(storage::state_store& store,
+                              const read_changes& query) {
+  change_summaries out;
+  for (const auto& since : query.since)
+    out.push_back(store.summarize_changes(since.shard, since.index));
   return out;
 }
 

@@ -46,4 +46,7 @@ load_summaries(storage::state_store& store, const read_summaries& query);
 [[nodiscard]] sync_rows load_sync(storage::state_store& store,
                                   const read_sync& query);
 
+[[nodiscard]] change_summaries load_changes(storage::state_store& store,
+                                            const read_changes& query);
+
 } // namespace caucus

@@ -8,6 +8,7 @@
 #include "model/limits.hpp"
 
 #include <functional>
+#include <ranges>
 #include <type_traits>
 
 namespace caucus {
@@ -24,14 +25,15 @@ task<Whole> gather(std::vector<task<Part>> requests,
 }
 
 /// Treats an unreachable node or a former leader as an empty partial result.
-task<sync_rows> skip_if_unavailable(task<sync_rows> request) {
+template <class Part>
+task<Part> skip_if_unavailable(task<Part> request) {
   auto part = AWAIT_RESULT(std::move(request));
   if (part)
     co_return std::move(*part);
   if (const auto code = to_errc(part.error());
       code != errc::unavailable && code != errc::timeout)
     co_return part.error();
-  co_return sync_rows{};
+  co_return Part{};
 }
 
 template <class Receiver, class Query>
@@ -40,7 +42,10 @@ auto ask_for_part(caf::scheduled_actor* self, const Receiver& node,
   if constexpr (std::is_same_v<Query, read_sync>)
     if (!query.positions.empty())
       return skip_if_unavailable(ask(self, node, std::move(query)));
-  return ask(self, node, std::move(query));
+  if constexpr (std::is_same_v<Query, read_changes>)
+    return skip_if_unavailable(ask(self, node, std::move(query)));
+  else
+    return ask(self, node, std::move(query));
 }
 
 } // namespace
@@ -51,6 +56,8 @@ task<Whole> scatter_gather::scatter(const std::vector<Item>& items, Make make,
   auto asked = group_by_node(items, [this](const Item& item) {
     if constexpr (std::is_same_v<Item, shard_id>)
       return actors_.leaders.server(item);
+    else if constexpr (std::is_same_v<Item, log_position>)
+      return actors_.leaders.server(item.shard);
     else if constexpr (requires { item.conv; })
       return actors_.leaders.server(shard_of(item.conv));
     else
@@ -124,8 +131,9 @@ scatter_gather::ask(const read_summaries& query) {
   return scatter<rows, rows>(
     query.memberships,
     [&](auto part) {
-      return read_summaries{query.user, std::move(part), query.by,
-                            query.privileged, query.alerts};
+      return read_summaries{query.user,   std::move(part),
+                            query.by,     query.privileged,
+                            query.alerts, query.only_unread};
     },
     [memberships = query.memberships](const auto& asked, auto found) {
       return merge_summaries(asked, memberships, std::move(found));
@@ -141,12 +149,29 @@ task<sync_rows> scatter_gather::ask(const read_sync& query) {
   return scatter<sync_rows, sync_rows>(
     memberships,
     [&](auto part) {
-      return read_sync{
-        query.user,      std::move(part),  query.since,         query.by,
-        query.positions, query.only_times, query.only_important};
+      return read_sync{query.user,           std::move(part),
+                       query.since,          query.by,
+                       query.positions,      query.only_times,
+                       query.only_important, query.ranks_mentions,
+                       query.ranks_threads};
     },
     [memberships](const auto& asked, auto found) {
       return merge_sync(asked, memberships, std::move(found));
+    });
+}
+
+task<change_summaries> scatter_gather::ask(const read_changes& query) {
+  auto since = query.since;
+  std::erase_if(since, [this](log_position position) {
+    return !actors_.leaders.server(position.shard);
+  });
+  return scatter<change_summaries, change_summaries>(
+    since,
+    [&](auto part) {
+      return read_changes{query.user, std::move(part), query.by};
+    },
+    [](const auto&, auto found) {
+      return std::ranges::to<change_summaries>(found | std::views::join);
     });
 }
 

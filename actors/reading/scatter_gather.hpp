@@ -21,6 +21,8 @@ public:
   /// If the `sync` query has a cursor (`positions`), skips unavailable shards
   /// instead of failing.
   task<sync_rows> ask(const read_sync& query);
+  /// Skips unavailable shards.
+  task<change_summaries> ask(const read_changes& query);
 
 private:
   /// Splits `items` by shard leader, and queries a reader on each of those

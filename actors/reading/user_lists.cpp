@@ -14,11 +14,10 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 
 namespace caucus {
-
-using memberships = std::vector<membership_row>;
 
 // -- the sync cursor ----------------------------------------------------------
 
@@ -100,13 +99,6 @@ task<bool> confirm_positions(list_owner owner, sync_cursor cursor) {
   co_return true;
 }
 
-task<memberships> read_own_list(const list_owner& owner,
-                                read_memberships query) {
-  if (owner.by.has_left())
-    return failed_task<memberships>(error_with(errc::overloaded));
-  return ask(owner.self, owner.services->actors.reader(), std::move(query));
-}
-
 // -- conv.list ----------------------------------------------------------------
 
 /// The memberships selected for a `conv.list` page, before summaries are read.
@@ -144,13 +136,22 @@ public:
     return after_ || after.empty();
   }
 
-  void add(const memberships& asked, const std::vector<conv_time>& times) {
-    for (const auto& time : times) {
-      const auto membership = std::ranges::lower_bound(asked, time.second, {},
-                                                       &membership_row::conv);
-      if (membership != asked.end() && (!after_ || time < *after_))
-        kept_.emplace(time, *membership);
+  void add(std::vector<inbox::keyed_row> rows) {
+    const auto key_of = [](const inbox::keyed_row& row) {
+      return std::tie(row.first, row.second->conv);
+    };
+    if (after_)
+      std::erase_if(rows, [&](const auto& row) {
+        return key_of(row) >= std::tie(after_->first, after_->second);
+      });
+    if (rows.size() > limit_ + 1) {
+      std::ranges::nth_element(
+        rows, std::next(rows.begin(), static_cast<std::ptrdiff_t>(limit_)),
+        std::greater{}, key_of);
+      rows.resize(limit_ + 1);
     }
+    for (const auto& [time, membership] : rows)
+      kept_.emplace(conv_time{time, membership->conv}, *membership);
     for (; kept_.size() > limit_; has_more_ = true)
       kept_.erase(--kept_.end());
   }
@@ -171,9 +172,20 @@ private:
   bool has_more_ = false;
 };
 
-/// There is no index by recent activity, because maintaining it would take one
-/// write per member per message. Each page therefore reads the last message
-/// time of all the user's conversations.
+void note_key_reads(const key_reads& reads, sync_cursor& cursor,
+                    list_choice& choice) {
+  for (const auto& [shard, applied] : reads.applied)
+    cursor.note_read(shard.value(), applied);
+  for (std::size_t shard = 0; shard < reads.missing.size(); ++shard)
+    if (reads.missing[shard])
+      cursor.hold(shard);
+  choice.page.is_partial |= reads.missing.any();
+  choice.work += reads.work;
+}
+
+/// There is no stored index by recent activity, because maintaining it would
+/// take one write per member per message. Without a cached inbox, each page
+/// therefore reads the last message time of all the user's conversations.
 task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   newest_conversations newest{
     request.wants_large_page()
@@ -187,26 +199,23 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   if (request.after.empty())
     begin_round(owner, cursor);
   list_choice choice;
+  const auto order
+    = request.only_important ? inbox_order::important : inbox_order::recent;
+  const auto cached = AWAIT(open_inbox(owner));
   read_memberships step{owner.user, {}, limits::sync_step_rows};
-  read_sync query{owner.user,
-                  {},
-                  {},
-                  owner.by,
-                  cursor.positions(),
-                  true,
-                  request.only_important};
-  do {
-    query.memberships = AWAIT(read_own_list(owner, step));
-    if (query.memberships.empty())
-      break;
-    step.after = query.memberships.back().conv.value();
-    const auto rows
-      = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
-    choice.page.is_partial |= !note_response(cursor, query.memberships, rows);
-    choice.work += rows.work;
-    choice.work.messages += query.memberships.size();
-    newest.add(query.memberships, rows.times);
-  } while (query.memberships.size() == step.limit);
+  for (bool reads_on = true; reads_on;) {
+    auto part = cached;
+    if (!cached) {
+      auto rows = AWAIT(read_own_list(owner, step));
+      if (!rows.empty())
+        step.after = rows.back().conv.value();
+      part = std::make_shared<inbox>(std::move(rows));
+    }
+    reads_on = !cached && part->size() == step.limit;
+    const auto reads = AWAIT(refresh_keys(owner, part, order, part == cached));
+    note_key_reads(reads, cursor, choice);
+    newest.add(part->keys(order, reads.missing));
+  }
   newest.finish(choice);
   cursor.end_round();
   choice.page.cursor = cursor_codec_of(owner).to_text(cursor);
@@ -406,6 +415,47 @@ private:
   reading work_;
 };
 
+/// The conversations that a `sync` must look at, sorted by id, and how far each
+/// shard's other conversations are known to be unchanged.
+struct sync_candidates {
+  memberships rows;
+  change_summaries changes;
+
+  /// Returns the rows that `step` would read.
+  [[nodiscard]] memberships page(const read_memberships& step) const {
+    const auto first = std::ranges::upper_bound(rows, conv_id{step.after}, {},
+                                                &membership_row::conv);
+    return std::ranges::to<memberships>(std::ranges::subrange{first, rows.end()}
+                                        | std::views::take(step.limit));
+  }
+};
+
+/// Returns nothing if the `sync` must scan the user's whole list.
+task<std::optional<sync_candidates>>
+find_candidates(list_owner owner, frame::sync request,
+                std::vector<log_index> positions) {
+  const auto list = AWAIT(open_inbox(owner));
+  std::optional<memberships> moved;
+  if (list)
+    moved = AWAIT(read_list_changes(owner, positions[sync_cursor::list_slot]));
+  if (!moved)
+    co_return std::optional<sync_candidates>{};
+  read_changes query{owner.user, list->positions(), owner.by};
+  for (auto& since : query.since)
+    since.index = positions[since.shard.value()];
+  // The client knows nothing of a shard without a position.
+  std::erase_if(query.since,
+                [](log_position since) { return since.index == log_index{}; });
+  sync_candidates found;
+  found.changes = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
+  std::ranges::set_union(
+    *moved,
+    list->find_changed(found.changes, request.since, conv_id{request.after}),
+    std::back_inserter(found.rows), {}, &membership_row::conv,
+    &membership_row::conv);
+  co_return std::optional{std::move(found)};
+}
+
 /// Completes the list of conversations that the user has left (`gone`), and
 /// builds the `sync` response.
 task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
@@ -445,11 +495,22 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
   if (request.after.empty())
     begin_round(owner, cursor);
+  std::optional<sync_candidates> candidates;
+  if (cursor.has_positions())
+    candidates = AWAIT(find_candidates(owner, request, cursor.positions()));
+  if (candidates)
+    for (const auto& summary : candidates->changes)
+      if (summary.shard.value() < limits::shard_count)
+        cursor.note_read(summary.shard.value(), summary.applied);
   sync_progress progress{owner.user, std::move(request), std::move(cursor)};
   if (!is_confirmed)
     progress.set_partial();
   for (bool reads_on = true; reads_on;) {
-    auto found = AWAIT(read_own_list(owner, progress.next_step()));
+    memberships found;
+    if (candidates)
+      found = candidates->page(progress.next_step());
+    else
+      found = AWAIT(read_own_list(owner, progress.next_step()));
     const auto query = progress.add(std::move(found), owner.by);
     sync_rows rows;
     if (!query.memberships.empty())

@@ -1,10 +1,9 @@
 // Implements `conv.list` and `sync` over a user's conversation list.
 #pragma once
 
+#include "actors/reading/inbox_reads.hpp"
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/reader_queries.hpp"
-#include "actors/runtime/task.hpp"
-#include "actors/services/services.hpp"
 #include "model/limits.hpp"
 #include "net/protocol/frame_codec.hpp"
 
@@ -17,15 +16,6 @@ namespace caucus {
   return limit == 0 ? limits::list_page_max
                     : std::min(limit, limits::list_page_max);
 }
-
-/// The context of a request: the user whose conversation list is read, and the
-/// shard actor `self` on which the coroutine runs.
-struct list_owner {
-  caf::scheduled_actor* self;
-  services_ptr services;
-  user_id user;
-  cancel_token by;
-};
 
 /// Handles `conv.list`: returns a page of the user's conversations.
 task<frame::reply> list_conversations(list_owner owner,

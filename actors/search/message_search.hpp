@@ -1,25 +1,18 @@
 // Searches messages, and lists mentions and threads, in a user's conversations.
 #pragma once
 
-#include "actors/runtime/task.hpp"
-#include "actors/services/actor_registry.hpp"
+#include "actors/reading/inbox_reads.hpp"
 
 namespace caucus {
 
-/// Handles `msg.search` without `conv`. Runs on the user's shard actor, `self`.
-task<frame::reply> search_own_messages(caf::scheduled_actor* self,
-                                       const actor_registry& actors,
-                                       user_id user, cancel_token by,
+/// Handles `msg.search` without `conv`.
+task<frame::reply> search_own_messages(list_owner owner,
                                        frame::msg_search request);
 
-task<frame::reply> list_own_mentions(caf::scheduled_actor* self,
-                                     const actor_registry& actors, user_id user,
-                                     cancel_token by,
+task<frame::reply> list_own_mentions(list_owner owner,
                                      frame::mention_list request);
 
-task<frame::reply> list_own_threads(caf::scheduled_actor* self,
-                                    const actor_registry& actors, user_id user,
-                                    cancel_token by,
+task<frame::reply> list_own_threads(list_owner owner,
                                     frame::thread_list request);
 
 } // namespace caucus

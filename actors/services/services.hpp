@@ -4,6 +4,7 @@
 #include "actors/runtime/audit_log.hpp"
 #include "actors/runtime/event_log.hpp"
 #include "actors/services/actor_registry.hpp"
+#include "actors/services/inbox_cache.hpp"
 #include "actors/services/live_settings.hpp"
 #include "actors/services/node_metrics.hpp"
 #include "actors/services/node_status.hpp"
@@ -20,6 +21,7 @@ struct node_services {
   live_settings settings;
   node_metrics metrics;
   node_status status;
+  inbox_cache inboxes;
   wall_clock now;
   /// Scales buffers to the memory limit. Set before any actor starts.
   std::size_t cache_percent = 100;

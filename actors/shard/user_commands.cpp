@@ -291,7 +291,9 @@ task<frame::reply> user_commands::change_block(caller call, user_id blocked,
 }
 
 task<frame::reply> user_commands::on(caller call, frame::block_list request) {
-  const auto limit = page_rows(request.limit);
+  const auto limit
+    = std::max(page_rows(request.limit),
+               std::min<std::size_t>(request.limit, limits::blocks_max));
   auto found = AWAIT(ask(self_, services_->actors.reader(),
                          read_blocks{call.user, request.after, limit + 1}));
   const auto units = reading{.members = found.size()}.units();
@@ -328,17 +330,17 @@ task<frame::reply> user_commands::on(caller call, frame::profile_get request) {
 }
 
 task<frame::reply> user_commands::on(caller call, frame::msg_search request) {
-  return search_own_messages(self_, services_->actors, call.user, call.by,
+  return search_own_messages({self_, services_, call.user, call.by},
                              std::move(request));
 }
 
 task<frame::reply> user_commands::on(caller call, frame::mention_list request) {
-  return list_own_mentions(self_, services_->actors, call.user, call.by,
+  return list_own_mentions({self_, services_, call.user, call.by},
                            std::move(request));
 }
 
 task<frame::reply> user_commands::on(caller call, frame::thread_list request) {
-  return list_own_threads(self_, services_->actors, call.user, call.by,
+  return list_own_threads({self_, services_, call.user, call.by},
                           std::move(request));
 }
 

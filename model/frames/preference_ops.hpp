@@ -85,7 +85,9 @@ struct block_list {
     d.about("Lists the users that the caller has blocked.");
     d.method("blocks()");
     d.optional("after", after, api::after(limits::user_bytes_max));
-    d.optional("limit", limit, api::limit);
+    d.optional("limit", limit, api::clamped(0, limits::blocks_max),
+               "The maximum number of results per page. 0 selects the default "
+               "of 100.");
   }
 
   void named_rights(auto&) const {}

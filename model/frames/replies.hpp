@@ -550,7 +550,7 @@ struct block_page {
 
   void describe(auto& d) const {
     d.object("BlockPage", "The response to `block.list`.");
-    d.required("users", users, api::rows);
+    d.required("users", users, api::list(0, limits::blocks_max));
     d.optional("next", next, api::next);
   }
 };

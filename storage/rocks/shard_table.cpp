@@ -19,6 +19,7 @@ io_status shard_table::load(const rocks_handles& handles) {
                                  status.error().damaged}};
     set(shard, std::move(state).value_or(shard_state{}));
     filter(shard).note_unknown_changes(applied(shard));
+    memberships(shard).forget_through(applied(shard));
   }
   return {};
 }
@@ -66,6 +67,7 @@ void shard_table::installed(shard_id shard) {
   ++replacements_;
   outdate(shard, states_[shard.value()].generation);
   filter(shard).note_unknown_changes(one.mapped().meta.index);
+  memberships(shard).forget_through(one.mapped().meta.index);
   set(shard, shard_state::at(one.mapped().meta, one.mapped().generation));
   tracker_.note_replacement(shard);
 }

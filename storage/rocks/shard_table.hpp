@@ -7,6 +7,7 @@
 #include "storage/rocks/change_filter.hpp"
 #include "storage/rocks/change_tracker.hpp"
 #include "storage/rocks/log_store.hpp"
+#include "storage/rocks/membership_log.hpp"
 #include "storage/rocks/rocks_handles.hpp"
 
 #include <array>
@@ -65,6 +66,9 @@ public:
   [[nodiscard]] change_tracker& tracker() noexcept { return tracker_; }
   [[nodiscard]] change_filter& filter(shard_id shard) noexcept {
     return filters_[shard.value()];
+  }
+  [[nodiscard]] membership_log& memberships(shard_id shard) noexcept {
+    return memberships_[shard.value()];
   }
 
   // -- lock-free functions, callable from any thread --------------------------
@@ -145,6 +149,7 @@ public:
 private:
   change_tracker tracker_;
   std::array<change_filter, limits::raft_group_count> filters_;
+  std::array<membership_log, limits::raft_group_count> memberships_;
   shard_table_mutex mutex_;
   std::array<shard_state, limits::raft_group_count> states_;
   std::array<std::uint32_t, limits::raft_group_count> newest_generation_{};

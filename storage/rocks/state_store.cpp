@@ -171,6 +171,28 @@ bool state_store::may_have_left(const user_id& user, log_index after) {
   return table_.filter(shard_of(user)).may_have_changed(user.value(), after);
 }
 
+change_summary state_store::summarize_changes(shard_id shard, log_index after) {
+  return table_.filter(shard).summarize(shard, after, applied(shard));
+}
+
+std::optional<std::vector<membership_row>>
+state_store::changed_memberships(const user_id& user, log_index after) {
+  std::vector<membership_row> rows;
+  if (applied(shard_of(user)) < after)
+    return std::nullopt;
+  if (!may_have_left(user, after))
+    return rows;
+  const auto convs
+    = table_.memberships(shard_of(user)).find_changes(user, after);
+  if (!convs)
+    return std::nullopt;
+  for (const auto& conv : *convs)
+    rows.push_back(membership(user, conv)
+                     .or_else([&] { return left(user, conv); })
+                     .value_or(membership_row{.conv = conv, .gone = true}));
+  return rows;
+}
+
 std::vector<std::string> state_store::positions(shard_id shard,
                                                 const key_range& range,
                                                 std::string_view after,

@@ -11,6 +11,7 @@
 #include "model/log/log.hpp"
 #include "model/time.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/rocks/change_filter.hpp"
 #include "storage/rocks/log_store.hpp"
 
 #include <cstdint>
@@ -73,9 +74,17 @@ public:
   /// have changed since the Raft log index `after`. Does not read from disk, so
   /// false positives are possible.
   [[nodiscard]] bool may_have_changed(const conv_id& conv, log_index after);
+  /// The same for all conversations of a shard.
+  [[nodiscard]] change_summary summarize_changes(shard_id shard,
+                                                 log_index after);
   /// Whether the user has left a conversation since the Raft log index `after`.
   /// False positives are possible.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
+  /// Returns the sorted rows of the user's conversation list that have changed
+  /// since `after`, including those that are `gone`. Returns nothing if the
+  /// node no longer knows.
+  std::optional<std::vector<membership_row>>
+  changed_memberships(const user_id& user, log_index after);
 
   // -- reads, which return an empty result if the row does not exist ----------
 

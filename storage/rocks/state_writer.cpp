@@ -30,6 +30,29 @@ io_status broken(const apply_request& request, log_index index,
     why.starts_with("damaged")}};
 }
 
+bool is_conversation_list(std::optional<data_table> table) {
+  return table == data_table::user_conversation
+         || table == data_table::left_conversation;
+}
+
+/// Whether a row of the table can change how a member's lists show the
+/// conversation that begins its key.
+bool affects_summary(std::optional<data_table> table) {
+  return table == data_table::conversation || table == data_table::member
+         || table == data_table::stream || table == data_table::mention
+         || table == data_table::follow_index;
+}
+
+/// Returns the first id in a key, and the rest of the key.
+std::pair<std::string_view, std::string_view>
+split_names(std::string_view key) {
+  static const auto name_offset
+    = data_keys{shard_id{}}.begin_of(data_table::conversation).size();
+  const auto names = key.substr(name_offset);
+  const auto name = names.substr(0, names.find('\0'));
+  return {name, names.substr(std::min(names.size(), name.size() + 1))};
+}
+
 } // namespace
 
 class state_writer::impl {
@@ -164,23 +187,29 @@ private:
     return {};
   }
 
-  /// Records which conversations changed, for client `sync` and the search
-  /// index.
+  /// Records which conversations and conversation lists changed, for `sync`,
+  /// the cached lists and the search index.
   void note_changes(const std::map<shard_id, shard_state>& states) {
-    static const auto name_offset
-      = data_keys{shard_id{}}.begin_of(data_table::conversation).size();
+    for (const auto& [begin, end] : view_.erased())
+      if (is_conversation_list(table_of(begin))) {
+        const auto shard = generation_of(begin)->first;
+        const auto index = states.at(shard).applied;
+        table_.memberships(shard).forget_through(index);
+        table_.filter(shard).note_change(split_names(begin).first, index);
+      }
     for (const auto& [key, value] : view_.changes()) {
       const auto table = table_of(key);
       if (table == data_table::message && value)
         table_.tracker().note_message(generation_of(key)->first, value->size());
-      if (table != data_table::conversation && table != data_table::member
-          && table != data_table::stream
-          && table != data_table::left_conversation)
+      if (!is_conversation_list(table) && !affects_summary(table))
         continue;
       const auto shard = generation_of(key)->first;
-      const auto names = std::string_view{key}.substr(name_offset);
-      const auto name = names.substr(0, names.find('\0'));
-      table_.filter(shard).note_change(name, states.at(shard).applied);
+      const auto index = states.at(shard).applied;
+      const auto [name, rest] = split_names(key);
+      if (is_conversation_list(table))
+        table_.memberships(shard).note_change(index, user_id{std::string{name}},
+                                              conv_id{std::string{rest}});
+      table_.filter(shard).note_change(name, index);
       if (table == data_table::conversation && table_.tracker().is_enabled())
         table_.tracker().note_change(shard, std::string{name});
     }

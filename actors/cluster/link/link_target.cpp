@@ -68,6 +68,7 @@ link_target to_actor_of_node(const actor_registry& actors,
       return to(actors.reader_for(as<read_users>(message)));
     case caf::type_id_v<read_summaries>:
     case caf::type_id_v<read_sync>:
+    case caf::type_id_v<read_changes>:
     case caf::type_id_v<read_members>:
     case caf::type_id_v<read_conversation>:
     case caf::type_id_v<read_feed>:

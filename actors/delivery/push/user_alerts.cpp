@@ -52,6 +52,7 @@ record_baseline(caf::scheduled_actor* self, const pusher_deps* deps,
       user, deps->state->conversations_of(user, after, limits::push_page)};
     if (query.memberships.empty())
       co_return count;
+    query.only_unread = true;
     count += query.memberships.size();
     after = query.memberships.back().conv.value();
     if (baseline.muted_by) // the default level applies only to groups

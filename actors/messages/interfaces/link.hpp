@@ -37,6 +37,7 @@ using link_actor = caf::typed_actor<
   // Forwarded to one of the peer node's disk readers.
   caf::result<std::vector<frame::conv_summary>>(read_summaries),
   caf::result<sync_rows>(read_sync),
+  caf::result<change_summaries>(read_changes),
   caf::result<std::vector<user_row>>(read_users),
   caf::result<list_part>(read_list),
   caf::result<std::vector<user_id>>(read_members),

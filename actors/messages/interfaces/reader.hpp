@@ -18,6 +18,7 @@ using reader_actor
                      caf::result<std::vector<frame::conv_summary>>(
                        read_summaries),
                      caf::result<sync_rows>(read_sync),
+                     caf::result<change_summaries>(read_changes),
                      caf::result<std::vector<user_row>>(read_users),
                      caf::result<storage::credentials_row>(read_credentials),
                      caf::result<user_sessions>(read_user_sessions),

@@ -72,6 +72,9 @@ public:
   }
 
   [[nodiscard]] bool empty() const { return heads_.empty(); }
+  [[nodiscard]] const std::string& peek() const {
+    return heads_.begin()->first;
+  }
 
   std::pair<std::string, shard_id> take() {
     auto head = heads_.extract(heads_.begin());
@@ -295,6 +298,27 @@ list_part load_list_part(storage::state_store& store, const read_list& request,
     },
     request.query);
 }
+
+std::int64_t rank_of(std::string_view position) {
+  std::string prefix{position.substr(0, sizeof(std::int64_t))};
+  prefix.resize(sizeof(std::int64_t));
+  return static_cast<std::int64_t>(read_big_endian(prefix) >> 1U);
+}
+
+template <class Query>
+std::optional<std::int64_t> find_first_rank(storage::state_store& store,
+                                            const Query& query, reading& work) {
+  const position_merge positions{
+    store, query, {.shards = {shard_of(query.convs.at(0))}}, work};
+  if (positions.empty())
+    return std::nullopt;
+  return rank_of(positions.peek());
+}
+
+template std::optional<std::int64_t>
+find_first_rank(storage::state_store&, const mentions_query&, reading&);
+template std::optional<std::int64_t>
+find_first_rank(storage::state_store&, const threads_query&, reading&);
 
 frame::reply merge_list_parts(const read_list& request,
                               std::vector<list_part> parts) {

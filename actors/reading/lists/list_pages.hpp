@@ -27,6 +27,15 @@ namespace caucus {
                                        const read_list& request,
                                        search::node_index* index = nullptr);
 
+/// A coarse form of a list position, which has the same order.
+[[nodiscard]] std::int64_t rank_of(std::string_view position);
+
+/// Returns the rank of the first key of a query for one conversation, if there
+/// is one. The list may skip that key's row. Blocks on disk I/O.
+template <class Query>
+[[nodiscard]] std::optional<std::int64_t>
+find_first_rank(storage::state_store& store, const Query& query, reading& work);
+
 /// Merges the nodes' partial results into one page, and sums their rate-limit
 /// costs.
 [[nodiscard]] frame::reply merge_list_parts(const read_list& request,

@@ -1,6 +1,7 @@
 // Lowers limits, so that a few hundred messages fill queues, end pages and
 // truncate Raft logs.
 #include "model/limits.hpp"
+#include "model/limits/inboxes.hpp"
 #include "model/limits/pubsub.hpp"
 #include "tests/simulator/cluster/globals.hpp"
 
@@ -46,7 +47,10 @@ void draw_small_limits(event_loop& loop) {
   LOWER(link_requests_max, 80, 160);
   LOWER(log_window_bytes_max, 0, 2000);
   LOWER(snapshot_chunk_bytes, 500, 8000);
+  LOWER(membership_log_rows, 1, 8);
+  LOWER(inbox_cache_rows, 8, 40);
   chance = 60;
+  LOWER(inbox_rows_min, 1, 3);
   LOWER(write_queue_bytes_max, 500, 8000);
   // A replica needs a snapshot only if all of these are small.
   chance = random.one_of<std::size_t>({0, 100});
