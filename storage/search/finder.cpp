@@ -106,14 +106,16 @@ private:
     auto next = queue_.extract(queue_.begin());
     auto& [id, seqs, candidates] = next.mapped();
     const bool is_range = candidates.empty();
+    // Hidden ranges could otherwise prolong the page without limit.
+    if ((must_end || asked_.convs.size() == 1) && is_hidden(id, seqs))
+      return true;
     if (is_range)
       candidates = look_up(id, seqs);
     if (candidates.empty() && !must_end)
       return true;
-    const auto& conv = find_readable(id);
-    if (!conv || seqs.last < conv->first_seq)
-      return true;
-    if (!is_range && !check_candidate(*conv, candidates.back().seq, next.key()))
+    if (!is_range
+        && !check_candidate(*find_readable(id), candidates.back().seq,
+                            next.key()))
       return false;
     if (next.key() > asked_.after)
       result_.stopped_at = next.key();
@@ -126,6 +128,11 @@ private:
       }
     }
     return true;
+  }
+
+  bool is_hidden(const conv_id& id, seq_range seqs) {
+    const auto& conv = find_readable(id);
+    return !conv || seqs.last < conv->first_seq;
   }
 
   /// Reads the user's membership only if there are candidates. Hidden ones must
