@@ -182,12 +182,15 @@ void describe_in_block(apply_view& view, const row_key<authors_row>& key,
   authors_row row;
   if (!view.read(key, row) || !row.non_messages)
     return;
-  if (const auto* message = entry.as<message_entry>())
-    return add_block_authors(view, key, {message->buttons->decision->by});
-  if (entry.is_message())
-    return add_block_authors(view, key, {entry.from});
-  row.non_messages->push_back(authors_row::offset_of(entry.seq));
-  view.put(key, row);
+  if (!entry.is_message()) {
+    row.non_messages->push_back(authors_row::offset_of(entry.seq));
+    return view.put(key, row);
+  }
+  if (hook_id_in(entry.from).empty())
+    add_block_authors(view, key, {entry.from});
+  if (const auto* message = entry.as<message_entry>();
+      message != nullptr && message->buttons && message->buttons->decision)
+    add_block_authors(view, key, {message->buttons->decision->by});
 }
 
 } // namespace
@@ -227,7 +230,8 @@ void state_machine::note_authors(const conversation_row& conv,
     for (const auto seq : {entry.seq, *entry.target()})
       add_block_authors(view_, key_of(seq), {entry.from});
   const auto* message = entry.as<message_entry>();
-  if (message == nullptr || (message->buttons && message->buttons->decision))
+  if (message == nullptr
+      || (message->imported && (message->buttons || !message->hook.empty())))
     describe_in_block(view_, key_of(entry.seq), entry);
   if (message == nullptr)
     return;

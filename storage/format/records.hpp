@@ -193,8 +193,8 @@ struct authors_row {
 
   std::vector<std::uint32_t> hashes{}; // sorted
   /// One byte for each entry that is not a user's message, with its
-  /// `offset_of`. Only if this is set, `hashes` also covers imported deletions
-  /// and decisions.
+  /// `offset_of`. Only if this is set, `hashes` also covers the senders of all
+  /// imported messages, and imported decisions.
   std::optional<std::string> non_messages{};
 
   static constexpr std::tuple added_fields{

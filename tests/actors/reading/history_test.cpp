@@ -437,6 +437,25 @@ TEST_CASE_FIXTURE(fixture,
   }
 }
 
+TEST_CASE_FIXTURE(fixture,
+                  "the filter `own` finds each kind of imported message") {
+  imported_message message{next_id(), bob, "c", "{}", {}, 1};
+  SUBCASE("a deleted one") {
+    message.deleted_ms = 2;
+  }
+  SUBCASE("one from another user's webhook") {
+    message.hook = "CI";
+    message.hook_creator = ann;
+  }
+  SUBCASE("a decided request") {
+    message.from = ann;
+    message.buttons.emplace().decision.emplace().by = bob;
+  }
+  fill.put(shard_of(tea), import_messages{tea, {message}, true});
+  CHECK(seqs(read(filtered(history_filter::own, after(0)), bob).messages)
+        == seq_list{1});
+}
+
 TEST_CASE_FIXTURE(fixture, "a filtered page ends after a bounded scan") {
   // Each batch ends at its second message.
   constexpr std::uint64_t scanned = 2 * limits::history_batches_max;
