@@ -5,6 +5,7 @@
 #include "actors/runtime/task.hpp"
 #include "actors/services/services.hpp"
 
+#include <functional>
 #include <memory>
 
 namespace caucus {
@@ -28,11 +29,15 @@ task<memberships> read_own_list(const list_owner& owner,
 task<std::optional<memberships>> read_list_changes(list_owner owner,
                                                    log_index position);
 
-/// Returns the user's cached inbox, with a current list of conversations. Null
-/// if the list is too short or too long for the cache.
-task<inbox_ptr> open_inbox(list_owner owner);
+struct cached_inbox {
+  inbox_ptr list{}; // null if it is too short or too long for the cache
+  reading work{};
+};
 
-/// The outcome of `refresh_keys`.
+/// Returns the user's cached inbox, with a current list of conversations.
+task<cached_inbox> open_inbox(list_owner owner);
+
+/// The outcome of `scan_keys`.
 struct key_reads {
   /// The keys reflect a shard at least up to the lowest of its positions here.
   std::vector<log_position> applied{};
@@ -40,9 +45,12 @@ struct key_reads {
   reading work{};
 };
 
-/// Reads the keys of `order` that are missing or outdated. `is_cached` is false
-/// for an inbox that only this request uses.
-task<key_reads> refresh_keys(list_owner owner, inbox_ptr list,
-                             inbox_order order, bool is_cached);
+/// The pointers are valid only during the call.
+using key_sink = std::function<void(std::vector<inbox::keyed_row>)>;
+
+/// Passes the current keys of the user's conversations to `sink`: all at once
+/// from `cached`, or else in parts.
+task<key_reads> scan_keys(list_owner owner, cached_inbox cached,
+                          inbox_order order, key_sink sink);
 
 } // namespace caucus

@@ -42,6 +42,24 @@ auth::cursor_codec cursor_codec_of(const list_owner& owner) {
           cursor_stamp(services)};
 }
 
+/// Leaves `cursor` unchanged if `text` is empty.
+caf::expected<void> parse_cursor(const list_owner& owner,
+                                 const std::string& text, sync_cursor& cursor) {
+  if (text.empty())
+    return {};
+  if (cluster_of(owner) == cluster_id{})
+    return error_with(errc::unavailable);
+  std::string stamp;
+  auto why = cursor_codec_of(owner).parse(text, cursor, &stamp);
+  if (why == errc::none)
+    why = cluster::check_stamp(owner.services->status.rollback, stamp);
+  if (why == errc::bad_request)
+    return error_with(why, "`cursor` is invalid, or belongs to another user");
+  if (why != errc::none)
+    return expired_cursor();
+  return {};
+}
+
 /// Starts a `sync` pass, which may span several pages. Call this before reading
 /// the conversation list. No cursor is issued until the cluster id is known.
 void begin_round(const list_owner& owner, sync_cursor& cursor) {
@@ -202,20 +220,9 @@ task<list_choice> choose_newest(list_owner owner, frame::conv_list request) {
   const auto order
     = request.only_important ? inbox_order::important : inbox_order::recent;
   const auto cached = AWAIT(open_inbox(owner));
-  read_memberships step{owner.user, {}, limits::sync_step_rows};
-  for (bool reads_on = true; reads_on;) {
-    auto part = cached;
-    if (!cached) {
-      auto rows = AWAIT(read_own_list(owner, step));
-      if (!rows.empty())
-        step.after = rows.back().conv.value();
-      part = std::make_shared<inbox>(std::move(rows));
-    }
-    reads_on = !cached && part->size() == step.limit;
-    const auto reads = AWAIT(refresh_keys(owner, part, order, part == cached));
-    note_key_reads(reads, cursor, choice);
-    newest.add(part->keys(order, reads.missing));
-  }
+  const key_sink sink = [&newest](auto rows) { newest.add(std::move(rows)); };
+  const auto reads = AWAIT(scan_keys(owner, cached, order, sink));
+  note_key_reads(reads, cursor, choice);
   newest.finish(choice);
   cursor.end_round();
   choice.page.cursor = cursor_codec_of(owner).to_text(cursor);
@@ -418,8 +425,9 @@ private:
 /// The conversations that a `sync` must look at, sorted by id, and how far each
 /// shard's other conversations are known to be unchanged.
 struct sync_candidates {
-  memberships rows;
-  change_summaries changes;
+  memberships rows{};
+  change_summaries changes{};
+  reading work{};
 
   /// Returns the rows that `step` would read.
   [[nodiscard]] memberships page(const read_memberships& step) const {
@@ -434,11 +442,13 @@ struct sync_candidates {
 task<std::optional<sync_candidates>>
 find_candidates(list_owner owner, frame::sync request,
                 std::vector<log_index> positions) {
-  const auto list = AWAIT(open_inbox(owner));
-  std::optional<memberships> moved;
-  if (list)
-    moved = AWAIT(read_list_changes(owner, positions[sync_cursor::list_slot]));
-  if (!moved)
+  const auto moved
+    = AWAIT(read_list_changes(owner, positions[sync_cursor::list_slot]));
+  cached_inbox cached;
+  if (moved)
+    cached = AWAIT(open_inbox(owner));
+  const auto list = cached.list;
+  if (!list)
     co_return std::optional<sync_candidates>{};
   read_changes query{owner.user, list->positions(), owner.by};
   for (auto& since : query.since)
@@ -446,7 +456,7 @@ find_candidates(list_owner owner, frame::sync request,
   // The client knows nothing of a shard without a position.
   std::erase_if(query.since,
                 [](log_position since) { return since.index == log_index{}; });
-  sync_candidates found;
+  sync_candidates found{.work = cached.work};
   found.changes = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
   std::ranges::set_union(
     *moved,
@@ -479,19 +489,8 @@ task<frame::reply> finish_sync(list_owner owner, sync_progress progress) {
 
 task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
   sync_cursor cursor;
-  if (!request.cursor.empty()) {
-    if (cluster_of(owner) == cluster_id{})
-      co_return error_with(errc::unavailable);
-    std::string stamp;
-    auto why = cursor_codec_of(owner).parse(request.cursor, cursor, &stamp);
-    if (why == errc::none)
-      why = cluster::check_stamp(owner.services->status.rollback, stamp);
-    if (why == errc::bad_request)
-      co_return error_with(why,
-                           "`cursor` is invalid, or belongs to another user");
-    if (why != errc::none)
-      co_return expired_cursor();
-  }
+  if (const auto parsed = parse_cursor(owner, request.cursor, cursor); !parsed)
+    co_return parsed.error();
   const bool is_confirmed = AWAIT(confirm_positions(owner, cursor));
   if (request.after.empty())
     begin_round(owner, cursor);
@@ -517,7 +516,9 @@ task<frame::reply> sync_conversations(list_owner owner, frame::sync request) {
       rows = AWAIT(ask_leaders(owner.self, owner.services->actors, query));
     reads_on = progress.add(query, std::move(rows));
   }
-  co_return AWAIT(finish_sync(owner, std::move(progress)));
+  auto page = AWAIT(finish_sync(owner, std::move(progress)));
+  co_return frame::with_units(std::move(page),
+                              candidates ? candidates->work.units() : 0);
 }
 
 } // namespace caucus

@@ -19,19 +19,21 @@ class inbox;
 class inbox_cache {
 public:
   struct entry {
-    user_id user;
+    user_id user{};
     std::uint64_t owner = 0;
-    std::shared_ptr<inbox> value;
+    std::shared_ptr<inbox> value{};
     std::size_t rows = 0;
+    /// Without a `value`: lives as long as a request is loading the list.
+    std::weak_ptr<void> loader{};
   };
 
-  [[nodiscard]] std::shared_ptr<inbox> find(const user_id& user,
-                                            std::uint64_t owner) const {
+  /// Returns an empty entry on a miss.
+  [[nodiscard]] entry find(const user_id& user, std::uint64_t owner) const {
     const std::lock_guard lock{mutex_};
     const auto found = by_user_.find(user);
     return found != by_user_.end() && found->second->owner == owner
-             ? found->second->value
-             : nullptr;
+             ? *found->second
+             : entry{};
   }
 
   /// Adds or replaces the user's entry, as the most recently used one.

@@ -2156,8 +2156,8 @@ export interface BlockRemoveFields {
 export interface BlockListFields {
   /** The pagination cursor: the `next` value from the previous page. */
   after?: string;
-  /** The maximum number of results per page. 0 selects the default. Values above 100 are
-   * treated as 100. */
+  /** The maximum number of results per page. 0 selects the default of 100. Values above 1000
+   * are treated as 1000. */
   limit?: number;
 }
 
@@ -5277,8 +5277,8 @@ export interface Methods<B = Body> {
   blocks(options?: {
     /** The pagination cursor: the `next` value from the previous page. */
     after?: string;
-    /** The maximum number of results per page. 0 selects the default. Values above 100 are
-     * treated as 100. */
+    /** The maximum number of results per page. 0 selects the default of 100. Values above 1000
+     * are treated as 1000. */
     limit?: number;
   }): Promise<BlockPage>;
   /** Sets the caller's notification level for a conversation.
@@ -5373,7 +5373,10 @@ export interface Methods<B = Body> {
     /** The maximum number of results per page. Defaults to 20. */
     limit?: number;
   }): Promise<MatchPage<B>>;
-  /** Lists messages that mention or reply to the caller. */
+  /** Lists messages that mention or reply to the caller.
+   *
+   * Fails with `too_large`: The earlier pages have covered the maximum number of
+   * conversations. */
   listMentions(options?: {
     /** The pagination cursor: the `next` value from the previous page. */
     before?: string;
@@ -5717,7 +5720,10 @@ export interface Methods<B = Body> {
    * @param conv A conversation id. Clients must treat it as opaque.
    * @param thread The seq of the thread's root message. */
   getThread(conv: string, thread: number): Promise<Thread>;
-  /** Lists the caller's followed threads in all conversations. */
+  /** Lists the caller's followed threads in all conversations.
+   *
+   * Fails with `too_large`: The earlier pages have covered the maximum number of
+   * conversations. */
   listThreads(options?: {
     /** The pagination cursor: the `next` value from the previous page. */
     before?: string;

@@ -1619,7 +1619,9 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Lists messages that mention or reply to the caller.
-    x-errors: []
+    description: "- `too_large`: The earlier pages have covered the maximum number of conversations."
+    x-errors:
+      - too_large
     messages:
       - $ref: "#/channels/client/messages/command.mention.list"
     reply:
@@ -2210,7 +2212,9 @@ operations:
     channel:
       $ref: "#/channels/client"
     summary: Lists the caller's followed threads in all conversations.
-    x-errors: []
+    description: "- `too_large`: The earlier pages have covered the maximum number of conversations."
+    x-errors:
+      - too_large
     messages:
       - $ref: "#/channels/client/messages/command.thread.list"
     reply:
@@ -3542,7 +3546,9 @@ components:
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: "The pagination cursor: the `next` value from the previous page."
         limit:
-          $ref: "#/components/schemas/Limit"
+          type: integer
+          minimum: 0
+          description: The maximum number of results per page. 0 selects the default of 100. Values above 1000 are treated as 1000.
       required:
         - op
     BlockListReply:
@@ -3563,7 +3569,7 @@ components:
       properties:
         users:
           type: array
-          maxItems: 100
+          maxItems: 1000
           items:
             $ref: "#/components/schemas/UserId"
         next:

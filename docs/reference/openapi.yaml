@@ -5251,7 +5251,10 @@ components:
           pattern: ^[^\u0000-\u001f\u007f]*$
           description: "The pagination cursor: the `next` value from the previous page."
         limit:
-          $ref: "#/components/schemas/Limit"
+          type: integer
+          minimum: 0
+          description: The maximum number of results per page. 0 selects the default of 100. Values above 1000 are treated as 1000.
+          format: int64
       required:
         - op
     BlockRemoveCommand:

@@ -129,6 +129,8 @@ struct thread_list {
     d.optional("before", before, api::list_after);
     d.optional("limit", limit, api::limit,
                "The maximum number of results per page. Defaults to 20.");
+    d.error(errc::too_large, "The earlier pages have covered the maximum "
+                             "number of conversations.");
   }
 
   void named_rights(auto&) const {}

@@ -7,8 +7,7 @@ import { CaucusError } from "./errors.js";
 import { isRolledBack, newestEntries } from "./rollback.js";
 
 const PAGE = 100;
-/** The size of all pages after the first. A server that allows only smaller pages lowers the limit. */
-const LARGE_PAGE = 1000;
+const IMPORTANT_PAGE = 1000;
 /** Each page of important conversations scans all conversations, so beyond this many pages, listing all is cheaper. */
 const IMPORTANT_PAGES_MAX = 5;
 /**
@@ -405,7 +404,7 @@ export class CatchUp {
     const { conversations, next, partial } = await round.connection.request("conv.list", {
       order: "recent",
       important: true,
-      limit: LARGE_PAGE,
+      limit: IMPORTANT_PAGE,
       after: this.#importantAfter || undefined,
     });
     this.#takeList({ conversations, partial: true });
@@ -416,7 +415,7 @@ export class CatchUp {
 
   /** Fetches the next page of the conversation list. The list is in id order, which is stable between requests. */
   async #listNextPage({ connection }) {
-    const page = await connection.request("conv.list", { limit: LARGE_PAGE, after: this.#after });
+    const page = await connection.request("conv.list", { limit: PAGE, after: this.#after });
     this.#after = page.next;
     this.#takeList(page);
   }

@@ -126,10 +126,10 @@ TEST_CASE("the cache evicts the least recently used inboxes") {
   store("bob", 4);
   store("ann", 5);
   store("cat", 5);
-  CHECK(cache.find(user_id{"ann"}, 1));
-  CHECK_FALSE(cache.find(user_id{"ann"}, 2));
-  CHECK_FALSE(cache.find(user_id{"bob"}, 1));
-  CHECK(cache.find(user_id{"cat"}, 1));
+  CHECK(cache.find(user_id{"ann"}, 1).value);
+  CHECK_FALSE(cache.find(user_id{"ann"}, 2).value);
+  CHECK_FALSE(cache.find(user_id{"bob"}, 1).value);
+  CHECK(cache.find(user_id{"cat"}, 1).value);
 }
 
 } // namespace inbox_test

@@ -116,13 +116,6 @@ it("a conversation that is requested while the list loads interrupts it, but can
   assert.equal(client.conversations.size, 1000);
 });
 
-it("lists the rest in the largest pages that the server allows", async () => {
-  const node = manyConversations();
-  const { client, timers } = await connected(node);
-  await Promise.all([client.loadAllConversations(), timers.advance(LONG_MS)]);
-  assert.equal(node.heard.findLast(({ op }) => op === "conv.list").limit, 1000);
-});
-
 it("the cache keeps an old conversation that was opened, however many others are unread", async () => {
   const node = new FakeNode();
   node.addConversation("old", 1, { read: 1 });

@@ -1217,6 +1217,9 @@ class Commands(Sender):
     ) -> types.MentionPage:
         """Lists messages that mention or reply to the caller.
 
+        Fails with `too_large`: The earlier pages have covered the maximum number of
+        conversations.
+
         `before`: The pagination cursor: the `next` value from the previous page.
         `limit`: The maximum number of results per page. Defaults to 20."""
         return cast(types.MentionPage, await self._persist("mention.list", **{
@@ -1854,6 +1857,9 @@ class Commands(Sender):
         limit: int | None = None,
     ) -> types.ThreadPage:
         """Lists the caller's followed threads in all conversations.
+
+        Fails with `too_large`: The earlier pages have covered the maximum number of
+        conversations.
 
         `before`: The pagination cursor: the `next` value from the previous page.
         `limit`: The maximum number of results per page. Defaults to 20."""
