@@ -86,14 +86,16 @@ void inbox::invalidate(const change_summaries& changes) {
     const auto* summary = table[one.shard.value()];
     if (summary == nullptr || !summary->may_have(one.hash))
       continue;
-    // A lower index comes from a lagging leader, or from a shortened log.
-    if (summary->applied < positions_[one.shard.value()])
+    // A lower index comes from a late response, a lagging leader, or a log that
+    // has lost entries.
+    const auto position = positions_[one.shard.value()];
+    if (summary->applied < position)
       one.make_stale();
-    one.changed_by = summary->applied;
+    one.changed_by = std::max(summary->applied, position);
   }
-  for (const auto* summary : table)
-    if (summary != nullptr)
-      positions_[summary->shard.value()] = summary->applied;
+  for (std::size_t shard = 0; shard < table.size(); ++shard)
+    if (table[shard] != nullptr)
+      positions_[shard] = std::max(positions_[shard], table[shard]->applied);
 }
 
 memberships inbox::find_stale(inbox_order order, shard_set skipped,

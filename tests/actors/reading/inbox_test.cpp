@@ -93,7 +93,7 @@ struct model {
 };
 
 TEST_CASE("an inbox is current after a request, however late others end") {
-  for (unsigned seed = 1; seed <= 200; ++seed) {
+  for (unsigned seed = 1; seed <= 500; ++seed) {
     CAPTURE(seed);
     model world{seed};
     std::multimap<std::size_t, std::function<void()>> responses; // by arrival
