@@ -3,9 +3,9 @@
 
 #include "actors/presence/presence_queries.hpp"
 #include "actors/reading/lists/user_search.hpp"
+#include "actors/reading/message_lists.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "actors/runtime/actor_clock.hpp"
-#include "actors/search/message_search.hpp"
 #include "actors/services/address_notice.hpp"
 #include "actors/services/audit_steps.hpp"
 #include "actors/services/blocks.hpp"

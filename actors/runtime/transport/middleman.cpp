@@ -284,7 +284,8 @@ public:
         && out.size() <= SSL3_RT_MAX_PLAIN_LENGTH
         && policy_.write_some(written, fd(), out.data(), out.size())
              == mux::rw_state::success)
-      out.erase(out.begin(), out.begin() + static_cast<std::ptrdiff_t>(written));
+      out.erase(out.begin(),
+                out.begin() + static_cast<std::ptrdiff_t>(written));
   }
 
 private:

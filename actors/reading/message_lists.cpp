@@ -1,6 +1,6 @@
 // Searches a user's messages: reads the user's conversation list, then queries
 // the leaders of those conversations' shards.
-#include "actors/search/message_search.hpp"
+#include "actors/reading/message_lists.hpp"
 
 #include "actors/reading/lists/list_pages.hpp"
 #include "actors/reading/user_lists.hpp"
