@@ -89,7 +89,7 @@ withNode(
         ],
       );
       assert.deepEqual(votes, [{ number: 2, action: "yes", label: "Yes" }]);
-      assert.equal(club.requests.filter(({ filter }) => filter === "own").length, 2);
+      assert.equal(club.requests.filter(({ filter }) => filter === "own").length, 1);
       assert.ok(club.count("msg.history") <= 10, "including the requests that opened the conversation");
       const opsOf = frame => frame.map(({ op }) => op);
       const first = club.frames.findLast(frame => opsOf(frame).includes("notifications.get"));
