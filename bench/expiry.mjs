@@ -47,7 +47,9 @@ async function importYear(client, groups) {
 /** @param {number} groups */
 async function measure(groups) {
   // An old history has left the event feed.
-  const node = await Node.start({ args: [...UNLIMITED, "--feed-days", "0", "--trust-clock"] });
+  const node = /** @type {Node & { data: string }} */ (
+    await Node.start({ args: [...UNLIMITED, "--feed-days", "0", "--trust-clock"] })
+  );
   try {
     const client = await Client.open(node, { user: "shop", token: await addKey(node, "shop") });
     const history = await importYear(client, groups);

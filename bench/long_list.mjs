@@ -10,7 +10,7 @@ import { Node } from "../tests/process/lib/node.mjs";
 import { sentence } from "../tests/process/lib/traffic/long_history.mjs";
 import { parallel, until } from "../tests/process/lib/wait.mjs";
 import { UNLIMITED } from "./generator.mjs";
-import { SLOW, atRest } from "./node_usage.mjs";
+import { SLOW } from "./node_usage.mjs";
 
 /** The messages between two requests. */
 const NEWS = 10;
@@ -60,7 +60,6 @@ try {
     async () => /^caucus_backlog_age_seconds\{\w+="outbox"\} 0/m.test(await node.metrics()),
     SLOW,
   );
-  await atRest(node);
   for (const [op, fields] of Object.entries({
     "conv.list": { order: "recent" },
     "thread.list": {},
