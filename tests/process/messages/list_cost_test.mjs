@@ -80,3 +80,13 @@ test("starting or joining a conversation reads no more rows for a user with many
     assert(many < few + GROUPS / 10, `${name}: ${few} rows with few conversations, ${many} with many`);
   }
 });
+
+test("one page has all blocked users, but only 100 by default", async () => {
+  const users = Array.from({ length: 120 }, (_, i) => `pest${i}`);
+  for (const user of users) {
+    await shop.ask("user.put", { user });
+    await shop.ask("block.add", { user, as: "bob" });
+  }
+  assert.deepEqual(await bob.ask("block.list", { limit: 5000 }), { users: users.sort() });
+  assert.equal((await bob.ask("block.list", {})).users.length, 100);
+});
