@@ -1,5 +1,5 @@
-// Searches a user's messages: reads the user's conversation list, then queries
-// the leaders of those conversations' shards.
+// Searches a user's messages, and lists mentions and threads: chooses among the
+// user's conversations, then queries the leaders of their shards.
 #include "actors/reading/message_lists.hpp"
 
 #include "actors/reading/lists/list_pages.hpp"

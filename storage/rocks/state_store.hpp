@@ -78,7 +78,7 @@ public:
   [[nodiscard]] change_summary summarize_changes(shard_id shard,
                                                  log_index after);
   /// Whether the user has left a conversation since the Raft log index `after`.
-  /// False positives are possible.
+  /// Also true after any other change to the list, and on a hash collision.
   [[nodiscard]] bool may_have_left(const user_id& user, log_index after);
   /// Returns the sorted rows of the user's conversation list that have changed
   /// since `after`, including those that are `gone`. Returns nothing if the
