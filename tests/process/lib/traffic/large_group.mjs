@@ -2,6 +2,7 @@
 // leader is killed, and the group is deleted. A test runs this at a small size, and a benchmark at
 // a large size.
 import assert from "node:assert/strict";
+import { auditRecords } from "../audit.mjs";
 import { addKey } from "../back_end.mjs";
 import { Cluster, moveMs } from "../cluster.mjs";
 import { oneOfEachShard, shardOf } from "../shards.mjs";
@@ -176,6 +177,8 @@ export async function runLargeGroup(members, online) {
     // A new leader repeats the list updates in flight, which would count as the messages' traffic.
     await cluster.leadersPlaced();
     await run.fill();
+    // Nodes copy each other's audit records in the background. A search makes them do that now.
+    for (const node of cluster.nodes) await auditRecords(node, "--user", "ann");
     const bytes = { six: await run.countBytes(SIX), large: await run.countBytes(LARGE) };
     assert(bytes.six > 0 && bytes.large <= 2 * bytes.six, JSON.stringify(bytes));
     await run.timeCommands();
