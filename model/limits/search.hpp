@@ -55,5 +55,10 @@ inline constexpr std::size_t index_segment_messages = 4096;
 inline constexpr std::size_t index_messages_per_edit = 64;
 /// The size of SQLite's page cache for each open search index.
 inline constexpr std::size_t index_cache_kib = 256;
+/// Each shard's index caches the segments of this many recently searched
+/// conversations, at about 350 bytes per segment, and then empties its cache.
+/// A conversation with more segments is not cached.
+inline constexpr std::size_t index_cached_conversations_max = 400;
+inline constexpr std::size_t index_cached_segments_max = 3;
 
 } // namespace caucus::limits

@@ -12,14 +12,15 @@ namespace caucus::search {
 namespace {
 
 /// Returns a sort key just before those of all messages sent at `time`.
-std::string position_of_time(unix_ms time) {
+std::string position_of_time(unix_ms time, std::size_t capacity = 0) {
   std::string position;
+  position.reserve(capacity);
   append_big_endian(position, ~static_cast<std::uint64_t>(time), 8);
   return position;
 }
 
 std::string position_of_message(const conv_id& conv, candidate message) {
-  auto position = position_of_time(message.sent_ms);
+  auto position = position_of_time(message.sent_ms, conv.value().size() + 18);
   position.append(conv.value()).push_back('\0');
   append_big_endian(position, ~message.seq.value(), 8);
   return position;
@@ -86,14 +87,18 @@ private:
         by_shard[shard_of(conv)].push_back(conv);
     auto budget = limits::search_catch_up_messages;
     for (const auto& [shard, convs] : by_shard) {
-      const auto found = index_.list_segments(shard, convs, budget);
+      auto found = index_.list_segments(shard, convs, budget);
       result_.is_complete &= found.is_complete;
       result_.work.rows += convs.size() + found.segments.size() / 4;
-      for (const auto& [conv, each] : found.segments)
+      for (auto& [conv, each] : found.segments)
         if (each.newest_ms >= asked_.wanted.filter().since_ms
-            && position_of_message(conv, {each.oldest_ms}) > asked_.after)
-          queue_.emplace(position_of_segment(conv, each),
-                         source{conv, each.seqs});
+            && (asked_.after.empty()
+                || position_of_message(conv, {each.oldest_ms})
+                     > asked_.after)) {
+          auto position = position_of_segment(conv, each);
+          queue_.emplace(std::move(position),
+                         source{std::move(conv), each.seqs});
+        }
     }
     result_.work.messages += limits::search_catch_up_messages - budget;
   }

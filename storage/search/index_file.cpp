@@ -5,6 +5,7 @@
 #include "storage/format/checksum.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -141,6 +142,34 @@ std::vector<segment_info> index_file::segments_of(const conv_id& conv,
   return segments;
 }
 
+std::vector<segment_info> index_file::list_segments(const conv_id& conv) {
+  if (const auto cached = cache_.find(conv); cached != cache_.end())
+    return std::ranges::to<std::vector>(
+      cached->second | std::views::transform(&cached_segment::info));
+  auto segments = segments_of(conv);
+  if (segments.size() > limits::index_cached_segments_max || !status())
+    return segments;
+  if (cache_.size() >= limits::index_cached_conversations_max)
+    cache_.clear();
+  auto& cached = cache_[conv];
+  cached.reserve(segments.size());
+  for (const auto& segment : segments)
+    cached.push_back({segment});
+  return segments;
+}
+
+index_file::cached_segment* index_file::find_cached(const conv_id& conv,
+                                                    seq_range seqs) {
+  if (const auto cached = cache_.find(conv); cached != cache_.end())
+    for (auto& segment : cached->second)
+      // A stale segment has candidates for every search.
+      if (const auto& info = segment.info;
+          info.seqs.after == seqs.after && info.seqs.last == seqs.last
+          && info.block_count == 1 && !info.is_stale)
+        return &segment;
+  return nullptr;
+}
+
 std::vector<message_seq> index_file::edits_in(const conv_id& conv,
                                               const segment_info& segment) {
   std::vector<message_seq> seqs;
@@ -156,6 +185,14 @@ std::vector<message_seq> index_file::edits_in(const conv_id& conv,
 lookup index_file::find(const conv_id& conv, seq_range seqs,
                         const std::vector<std::string>& terms) {
   lookup found;
+  if (auto* cached = find_cached(conv, seqs)) {
+    if (!cached->terms)
+      cached->terms = make_term_filter(read_block(cached->info.first_block));
+    if (!std::ranges::all_of(terms, [cached](const std::string& term) {
+          return cached->terms->may_match(term);
+        }))
+      return {.is_complete = status().has_value()};
+  }
   // Segments may have been merged or split since the caller listed them.
   while (seqs.after < seqs.last) {
     const auto next = segments_of(conv, seqs.after, 1);
@@ -204,7 +241,8 @@ std::string index_file::read_block(std::int64_t id) {
 }
 
 void index_file::verify_tables() {
-  close(); // the page cache would hide damage
+  close(); // the caches would hide damage
+  cache_.clear();
   if (!exists())
     fail("the search index file is missing");
   for (const std::string table : {"conversations", "segments", "edits"})
@@ -230,6 +268,11 @@ sqlite_connection& index_file::transaction() {
   return db;
 }
 
+sqlite_connection& index_file::change_segments(const conv_id& conv) {
+  cache_.erase(conv);
+  return transaction();
+}
+
 void index_file::set_watermark(const conv_id& conv, watermark through) {
   transaction().run(
     "INSERT INTO conversations VALUES (?1, ?2, ?3) "
@@ -243,7 +286,7 @@ void index_file::erase_watermark(const conv_id& conv) {
 
 segment_info index_file::add(const conv_id& conv, segment_info segment,
                              segment_builder content) {
-  auto& db = transaction();
+  auto& db = change_segments(conv);
   std::tie(segment.oldest_ms, segment.newest_ms) = content.time_bounds();
   const auto last_block = db.run("SELECT max(id) FROM blocks");
   segment.first_block = last_block.empty() ? 0 : last_block[0] + 1;
@@ -266,20 +309,21 @@ segment_info index_file::add(const conv_id& conv, segment_info segment,
 
 void index_file::extend(const conv_id& conv, segment_info& segment,
                         message_seq last) {
-  transaction().run("UPDATE segments SET last = ? WHERE conv = ? AND last = ?",
-                    {to_sql(last), conv.value(), to_sql(segment.seqs.last)});
+  change_segments(conv).run(
+    "UPDATE segments SET last = ? WHERE conv = ? AND last = ?",
+    {to_sql(last), conv.value(), to_sql(segment.seqs.last)});
   segment.seqs.last = last;
 }
 
 void index_file::mark_stale(const conv_id& conv, segment_info& segment) {
   if (!std::exchange(segment.is_stale, true))
-    transaction().run(
+    change_segments(conv).run(
       "UPDATE segments SET is_stale = ? WHERE conv = ? AND last = ?",
       {stale_since_1_3, conv.value(), to_sql(segment.seqs.last)});
 }
 
 void index_file::erase(const conv_id& conv, const segment_info& segment) {
-  auto& db = transaction();
+  auto& db = change_segments(conv);
   db.run("DELETE FROM segments WHERE conv = ? AND last = ?",
          {conv.value(), to_sql(segment.seqs.last)});
   db.run("DELETE FROM blocks WHERE id >= ?1 AND id < ?1 + ?2",
@@ -314,6 +358,7 @@ void index_file::close() {
 
 bool index_file::remove() {
   db_.reset();
+  cache_.clear();
   // Delete the main file last, so that `exists` is true while any file remains.
   for (const auto* ending : {"-wal", "-journal", ""}) {
     std::error_code problem;

@@ -7,6 +7,7 @@
 #include "storage/search/sqlite.hpp"
 
 #include <optional>
+#include <unordered_map>
 
 namespace caucus::search {
 
@@ -59,6 +60,9 @@ public:
   [[nodiscard]] std::vector<segment_info>
   segments_of(const conv_id& conv, message_seq after = {},
               std::size_t limit = INT64_MAX);
+  /// Returns all segments for a search, and caches those of a small
+  /// conversation. `find` can then rule out most terms without a query.
+  [[nodiscard]] std::vector<segment_info> list_segments(const conv_id& conv);
   /// Returns the messages that were edited or deleted after they were indexed.
   [[nodiscard]] std::vector<message_seq> edits_in(const conv_id& conv,
                                                   const segment_info& segment);
@@ -111,13 +115,23 @@ public:
   void fail(std::string reason) { open().fail(std::move(reason)); }
 
 private:
+  struct cached_segment {
+    segment_info info;
+    std::optional<term_filter> terms{}; // set by the first lookup
+  };
+
+  /// Returns null unless `seqs` is a cached segment that may have a filter.
+  cached_segment* find_cached(const conv_id& conv, seq_range seqs);
   sqlite_connection& open();
   sqlite_connection& transaction();
+  /// The transaction for a change to the conversation's segments.
+  sqlite_connection& change_segments(const conv_id& conv);
   /// Returns an empty string after a failure.
   std::string read_block(std::int64_t id);
 
   std::filesystem::path path_;
   std::optional<sqlite_connection> db_;
+  std::unordered_map<conv_id, std::vector<cached_segment>> cache_;
 };
 
 } // namespace caucus::search

@@ -120,7 +120,7 @@ segment_list node_index::list_segments(shard_id shard,
     = locked->index.catch_up(convs, locked.may_write() ? budget : nothing);
   segment_list found;
   for (const auto& conv : convs)
-    for (const auto& each : locked.file().segments_of(conv))
+    for (const auto& each : locked.file().list_segments(conv))
       found.segments.emplace_back(conv, each);
   found.is_complete = is_current && locked.file().status();
   return found;

@@ -145,6 +145,15 @@ segment_reader::find(std::span<const std::string> terms,
   return found;
 }
 
+term_filter make_term_filter(std::string_view block) {
+  term_filter filter;
+  scan_block(block, [&filter](std::string_view key, std::string_view) {
+    filter.add(key);
+    return true;
+  });
+  return filter;
+}
+
 void segment_builder::add(candidate message, std::vector<std::string> terms) {
   times_.emplace(message.seq, message.sent_ms);
   for (auto& term : terms)

@@ -4,6 +4,7 @@
 
 #include "model/ids.hpp"
 #include "model/time.hpp"
+#include "storage/search/term_filter.hpp"
 
 #include <functional>
 #include <map>
@@ -36,6 +37,9 @@ struct segment_reader {
   find(std::span<const std::string> terms,
        std::vector<message_seq> extra) const;
 };
+
+/// Summarises the terms of a segment that has only this block.
+[[nodiscard]] term_filter make_term_filter(std::string_view block);
 
 class segment_builder {
 public:

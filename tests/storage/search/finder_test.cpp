@@ -647,4 +647,43 @@ TEST_CASE_FIXTURE(rig, "a search finds exactly what a naive one finds") {
   }
 }
 
+TEST_CASE_FIXTURE(rig, "a small conversation's cache follows its changes") {
+  random_texts source;
+  std::vector<std::string> words;
+  const auto make_word = [&source] {
+    std::string word(1 + source.random() % 12, 'a');
+    for (auto& letter : word)
+      letter = static_cast<char>('a' + source.random() % 3);
+    return word;
+  };
+  for (std::size_t round = 0; round < 300; ++round) {
+    if (round % 10 == 0)
+      say(words.emplace_back(make_word()));
+    if (round % 37 == 0)
+      edit(1, words[0] = make_word());
+    if (round % 41 == 0)
+      REQUIRE(purge());
+    const auto& word = words[source.random() % words.size()];
+    const auto typed = word.substr(0, 1 + source.random() % word.size());
+    const auto cached = find(typed);
+    CAPTURE(typed);
+    REQUIRE_FALSE(find(word).empty());
+    restart();
+    REQUIRE(find(typed) == cached);
+    (void)find("absent"); // fills the cache before the next change
+  }
+}
+
+TEST_CASE_FIXTURE(rig, "a repeated search skips a small conversation's index") {
+  say("tea and coffee");
+  run_round();
+  const search::seq_range all{message_seq{}, message_seq{1}};
+  const search::pattern absent{"biscuit", {}};
+  CHECK(index->find(club, all, absent.terms()).bytes > 0);
+  CHECK(find("tea") == seqs{1});
+  const auto found = index->find(club, all, absent.terms());
+  CHECK(found.is_complete);
+  CHECK(found.bytes == 0);
+}
+
 } // namespace finder_test
