@@ -154,13 +154,13 @@ std::vector<user_id> load_unerased(storage::state_store& store,
 
 std::vector<user_id> load_hidden_users(storage::state_store& store,
                                        const read_hidden_users& query) {
-  auto hidden = store.blockers_of(query.user, limits::skipped_blockers_max);
+  const auto lists = store.block_lists_of(query.user);
+  auto hidden = lists->blockers;
   if (hidden.size() == limits::skipped_blockers_max)
     for (const auto& other : query.among)
       if (store.is_blocked_by(query.user, other))
         hidden.push_back(other);
-  for (auto& other : store.blocks_of(query.user, {}, limits::blocks_max))
-    hidden.push_back(std::move(other));
+  hidden.append_range(lists->blocked);
   return sorted_unique(std::move(hidden));
 }
 

@@ -19,6 +19,10 @@ inline constexpr std::size_t blocks_max = 1000;
 /// works for at most this many blockers per user; the rest still receive them.
 /// A blocker's own presence is always hidden from the blocked user.
 inline constexpr std::size_t skipped_blockers_max = 1000;
+/// Each shard caches the blocked and blocking users of its last few users who
+/// have at least `cached_blocks_min`. Other lists are read for each use.
+inline constexpr std::size_t cached_block_lists_max = 4;
+inline constinit std::size_t cached_blocks_min = 32;
 /// Maximum authors whose latest message or mention is tracked in one
 /// `author_list`. The oldest is evicted first.
 inline constexpr std::size_t listed_authors_max = 4;

@@ -4,6 +4,7 @@
 
 #include "model/limits.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/rocks/block_list_cache.hpp"
 #include "storage/rocks/change_filter.hpp"
 #include "storage/rocks/change_tracker.hpp"
 #include "storage/rocks/log_store.hpp"
@@ -69,6 +70,9 @@ public:
   }
   [[nodiscard]] membership_log& memberships(shard_id shard) noexcept {
     return memberships_[shard.value()];
+  }
+  [[nodiscard]] block_list_cache& blocks(shard_id shard) noexcept {
+    return blocks_[shard.value()];
   }
 
   // -- lock-free functions, callable from any thread --------------------------
@@ -150,6 +154,7 @@ private:
   change_tracker tracker_;
   std::array<change_filter, limits::raft_group_count> filters_;
   std::array<membership_log, limits::raft_group_count> memberships_;
+  std::array<block_list_cache, limits::raft_group_count> blocks_;
   shard_table_mutex mutex_;
   std::array<shard_state, limits::raft_group_count> states_;
   std::array<std::uint32_t, limits::raft_group_count> newest_generation_{};

@@ -540,6 +540,21 @@ std::vector<feed_row> state_store::feed(shard_id shard, feed_position from,
   });
 }
 
+std::optional<feed_row> state_store::last_feed_row(shard_id shard,
+                                                   feed_position begin,
+                                                   feed_position end) {
+  return table_.stable(shard, [&](const data_keys& keys) {
+    std::optional<feed_row> last;
+    scan_numbered(handles_, keys.feed(begin), keys.feed(end), true,
+                  [&](message_seq number, std::string_view value) {
+                    decode_or_end(handles_, value, last.emplace());
+                    last->position = number.value();
+                    return false;
+                  });
+    return last;
+  });
+}
+
 feed_bounds state_store::bounds_of_feed(shard_id shard) {
   return find<data_table::feed_bounds>(shard).value_or(feed_bounds{});
 }
@@ -615,6 +630,23 @@ std::vector<user_id> state_store::blockers_of(const user_id& user,
     return read_page<block_row>(handles_, keys.blocker(user), {}, limit,
                                 name_only<block_row>);
   });
+}
+
+std::shared_ptr<const block_lists>
+state_store::block_lists_of(const user_id& user) {
+  const auto shard = shard_of(user);
+  // The position must not be newer than the rows, so it is read first.
+  const auto position = applied(shard);
+  if (auto cached = table_.blocks(shard).find(user);
+      cached.lists && cached.read_at <= position
+      && !table_.filter(shard).may_have_changed(block_lists_name(user.value()),
+                                                cached.read_at))
+    return std::move(cached.lists);
+  auto lists = std::make_shared<const block_lists>(
+    blocks_of(user, {}, limits::blocks_max),
+    blockers_of(user, limits::skipped_blockers_max));
+  table_.blocks(shard).store({user, position, lists});
+  return lists;
 }
 
 // -- invite links, incoming webhooks and reports ------------------------------

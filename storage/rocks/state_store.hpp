@@ -11,6 +11,7 @@
 #include "model/log/log.hpp"
 #include "model/time.hpp"
 #include "storage/format/keys.hpp"
+#include "storage/rocks/block_list_cache.hpp"
 #include "storage/rocks/change_filter.hpp"
 #include "storage/rocks/log_store.hpp"
 
@@ -193,6 +194,9 @@ public:
   /// Rows of a shard's event feed from the position `from` on, in order.
   std::vector<feed_row> feed(shard_id shard, feed_position from,
                              std::size_t limit);
+  /// The last row of a shard's event feed in [begin, end).
+  std::optional<feed_row> last_feed_row(shard_id shard, feed_position begin,
+                                        feed_position end);
   feed_bounds bounds_of_feed(shard_id shard);
   job_queue jobs(shard_id shard);
   std::optional<job_row> job(shard_id shard, std::uint64_t number);
@@ -218,6 +222,8 @@ public:
   std::vector<user_id> blocks_of(const user_id& user, std::string_view after,
                                  std::size_t limit);
   std::vector<user_id> blockers_of(const user_id& user, std::size_t limit);
+  /// Reads no rows if the lists are long, recently read and unchanged.
+  std::shared_ptr<const block_lists> block_lists_of(const user_id& user);
 
   // -- invite links, incoming webhooks and reports ----------------------------
 

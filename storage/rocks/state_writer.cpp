@@ -187,7 +187,7 @@ private:
     return {};
   }
 
-  /// Records which conversations and conversation lists changed, for `sync`,
+  /// Records which conversations and users' lists changed, for `sync`,
   /// the cached lists and the search index.
   void note_changes(const std::map<shard_id, shard_state>& states) {
     for (const auto& [begin, end] : view_.erased())
@@ -201,7 +201,9 @@ private:
       const auto table = table_of(key);
       if (table == data_table::message && value)
         table_.tracker().note_message(generation_of(key)->first, value->size());
-      if (!is_conversation_list(table) && !affects_summary(table))
+      const bool is_block
+        = table == data_table::block || table == data_table::blocker;
+      if (!is_block && !is_conversation_list(table) && !affects_summary(table))
         continue;
       const auto shard = generation_of(key)->first;
       const auto index = states.at(shard).applied;
@@ -209,7 +211,10 @@ private:
       if (is_conversation_list(table))
         table_.memberships(shard).note_change(index, user_id{std::string{name}},
                                               conv_id{std::string{rest}});
-      table_.filter(shard).note_change(name, index);
+      if (is_block)
+        table_.filter(shard).note_change(block_lists_name(name), index);
+      else
+        table_.filter(shard).note_change(name, index);
       if (table == data_table::conversation && table_.tracker().is_enabled())
         table_.tracker().note_change(shard, std::string{name});
     }

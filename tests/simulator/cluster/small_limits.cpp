@@ -51,6 +51,7 @@ void draw_small_limits(event_loop& loop) {
   LOWER(inbox_cache_rows, 8, 40);
   chance = 60;
   LOWER(inbox_rows_min, 1, 3);
+  LOWER(cached_blocks_min, 1, 2);
   LOWER(write_queue_bytes_max, 500, 8000);
   // A replica needs a snapshot only if all of these are small.
   chance = random.one_of<std::size_t>({0, 100});
