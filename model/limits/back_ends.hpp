@@ -20,9 +20,9 @@ inline constexpr std::size_t key_grants_max = 64;
 /// covers all tokens that a key issues within this period, which avoids a Raft
 /// write per token.
 inline constexpr std::chrono::days token_grant_time{7};
-/// Maximum users scanned per response when listing the accounts that an API key
-/// has changed. The response then ends with a `next` cursor.
-inline constexpr std::size_t key_trace_users_max = 2000;
+/// Maximum users scanned per response when listing deleted accounts, or those
+/// that an API key has changed. The response then ends with a `next` cursor.
+inline constexpr std::size_t scanned_users_max = 2000;
 /// Maximum invite links, and maximum incoming webhooks, scanned to count those
 /// of an API key. The counts are then marked as incomplete.
 inline constexpr std::size_t key_trace_links_max = 20'000;

@@ -216,7 +216,7 @@ task<key_trace> trace_key(caf::scheduled_actor* self, services_ptr services,
     scanned += found.users.size();
     page.next = found.next;
   } while (!page.next.empty() && page.accounts.size() < limits::list_page_max
-           && scanned < limits::key_trace_users_max);
+           && scanned < limits::scanned_users_max);
   co_return page;
 }
 

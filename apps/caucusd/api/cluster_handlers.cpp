@@ -6,6 +6,7 @@
 #include "cluster/health/loss_rules.hpp"
 #include "cluster/health/stop_rules.hpp"
 #include "cluster/map_rules.hpp"
+#include "model/limits/back_ends.hpp"
 #include "model/limits/jobs.hpp"
 
 #include <fmt/format.h>
@@ -176,14 +177,21 @@ task<shown_purge> serve(api_context at, purge) {
                         at.services().status.backups.get().deleted_text_days};
 }
 
+/// Few accounts are deleted, so a response covers many pages of accounts.
 task<erasure_page> serve(api_context at, erasure_list op) {
-  const auto reply
-    = AWAIT(at.ask_router(read_list{all_users_query{}, op.after.value()}));
-  const auto& found = get<frame::user_page>(reply);
-  erasure_page page{{}, found.next};
-  for (const auto& row : found.users)
-    if (row.removal)
-      page.erasures.push_back({row.user, *row.removal});
+  erasure_page page{{}, op.after.value()};
+  std::size_t scanned = 0;
+  do {
+    const auto reply
+      = AWAIT(at.ask_router(read_list{all_users_query{}, page.next}));
+    const auto& found = get<frame::user_page>(reply);
+    for (const auto& row : found.users)
+      if (row.removal)
+        page.erasures.push_back({row.user, *row.removal});
+    page.next = found.next;
+    scanned += limits::list_page_max;
+  } while (!page.next.empty() && page.erasures.size() < limits::list_page_max
+           && scanned < limits::scanned_users_max);
   co_return page;
 }
 
