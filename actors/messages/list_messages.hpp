@@ -70,9 +70,11 @@ struct groups_query {
   bool with_closed = false;
   bool with_direct = false;    // list all conversations, ordered by id
   bool with_read_only = false; // fills `group_brief::read_only`
+  user_id involving{};         // as in `frame::group_list`
 
   static constexpr std::tuple added_fields{
-    added_field{&groups_query::with_read_only, 5}};
+    added_field{&groups_query::with_read_only, 5},
+    added_field{&groups_query::involving, 6}};
 };
 
 /// The group direct messages that have exactly these members, ordered by id. If

@@ -4,6 +4,7 @@
 #include "actors/integrations/feed/feed_merge.hpp"
 #include "actors/integrations/feed/feed_pager.hpp"
 #include "actors/reading/history.hpp"
+#include "actors/reading/page_memo.hpp"
 #include "actors/reading/reader_queries.hpp"
 #include "model/limits/feed.hpp"
 #include "net/protocol/frame_codec.hpp"
@@ -11,7 +12,6 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
-#include <map>
 #include <string_view>
 
 namespace caucus {
@@ -23,40 +23,15 @@ feed_position end_of_feed(storage::state_store& store, shard_id shard) {
   return position_of(log_index{store.applied(shard).value() + 1}, 0);
 }
 
-/// Loads the entries of one page, which repeats its conversations and authors.
-class entry_loader {
-public:
-  explicit entry_loader(storage::state_store& store) : store_(store) {}
-
-  std::optional<conv_entry> load(const conv_id& conv, message_seq seq) {
-    auto& row = convs_[conv];
-    if (!row || row->head < seq)
-      row = store_.conversation(conv);
-    if (!row)
-      return std::nullopt;
-    const auto shard = shard_of(conv);
-    return load_entry(store_, *row, seq, [this, shard](const user_id& user) {
-      const auto [known, is_new] = erased_.try_emplace({shard, user});
-      if (is_new)
-        known->second = store_.erasures(shard)(user);
-      return known->second;
-    });
-  }
-
-private:
-  storage::state_store& store_;
-  std::map<conv_id, std::optional<conversation_row>> convs_;
-  std::map<std::pair<shard_id, user_id>, bool> erased_;
-};
-
 std::optional<frame::event> load_event(storage::state_store& store,
-                                       entry_loader& entries,
-                                       const feed_row& row) {
+                                       page_memo& memo, const feed_row& row) {
   switch (row.kind) {
     case feed_kind::entry: {
       const conv_id conv{row.name};
-      if (auto entry = entries.load(conv, row.seq))
-        return frame::entry_event{conv, std::move(*entry)};
+      if (const auto& owner = memo.conversation(conv, row.seq))
+        if (auto entry
+            = load_entry(store, *owner, row.seq, memo.erasures(shard_of(conv))))
+          return frame::entry_event{conv, std::move(*entry)};
       break;
     }
     case feed_kind::conv_added:
@@ -94,6 +69,12 @@ feed_position find_row(storage::state_store& store, shard_id shard,
   auto low = store.bounds_of_feed(shard).begin;
   high = std::max(low, high);
   while (low < high) {
+    // Positions are sparse, so this skips the gap below `high`. It also ends a
+    // search for the present at once.
+    const auto last = store.last_feed_row(shard, low, high);
+    if (!last || !fits(*last))
+      return last ? last->position + 1 : low;
+    high = last->position;
     const auto middle = low + (high - low) / 2;
     const auto found = store.feed(shard, middle, 1);
     if (found.empty() || fits(found.front()))
@@ -147,7 +128,7 @@ public:
     if (events_.size() == query_.limit || rows_ == limits::feed_rows_max)
       return false;
     ++rows_;
-    const auto event = load_event(store_, entries_, row);
+    const auto event = load_event(store_, memo_, row);
     auto json = event ? net::encode_event(*event) : std::string{};
     if (!event || !(query_.types.empty() || has_type(json, query_.types)))
       return true;
@@ -171,7 +152,7 @@ public:
 private:
   storage::state_store& store_;
   const read_feed& query_;
-  entry_loader entries_{store_};
+  page_memo memo_{store_};
   std::vector<feed_item> events_;
   std::size_t rows_ = 0;
   std::size_t bytes_ = 0;

@@ -2287,6 +2287,9 @@ export interface GroupListFields {
   /** If true, lists all conversations, including direct conversations, sorted by id. Only
    * services may set this field. */
   with_direct?: boolean;
+  /** Omits conversations in which this user is not a member and has no message, reaction or
+   * vote. Some of them may still be listed. Only services may set this field. */
+  involving?: string;
 }
 
 /** A group in the group directory. */
@@ -5350,6 +5353,9 @@ export interface Methods<B = Body> {
     /** If true, lists all conversations, including direct conversations, sorted by id. Only
      * services may set this field. */
     with_direct?: boolean;
+    /** Omits conversations in which this user is not a member and has no message, reaction or
+     * vote. Some of them may still be listed. Only services may set this field. */
+    involving?: string;
   }): Promise<GroupPage>;
   /** Searches messages by text, author, time or attachments.
    *

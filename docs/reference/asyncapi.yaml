@@ -5846,6 +5846,9 @@ components:
           type: boolean
           default: false
           description: If true, lists all conversations, including direct conversations, sorted by id. Only services may set this field.
+        involving:
+          $ref: "#/components/schemas/UserId"
+          description: Omits conversations in which this user is not a member and has no message, reaction or vote. Some of them may still be listed. Only services may set this field.
       required:
         - op
     GroupListReply:

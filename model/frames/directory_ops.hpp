@@ -130,8 +130,14 @@ struct group_list {
   std::string after{};
   std::uint32_t limit = 0;
   bool with_direct = false; // lists all conversations by id; ignores `text`
+  user_id involving{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&group_list::involving, 6}};
 
   [[nodiscard]] std::string_view field_for_services() const {
+    if (!involving.value().empty())
+      return "`involving`";
     return with_direct ? "`with_direct`" : "";
   }
 
@@ -159,6 +165,10 @@ struct group_list {
       "with_direct", with_direct,
       "If true, lists all conversations, including direct conversations, "
       "sorted by id. Only services may set this field.");
+    d.optional("involving", involving,
+               "Omits conversations in which this user is not a member and has "
+               "no message, reaction or vote. Some of them may still be "
+               "listed. Only services may set this field.");
   }
 
   void named_rights(auto& need) const { need.own(right::find); }

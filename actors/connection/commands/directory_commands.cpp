@@ -86,7 +86,8 @@ reply_task run_in_connection(command_context context,
     return reject_command(errc::forbidden,
                           "only services and admins may list these groups");
   return context.call_list(
-    {groups_query{request.text, request.all, request.with_direct, true},
+    {groups_query{request.text, request.all, request.with_direct, true,
+                  request.involving},
      request.after, request.limit});
 }
 

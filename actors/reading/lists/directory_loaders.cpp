@@ -1,7 +1,9 @@
 // The lists of users and groups.
 #include "actors/reading/lists/loaders.hpp"
 #include "model/limits/commands.hpp"
+#include "model/limits/list_reads.hpp"
 #include "storage/format/directory_terms.hpp"
+#include "storage/rocks/rocks_handles.hpp"
 
 #include <algorithm>
 
@@ -95,6 +97,25 @@ void load_login_fields(list_source source, user_row& user) {
   ++source.work.rows;
   if (const auto credentials = source.store.credentials(user.user))
     credentials->fill_login_fields(user);
+}
+
+/// False only if the user is not a member, and has no data in the log.
+bool may_involve(list_source source, const conversation_row& conv,
+                 const user_id& user) {
+  using storage::authors_row;
+  ++source.work.rows;
+  if (source.store.member(conv.conv, user)
+      || conv.head.value() + 1 - conv.first_seq.value()
+           > limits::involving_rows_max * authors_row::block_size)
+    return true;
+  for (auto seq = std::max(conv.first_seq, message_seq{1}); seq <= conv.head;
+       seq = next_seq(authors_row::block_of(seq))) {
+    ++source.work.rows;
+    const auto authors = source.store.authors(conv.conv, seq);
+    if (!authors || !authors->non_messages || authors->may_have(user))
+      return true;
+  }
+  return false;
 }
 
 } // namespace
@@ -203,6 +224,13 @@ std::optional<frame::group_brief> load_row(list_source source,
       || ((group->open || query.with_closed) && !group->is_group_dm
           && is_shown_at(position, storage::listing_of(*group), query.text));
   if (!is_shown)
+    return std::nullopt;
+  // A damaged row must not end the list, so it counts as a match.
+  if (bool is_involved = true;
+      !query.involving.value().empty() && storage::try_reads([&] {
+        is_involved = may_involve(source, *group, query.involving);
+      })
+      && !is_involved)
     return std::nullopt;
   return frame::group_brief{group->conv,
                             group->title,

@@ -6,6 +6,7 @@
 #include "actors/reading/page_budget.hpp"
 #include "actors/reading/user_lists.hpp"
 #include "model/limits/directory.hpp"
+#include "model/limits/list_reads.hpp"
 #include "model/limits/search.hpp"
 #include "net/protocol/frame_codec.hpp"
 #include "storage/search/finder.hpp"
@@ -47,7 +48,7 @@ class position_merge {
 public:
   template <class Query>
   position_merge(storage::state_store& store, const Query& query,
-                 const read_list& request, reading& work)
+                 const read_list& request, reading& work, page_memo& memo)
     : store_(store), work_(work) {
     const auto after = start_position(request).value_or("");
     if constexpr (requires { ranges_of(query); })
@@ -65,7 +66,7 @@ public:
         if (range.shard.value_or(shard) == shard)
           read_head({shard, &range}, after);
       if constexpr (requires(list_source in) { find_positions(in, query); })
-        for (auto& position : find_positions({store, shard, work}, query))
+        for (auto& position : find_positions({store, shard, work, memo}, query))
           if (position > after)
             heads_.emplace(std::move(position), origin{shard, nullptr});
     }
@@ -151,15 +152,18 @@ list_part load_part_of(storage::state_store& store, const Query& query,
                        const read_list& request) {
   list_part part;
   page_filler<typename Query::page> filler{page_rows(request.limit)};
-  position_merge positions{store, query, request, part.work};
-  for (std::size_t keys = 0; keys < limits::list_keys_max; ++keys) {
+  page_memo memo{store};
+  position_merge positions{store, query, request, part.work, memo};
+  const auto rows_max = part.work.rows + limits::list_rows_max;
+  for (std::size_t keys = 0;
+       keys < limits::list_keys_max && part.work.rows < rows_max; ++keys) {
     if (positions.empty()) {
       part.stopped_at.clear();
       break;
     }
     const auto [position, shard] = positions.take();
     ++part.work.rows;
-    if (auto row = load_row({store, shard, part.work}, query, position)) {
+    if (auto row = load_row({store, shard, part.work, memo}, query, position)) {
       if (!filler.add(std::move(*row))) {
         part.stopped_at = part.positions.back();
         break;
@@ -308,8 +312,9 @@ std::int64_t rank_of(std::string_view position) {
 template <class Query>
 std::optional<std::int64_t> find_first_rank(storage::state_store& store,
                                             const Query& query, reading& work) {
+  page_memo memo{store};
   const position_merge positions{
-    store, query, {.shards = {shard_of(query.convs.at(0))}}, work};
+    store, query, {.shards = {shard_of(query.convs.at(0))}}, work, memo};
   if (positions.empty())
     return std::nullopt;
   return rank_of(positions.peek());

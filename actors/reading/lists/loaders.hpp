@@ -14,6 +14,7 @@
 #pragma once
 
 #include "actors/messages/list_messages.hpp"
+#include "actors/reading/page_memo.hpp"
 #include "storage/rocks/state_store.hpp"
 
 namespace caucus {
@@ -26,6 +27,7 @@ struct list_source {
   storage::state_store& store;
   shard_id shard;
   reading& work;
+  page_memo& memo;
 };
 
 // -- users and groups: directory_loaders.cpp ----------------------------------

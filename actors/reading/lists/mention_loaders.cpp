@@ -2,6 +2,7 @@
 // ranges: mentions of the user, and mentions of all members.
 #include "actors/reading/lists/loaders.hpp"
 #include "model/conversations/mentions.hpp"
+#include "model/rights/moderation.hpp"
 #include "storage/format/mention_position.hpp"
 
 namespace caucus {
@@ -21,9 +22,12 @@ std::optional<frame::listed_message> load_row(list_source source,
                                               const std::string& position) {
   const auto [id, seq] = storage::parse_mention_position(position);
   source.work.rows += 2;
-  const auto conv = source.store.conversation_for(id, query.viewer);
+  const auto& conv = source.memo.conversation(id, seq);
+  const auto& member = source.memo.member(id, query.viewer);
+  if (!conv || !member)
+    return std::nullopt;
   auto message
-    = conv ? source.store.message_for(*conv, query.viewer, seq) : std::nullopt;
+    = source.memo.message_for(seen_by(*conv, *member), query.viewer, seq);
   if (!message || !mentions_user(*message, query.viewer))
     return std::nullopt;
   return frame::listed_message{id, std::move(*message)};

@@ -78,8 +78,8 @@ std::optional<frame::listed_thread> load_row(list_source source,
   const auto [id, root] = storage::parse_follow_position(position);
   auto& store = source.store;
   source.work.rows += 5;
-  const auto whole = store.conversation(id);
-  const auto member = store.member(id, query.viewer);
+  const auto& whole = source.memo.conversation(id, root);
+  const auto& member = source.memo.member(id, query.viewer);
   if (!whole || !member)
     return std::nullopt;
   const auto conv = seen_by(*whole, *member);
@@ -88,10 +88,10 @@ std::optional<frame::listed_thread> load_row(list_source source,
     return row;
   if (!row.status.is_following && row.status.unread == 0)
     return std::nullopt;
-  row.root = store.message_for(conv, query.viewer, root);
+  row.root = source.memo.message_for(conv, query.viewer, root);
   for (const auto seq :
        store.replies(id, root, conv.first_seq, next_seq(conv.head), 1, true))
-    row.last = store.message_for(conv, query.viewer, seq);
+    row.last = source.memo.message_for(conv, query.viewer, seq);
   return row;
 }
 

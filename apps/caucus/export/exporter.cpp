@@ -76,11 +76,8 @@ public:
     if (!user_.empty())
       read_or_report("drafts and folders", [this] { read_own_state(); });
     std::vector<std::string> convs;
-    read_or_report("the rest of the list of conversations", [&] {
-      read_all_rows(
-        node_, make_op("group.list").set("with_direct", true), "groups",
-        [&](json_view row) { convs.push_back(row["conv"].text()); });
-    });
+    read_or_report("the rest of the list of conversations",
+                   [&] { list_conversations(convs); });
     if (::mkdir(directory_.c_str(), S_IRWXU) != 0)
       throw std::system_error{errno, std::generic_category(),
                               "cannot create the directory "
@@ -125,6 +122,23 @@ private:
     }
   }
 
+  /// The user's own lists cannot replace this one, because an import also
+  /// stores messages whose author has never been a member.
+  void list_conversations(std::vector<std::string>& convs) {
+    const auto all = make_op("group.list").set("with_direct", true);
+    const auto take
+      = [&](json_view row) { convs.push_back(row["conv"].text()); };
+    try {
+      if (!user_.empty())
+        return read_all_rows(node_, json_object{all}.set("involving", user_),
+                             "groups", take);
+    } catch (const node_rejection&) {
+      // The filter needs cluster version 6. Any other error will recur.
+      convs.clear();
+    }
+    read_all_rows(node_, all, "groups", take);
+  }
+
   // -- the state of a single user ---------------------------------------------
 
   void read_own_state() {
@@ -142,9 +156,7 @@ private:
                   });
   }
 
-  /// Returns the commands that the next conversation takes. The user's own
-  /// lists cannot replace the scan of all conversations, because an import
-  /// also stores messages whose author has never been a member.
+  /// Returns the commands that the next conversation takes.
   std::vector<json_object> predict_reads() {
     if (unpredicted_.empty())
       return {};

@@ -256,7 +256,7 @@ export class Commands {
 
   async groups(options = {}) {
     return this._read("group.list", {},
-      checkedOptions(options, "text", "all", "after", "limit", "with_direct"));
+      checkedOptions(options, "text", "all", "after", "limit", "with_direct", "involving"));
   }
 
   async searchMessages(options = {}) {

@@ -653,6 +653,7 @@ struct meaning {
       result["all"] = true;
     if (request.with_direct)
       result["with_direct"] = true;
+    put(result, "involving", request.involving.value());
     return result;
   }
 

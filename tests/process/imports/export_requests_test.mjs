@@ -104,6 +104,36 @@ test("a user's export batches its reads, and downloads little of the other membe
   assert(bytes <= 600e3, `${bytes} bytes`);
 });
 
+test("a user's export reads no conversation without that user", async () => {
+  let sent = "";
+  await exportAnn("own", body => {
+    sent += body;
+    return body;
+  });
+  assert(!sent.includes('"conv":"a:other'));
+});
+
+test("a conversation involves a former member who only reacted or voted", async () => {
+  const listFor = async involving => {
+    const { groups, next } = await ask("group.list", { with_direct: true, involving });
+    assert(!next);
+    return groups.map(({ conv }) => conv);
+  };
+  const conv = "a:poll";
+  await ask("conv.put", { conv, members: ["bob", "user0", "user1", "user2"] });
+  const poll = { as: "bob", conv, cid: "p", body: { text: "Tea?" }, actions: [{ id: "yes", label: "Yes" }] };
+  const { seq } = await ask("msg.send", poll);
+  await ask("msg.react", { as: "user0", conv, seq, reaction: "👍", on: true });
+  await ask("msg.act", { as: "user1", conv, seq, action: "yes", cid: "v" });
+  assert.deepEqual(await listFor("user2"), ["a:member", conv]);
+  await ask("conv.remove", { conv: "a:member", members: ["user0", "user1", "user3"] });
+  await ask("conv.remove", { conv, members: ["user0", "user1", "user2"] });
+  assert.deepEqual(await parallel(["user0", "user1", "user3"], 1, listFor), [[conv], [conv], []]);
+});
+
+test("a user's export is the same if the server rejects the filter for conversations", () =>
+  exportAnn("unfiltered", body => body.replace('"involving":"ann"', '"involving":1')));
+
 for (const [verb, field] of [
   ["rejects", '"filter":"unknown"'],
   ["ignores", '"unknown":"own"'],
@@ -113,7 +143,11 @@ for (const [verb, field] of [
     assert(requests <= 45, `${requests} requests`);
   });
 
-for (const words of [["erasures"], ["list-second-factors"], ["invite-all"], ["explain", "a:member", "1"], ["scrub"]])
+test("admin erasures checks hundreds of accounts in one request", async () => {
+  assert.equal((await countTraffic(["admin", "erasures", "--data", server.node.data])).requests, 1);
+});
+
+for (const words of [["list-second-factors"], ["invite-all"], ["explain", "a:member", "1"], ["scrub"]])
   test(`admin ${words[0]} sends all its requests on one connection`, async () => {
     const { connections, requests } = await countTraffic(["admin", ...words, "--data", server.node.data]);
     assert(requests > 1);

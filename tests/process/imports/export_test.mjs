@@ -518,6 +518,7 @@ test("an import gives nothing to accounts and groups that it has not created", a
 test("only services list and restore everything, and a deleted message brings no text", async () => {
   const admin = await old.enter("bob");
   assert.equal(await admin.rejection("group.list", { with_direct: true }), "forbidden");
+  assert.equal(await admin.rejection("group.list", { involving: "ann" }), "forbidden");
   assert.equal(await admin.rejection("conv.put", { conv: "g:1", restore: true }), "forbidden");
   assert.equal(
     await old.service.rejection("msg.import", {

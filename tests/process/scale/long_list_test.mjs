@@ -25,6 +25,11 @@ async function readAll(op, list, fields, cursor = "after") {
   }
 }
 
+async function readRows() {
+  const counts = await Promise.all(cluster.nodes.map(node => node.counters("rows_read", "row_cache_hits")));
+  return counts.flat().reduce((a, b) => a + b);
+}
+
 before(async () => {
   cluster = await Cluster.start(3, { args: ["--commands-per-second", "0", "--user-commands-per-second", "0"] });
   await cluster.leadersPlaced();
@@ -45,10 +50,6 @@ after(async () => {
 });
 
 test("a repeated request reads rows only for what it returns, and for what has changed", async () => {
-  const readRows = async () => {
-    const counts = await Promise.all(cluster.nodes.map(node => node.counters("rows_read", "row_cache_hits")));
-    return counts.flat().reduce((a, b) => a + b);
-  };
   const { cursor } = await ann.ask("conv.list", { order: "recent" });
   for (const [op, fields] of [
     ["conv.list", { order: "recent", limit: 20 }],
@@ -77,6 +78,34 @@ test("a repeated request reads rows only for what it returns, and for what has c
       { ms: 20_000 },
     ).catch(error => assert.fail(`${error.message}: ${rows} rows`));
   }
+});
+
+test("a page of one conversation's threads or mentions reads that conversation once", async () => {
+  const [conv, count] = ["a:threads", 20];
+  await shop.ask("conv.put", { conv, members: ["ann", "bob"] });
+  for (let i = 0; i < count; ++i) {
+    const { seq } = await shop.send(conv, "A question", { as: "ann" });
+    await say(conv, { reply_to: seq, thread_only: true, mentions: ["ann"] });
+  }
+  await until("the new conversation", () => ann.events.some(event => event.conv === conv));
+  for (const [op, max] of [
+    ["thread.list", 20],
+    ["mention.list", 13],
+  ]) {
+    let rows;
+    await until(
+      () => `${op} to read at most ${max} rows per item, but it read ${rows / count}`,
+      async () => {
+        const before = await readRows();
+        await ann.ask(op, { limit: count });
+        rows = (await readRows()) - before;
+        return rows <= max * count;
+      },
+      { ms: 20_000 },
+    );
+  }
+  await shop.ask("conv.delete", { conv });
+  await until("the removal", () => ann.events.some(event => event.ev === "conv.removed" && event.conv === conv));
 });
 
 test("the lists follow random changes", async t => {

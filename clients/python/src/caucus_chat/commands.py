@@ -1156,6 +1156,7 @@ class Commands(Sender):
         text: str | None = None,
         all: bool | None = None,
         with_direct: bool | None = None,
+        involving: str | None = None,
     ) -> AsyncIterator[types.ListedGroup]:
         """Lists public groups.
 
@@ -1166,11 +1167,15 @@ class Commands(Sender):
         `all`: If true, also lists private groups. Only services and admins may set this
         field.
         `with_direct`: If true, lists all conversations, including direct conversations,
-        sorted by id. Only services may set this field."""
+        sorted by id. Only services may set this field.
+        `involving`: Omits conversations in which this user is not a member and has no
+        message, reaction or vote. Some of them may still be listed. Only services may set
+        this field."""
         return self._rows("group.list", "groups", **{
             **given(text=text),
             **given(all=all),
             **given(with_direct=with_direct),
+            **given(involving=involving),
         })
 
     async def search_messages(
