@@ -187,6 +187,8 @@ public:
 private:
   enum class mark_kind { delivered, read, thread };
 
+  static constexpr std::chrono::milliseconds retry_delay{1500};
+
   /// A command that is waiting for its response.
   struct request {
     std::string unsent{}; // empty: sent
@@ -246,13 +248,6 @@ private:
   void verify_newest_entry(bool linearizable);
   void report_rollback();
   void reload_everything();
-  void load_newest();
-  void serve_list_waiters();
-  void start_listing();
-  void stop_listing();
-  /// Loads the conversations from after `after` up to at least `last`. An empty
-  /// ID means no bound.
-  void load_range(const std::string& after, const std::string& last);
   /// Whether to leave an unloaded conversation to the next `sync`, which alone
   /// can tell where its missed events begin.
   [[nodiscard]] bool awaits_sync(const std::string& conv);
@@ -270,6 +265,14 @@ private:
   /// chunks were lost.
   void load_open_texts(const conversation& conversation);
   void load_text(const std::string& conv, std::uint64_t seq);
+  // -- the conversation list (client_listing.cpp)
+  void load_newest();
+  void serve_list_waiters();
+  void start_listing();
+  void stop_listing();
+  /// Loads the conversations from after `after` up to at least `last`. An empty
+  /// ID means no bound.
+  void load_range(const std::string& after, const std::string& last);
   // -- presence
   /// Resubscribes and refetches presence after events may have been missed.
   void reload_presence();

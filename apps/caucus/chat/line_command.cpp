@@ -20,7 +20,7 @@ struct known_command {
 };
 
 constexpr known_command commands[]{
-  {"list", verb::list, "", "List your conversations"},
+  {"list", verb::list, "[all]", "List your recent conversations, or all"},
   {"open", verb::open, "NAME|NUMBER|CONV", "Switch to a conversation"},
   {"history", verb::history, "[N]", "Show N older messages"},
   {"who", verb::who, "", "List members and their presence"},
@@ -97,6 +97,10 @@ bool read_argument(const std::string& kind, std::string_view& rest,
   if (kind == "TITLE") {
     into.text = take_word(rest);
     return !into.text.empty();
+  }
+  if (kind == "[all]") {
+    into.text = take_word(rest);
+    return into.text == "all";
   }
   if (kind.front() >= 'a') {
     into.text = take_word(rest);

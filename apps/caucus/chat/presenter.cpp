@@ -8,6 +8,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 namespace caucus::cli::chat {
@@ -112,7 +113,10 @@ void presenter::run(const line_command& line) {
         view_.notice(help);
       return;
     case verb::quit: quits_ = true; return;
-    case verb::list: return load_all([this] { list(); });
+    case verb::list:
+      if (line.text.empty())
+        return list(limits::list_page_max);
+      return load_all([this] { list(client_.registry().all().size()); });
     case verb::open: return open_named(line.text, /*may_be_prefix=*/true);
     case verb::direct:
     case verb::group:
@@ -174,12 +178,14 @@ void presenter::ask(const json& command,
   });
 }
 
-void presenter::list() {
+void presenter::list(std::size_t count) {
   const auto all = client_.registry().sorted();
-  if (all.empty())
+  if (all.empty() && client_.has_all())
     view_.notice("no conversations: /dm USER, /new group TITLE USER...");
-  for (const auto* conversation : all)
+  for (const auto* conversation : all | std::views::take(count))
     view_.notice(list_line(*conversation, client_.registry()));
+  if (all.size() > count || !client_.has_all())
+    view_.notice("and more: /list all");
 }
 
 void presenter::load_all(std::function<void()> next) {

@@ -68,7 +68,8 @@ public:
 private:
   void run(const line_command& line);
   void run_here(const line_command& line, conversation& conversation);
-  void list();
+  /// Shows the `count` most recent of the loaded conversations.
+  void list(std::size_t count);
   /// Like `load_all_with_names`, but a script's next line waits.
   void load_all(std::function<void()> next);
   void load_peer_names(std::function<void()> next);

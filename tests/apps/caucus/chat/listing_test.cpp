@@ -98,10 +98,26 @@ TEST_CASE(
   CHECK(rig.sent.empty());
 }
 
-TEST_CASE("/list shows all conversations, and loads four pages at a time") {
+TEST_CASE("/list shows the most recent page without a request") {
   chat_rig rig;
   start(rig);
+  SUBCASE("at startup") {}
+  SUBCASE("when all conversations are loaded") {
+    rig.user.take_script_line("/list all");
+    serve_list(rig);
+  }
+  (void)rig.printed();
   rig.user.take_script_line("/list");
+  CHECK(rig.sent.empty());
+  const auto text = rig.printed();
+  CHECK(std::ranges::count(text, '\n') == page_rows + 1);
+  CHECK(text.ends_with("and more: /list all\n"));
+}
+
+TEST_CASE("/list all shows all conversations, and loads four pages at a time") {
+  chat_rig rig;
+  start(rig);
+  rig.user.take_script_line("/list all");
   SUBCASE("at once") {}
   SUBCASE("after a rate limit") {
     rig.reject(rig.next("conv.list"), "rate_limited", true);
