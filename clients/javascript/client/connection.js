@@ -11,6 +11,11 @@ export const SUBPROTOCOL = "caucus.v1.json";
 /** Batch size limits, below the server's limits of 64 commands and 64 KiB per WebSocket frame. */
 const FRAME_COMMANDS_MAX = 60;
 const FRAME_BYTES_MAX = 60 * 1024;
+/**
+ * A frame waits this many microtasks for further commands. One response or click causes commands through several promise
+ * chains of different lengths. A timer would be throttled in a hidden tab.
+ */
+const BATCH_MICROTASKS = 32;
 /** The server's limit on concurrent paginated requests. Further requests are queued in the client. */
 const PAGES_IN_FLIGHT_MAX = 4;
 /** The request timeout, which exceeds the server's own 15 s limit for a command. */
@@ -165,7 +170,11 @@ export class Connection {
   /** Batches the commands from one event loop tick into a single WebSocket frame. */
   #enqueue(text) {
     this.#outgoing.push(text);
-    if (this.#outgoing.length === 1) queueMicrotask(() => this.flush());
+    if (this.#outgoing.length === 1) this.#flushAfter(BATCH_MICROTASKS);
+  }
+
+  #flushAfter(microtasks) {
+    queueMicrotask(() => (microtasks > 1 ? this.#flushAfter(microtasks - 1) : this.flush()));
   }
 
   /** Sends the batched commands immediately. */
