@@ -74,6 +74,10 @@ export class CatchUp {
   #isRunning = false;
   /** The promise of the latest sync round. */
   #round = Promise.resolve();
+  /** Resolves when the latest round has only important conversations left to list. */
+  #synced = Promise.resolve();
+  /** Whether the latest round was a full sync that has left the important conversations to the next round. */
+  #hasPostponed = false;
   /** Whether another sync round is needed, even if one is already running. */
   #isBehind = false;
   #owesHeads = false;
@@ -155,7 +159,7 @@ export class CatchUp {
     try {
       if (this.#isRunning) await this.#round.catch(() => {}); // a running round may have started too early
       if (!socket.online) throw CaucusError.disconnected();
-      await (this.#isRunning ? this.#round : this.#startRound(socket));
+      await Promise.race([this.#isRunning ? this.#round : this.#startRound(socket), this.#synced]);
     } finally {
       --this.#syncWaiters;
     }
@@ -236,14 +240,22 @@ export class CatchUp {
   /** Runs one sync round. Returns true if it was incremental. */
   async #runRound(connection) {
     const round = { connection, problem: null };
+    const isCurrent = this.#hasPostponed && !this.#isBehind && this.#syncWaiters === 0 && this.#cursor !== null;
+    let onSynced;
+    this.#synced = new Promise(resolve => (onSynced = resolve));
+    this.#hasPostponed = false;
     this.#clearTimer();
     this.#isRunning = true;
     this.#isBehind = false;
     try {
-      const resumed = await this.#resume(round);
+      const resumed = isCurrent || (await this.#resume(round));
       if (!resumed) await this.#listNewest(round);
       for (let pages = 0; !round.problem && this.#needsNextPage(pages); ++pages) await this.#listNextPage(round);
-      if (this.#lacksImportant && !round.problem) await this.#listImportant(round);
+      if (!this.#lacksImportant || round.problem) return resumed;
+      // That list can be long, so neither going online nor opening a conversation waits for it.
+      this.#hasPostponed = !resumed;
+      onSynced();
+      if (resumed) await this.#listImportant(round);
       return resumed;
     } catch (error) {
       throw (round.problem = error);
@@ -274,7 +286,8 @@ export class CatchUp {
       this.#isBehind = true;
       return this.#runIn(retryWaitMs(problem, this.#tries, random));
     }
-    if (this.#isBehind || this.#wantsAll || this.#lacksImportant) this.#runIn(SOON_MS);
+    if (this.#hasPostponed) this.#runIn(0);
+    else if (this.#isBehind || this.#wantsAll || this.#lacksImportant) this.#runIn(SOON_MS);
     else if (this.#touched.size > TOUCHED_MAX) this.#planCheckpoint();
     if (socket.online) this.#inbox.loadMissing();
   }

@@ -3,10 +3,12 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { CaucusClient } from "../../../clients/javascript/caucus.js";
 import { UserSearch } from "../../../web/users/search.js";
 import { Store } from "../../../web/state/store.js";
 import { connected, LONG_MS, MemoryStorage, oneConversation, reconnect } from "../support/client.mjs";
 import { FakeNode } from "../support/fake_node.mjs";
+import { FakeTimers, settled } from "../support/fake_timers.mjs";
 
 /** Creates so many conversations that the one named "old" is not among the newest 100. */
 function manyConversations() {
@@ -81,6 +83,27 @@ for (const [kind, text] of [
     node.tellEntry(node.append("c1700", "ben", "meanwhile"));
     await timers.advance(LONG_MS);
     assert.deepEqual([store.totalUnread, shown], [1001, ["meanwhile"]]);
+  });
+
+for (const [visit, conv] of [
+  ["a link to an old conversation", "old"],
+  ["the conversation list", null],
+])
+  it(`a first visit to ${visit} takes four frames, and does not wait for the unread totals`, async () => {
+    const node = aged(manyUnread());
+    for (const { row } of node.conversations.values()) row.delivered = 2;
+    node.intercept = ({ important }) => important;
+    const timers = new FakeTimers();
+    const client = new CaucusClient({ url: "ws://node/ws", token: "good", WebSocket: node.WebSocket, timers });
+    const store = new Store(client);
+    store.on("change", () => store.profiles.nameOf("ben")); // like a view
+    client.loadImportantConversations();
+    store.open(conv);
+    client.connect();
+    await settled();
+    await timers.advance(0);
+    assert.deepEqual([client.state, store.current?.log.lines.length], ["online", conv ? 1 : undefined]);
+    assert.deepEqual([node.frames, node.count("conv.list"), node.count("sync")], [4, 2, conv ? 1 : 0]);
   });
 
 it("lists all conversations once five pages of important ones are not enough", async () => {
