@@ -32,6 +32,7 @@ export class Upload {
   #id = null;
   #offset = null; // null if the offset must be queried from the server
   #pieceBytes = PIECE_BYTES_MIN;
+  #roundTripMs = 0; // the duration of the latest request without a body
   #furthest = 0;
   #stall = null; // {since, tries} while requests fail without progress
   #latest = null; // {base, request} of the latest HTTP request
@@ -73,11 +74,14 @@ export class Upload {
   }
 
   async #advance() {
+    const { timers } = this.#options;
+    const [sentAt, hasBody] = [timers.now(), this.#id && this.#offset !== null];
     const { headers } = await (!this.#id
       ? this.#create()
       : this.#offset === null
         ? this.#request("HEAD")
         : this.#sendPiece());
+    if (!hasBody) this.#roundTripMs = timers.now() - sentAt;
     this.#id ??= headers.get("Location")?.split("/").at(-1);
     this.#offset = parseInt(headers.get("Upload-Offset"), 10);
     if (!this.#id || Number.isNaN(this.#offset))
@@ -115,7 +119,9 @@ export class Upload {
         "Content-Type": PIECE_TYPE,
       },
     });
-    const fitting = Math.floor((length * PIECE_MS) / Math.max(1, timers.now() - sentAt));
+    // Latency does not grow with the chunk. The estimate may include a connection's setup, so it counts for at most half.
+    const elapsedMs = timers.now() - sentAt;
+    const fitting = Math.floor((length * PIECE_MS) / Math.max(1, elapsedMs / 2, elapsedMs - this.#roundTripMs));
     this.#pieceBytes = Math.min(PIECE_BYTES_MAX, Math.max(PIECE_BYTES_MIN, fitting));
     return response;
   }

@@ -52,10 +52,10 @@ async function upload(fault, signal) {
 }
 
 /**
- * Uploads `size` bytes with a round trip of 50 ms. `bytesPerS(offset)` is the speed of the uplink. The server discards
- * a chunk whose request times out. Returns the number of requests, the size of each chunk, and the reported progress.
+ * Uploads `size` bytes with a round trip of `roundTripMs`. `bytesPerS(offset)` is the speed of the uplink. The server
+ * discards a chunk whose request times out. Returns the number of requests, the size of each chunk, and the reported progress.
  */
-async function uploadAt(size, bytesPerS) {
+async function uploadAt(size, bytesPerS, roundTripMs = 50) {
   const timers = new FakeTimers();
   const seen = { requests: 0, chunks: [], progress: [] };
   let offset = 0;
@@ -64,7 +64,7 @@ async function uploadAt(size, bytesPerS) {
     ++seen.requests;
     if (body) seen.chunks.push(length);
     await new Promise((resolve, reject) => {
-      timers.set(resolve, 50 + (1000 * length) / bytesPerS(offset));
+      timers.set(resolve, roundTripMs + (1000 * length) / bytesPerS(offset));
       signal?.addEventListener("abort", () => reject(signal.reason));
     });
     offset += length;
@@ -85,6 +85,9 @@ describe("an upload", () => {
       chunks: [128 * KIB, MIB, MIB, 896 * KIB],
       progress: [0, 128 * KIB, 1152 * KIB, 2176 * KIB, 3 * MIB],
     }));
+
+  it("does not mistake a long round trip for a slow uplink", async () =>
+    assert.equal((await uploadAt(3 * MIB, () => MIB, 300)).requests, 5));
 
   it("keeps its chunks small on a slow uplink", async () =>
     assert.deepEqual((await uploadAt(4 * MIB, () => 8 * KIB)).chunks, Array(32).fill(128 * KIB)));
