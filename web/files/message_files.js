@@ -68,6 +68,9 @@ export function filesOf(message, store, oldRow) {
   if (!message.files?.length || store.blocks.folds(message)) return null;
   const isPicture = file => kindOf(file) === "picture";
   const pictures = message.files.filter(isPicture);
+  // Request the URLs of an unsent message now, so that they arrive with its acknowledgement.
+  if (!message.seq)
+    for (const file of message.files) if (file.id) store.links.urlOf((isPicture(file) && file.thumbnail) || file.id);
   return (
     oldRow?.querySelector(".files.stored") ??
     h(

@@ -68,6 +68,22 @@ withClub("files", ["--max-file", "2MB"], club => {
     assert.deepEqual((await benOverHttp().fileLinks([id])).links, []);
   });
 
+  it("requests a file's URL without waiting for its message's acknowledgement", async () => {
+    const conv = await club.group("ann", "Links", ["ben"], true);
+    const ann = await club.visit("ann", `#/c/${encodeURIComponent(conv)}`);
+    const frames = [];
+    ann.page.on("websocket", socket => socket.on("framesent", ({ payload }) => frames.push(payload)));
+    await ann.page.reload();
+    await ann.page.locator("#composer").waitFor();
+    await chooseFiles(ann.page, [pdf("map.pdf", 99)]);
+    await ann.write("");
+    await ann.page.locator("a.file-card[href]").waitFor();
+    assert.match(
+      frames.find(frame => frame.includes('"file.link"')),
+      /"msg\.send"/,
+    );
+  });
+
   it("a pasted photo has its dimensions at once, and keeps EXIF data only if sent as an original", async () => {
     const { conv, ann, page } = await openGroup();
     const photo = await makePhoto(page, "tower.jpg", { orientation: 6 });
