@@ -216,10 +216,11 @@ export const cliCases = {
   "chat /access": chat(() => "open"),
   "chat /status": chat(() => "away"),
   "chat /join": chat(data => data.lobby),
-  "chat /leave": async (data, words) => ({
-    ...(await /** @type {Exclude<Case, string>} */ (chat(nothing, "friend"))(data, words)),
-    cleanUp: () => data.run("conv.add", { conv: data.team, members: ["friend"] }),
-  }),
+  // Like olga, this user has no long conversation list, whose first read would hide the command's cost.
+  async "chat /leave"(data, words) {
+    await data.run("conv.add", { conv: data.team, members: ["outsider"] });
+    return /** @type {Exclude<Case, string>} */ (chat(nothing, "outsider"))(data, words);
+  },
   "chat /help": LOCAL,
   "chat /quit": LOCAL,
 };

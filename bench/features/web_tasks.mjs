@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { readText } from "../../tests/process/lib/contract/contract_files.mjs";
-import { until } from "../../tests/process/lib/wait.mjs";
+import { rest, until } from "../../tests/process/lib/wait.mjs";
 import { hashOf, threadHashOf } from "../../web/ui/names.js";
 import { ROUND_TRIP_MS } from "./floor.mjs";
 import { uploadNeed } from "./protocol_tasks.mjs";
@@ -17,6 +17,8 @@ import { uploadNeed } from "./protocol_tasks.mjs";
 const IDLE_MS = 150;
 /** After a page load, it also draws the conversations between its requests. */
 const IDLE_AFTER_LOAD_MS = 700;
+/** The SDK syncs twice before it opens an unlisted conversation whose last message is younger than this. */
+const OLD_MS = 10_000;
 
 /** TCP, the document, its scripts, the WebSocket's two handshakes, `hello`, the conversations and the messages. */
 const RELOAD = { trips: 8, items: 150 };
@@ -61,6 +63,19 @@ async function loadedTab(data, name) {
 }
 
 /**
+ * Waits until the page has no work left. An idle link is not enough, because a busy page sends its next request late.
+ * @param {Dataset} data
+ * @param {User} user
+ */
+async function settle({ link }, user) {
+  for (let bytes = -1; bytes !== link.bytes; ) {
+    bytes = link.bytes;
+    await user.page.evaluate("new Promise(resume => requestIdleCallback(resume, { timeout: 2000 }))");
+    await link.idle(IDLE_MS);
+  }
+}
+
+/**
  * Returns a user whose tab shows the large group. Tasks share that tab.
  * @param {Dataset} data
  * @param {string} name
@@ -70,7 +85,8 @@ async function openTab(data, name) {
   const user = await data.share(name, () => loadedTab(data, name));
   await user.page.keyboard.press("Escape");
   await show(data, user, hashOf(data.team));
-  await user.page.locator(".chat-title", { hasText: "Team" }).waitFor();
+  await sees(user, "body:has(.bubble) .chat-title", "Team");
+  await settle(data, user);
   return user;
 }
 
@@ -115,6 +131,7 @@ const workflows = {
     return { need: FIRST_LOAD, idleMs: IDLE_AFTER_LOAD_MS, run, cleanUp: () => user.context.close() };
   },
   async "open a link to an old conversation"(data) {
+    if (data.groups.length > 100) await rest(Math.max(0, data.feedStart + OLD_MS - Date.now()));
     const user = await newTab(data, "ann");
     const run = () => show(data, user, hashOf(data.groups[0])).then(() => seesOldest(data, user));
     return { need: FIRST_LOAD, idleMs: IDLE_AFTER_LOAD_MS, run, cleanUp: () => user.context.close() };
