@@ -48,7 +48,10 @@ async def main(url: str, key: str, token: str) -> None:
 
         missed = [f"missed {number}" for number in range(55)]  # more than `sync` returns
         await say("a:missed", *missed)
-        await server.command("conv.put", conv="a:grown", members=users)
+        async with CaucusClient(url, token) as watcher:  # the user's list is updated in the background
+            await server.command("conv.put", conv="a:grown", members=users)
+            while (await anext(watcher))["ev"] != "conv.added":
+                pass
         await say("a:grown", "grown")
         await server.command("conv.put", conv="a:joined", members=["ann"])
         await say("a:joined", "joined")

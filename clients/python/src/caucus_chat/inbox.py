@@ -73,7 +73,6 @@ class Inbox:
         # A sync cursor up to which `next` has returned all events. The conversations that are missing from `since`
         # resume there. None if all conversations are loaded.
         self._base: str | None = saved.get("base")
-        self._start_id = int(saved.get("start_id", 0))  # the newest message when the first client started
         self._cursor = self._base  # the sync cursor; without it, `sync` sends each conversation's seq
         # The saved sync cursor may be ahead of what the application processed, so it is used only to detect that the
         # server was restored from a backup.
@@ -112,7 +111,7 @@ class Inbox:
                 "id": str(self._known.newest),
                 "samples": [str(id_) for id_ in self._known.samples],
                 "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
-                **({} if self.has_all else {"base": self._base, "start_id": str(self._start_id)}),
+                **({} if self.has_all else {"base": self._base}),
             }
         )
 
@@ -175,7 +174,6 @@ class Inbox:
             self.since.setdefault(conv, head)
             self._seen[conv] = max(head, self._seen.get(conv, 0))
             self._note_newest(conv, row.get("last", {}))
-        self._start_id = self._known.newest
 
     async def run(self) -> None:
         """Puts events into order until it is cancelled."""
@@ -255,17 +253,6 @@ class Inbox:
         self._seen[conv] = max(
             row.get("joined_after", 0), row.get("start", 0), left_at if left_at <= row["head"] else 0
         )
-
-    async def _skip_old_entries(self, conv: str, row: dict[str, Any]) -> None:
-        """Skips the entries that precede the sync cursor, in a conversation that `sync` has just reported first."""
-        if "changed" in row:
-            self._seen[conv] = max(self._seen[conv], row["from_seq"] - 1)
-            return
-        # `sync` reports a group that has grown beyond 100 members as if the user had just joined it.
-        async for id_, seq in self._read_backwards(conv, row["head"]):
-            if seq <= self._seen[conv] or id_ <= self._start_id:
-                self._seen[conv] = max(self._seen[conv], seq)
-                return
 
     async def _wait_for_program(self, waiting_max: int) -> None:
         while self._ready.qsize() > waiting_max:
@@ -475,10 +462,8 @@ class Inbox:
             await self._remove(conv)  # the conversation was deleted and recreated with the same id
         if conv not in self._seen:
             self._begin_at_joining(conv, row)
-            if not self.has_all:
-                await self._skip_old_entries(conv, row)
-            if conv not in self._seen:  # the user has left meanwhile
-                return
+            if not self.has_all and "changed" in row:  # not newly joined, so the page begins at the sync cursor
+                self._seen[conv] = max(self._seen[conv], row["from_seq"] - 1)
         elif head < self._seen[conv]:  # the server was restored from an older backup
             _log.warning("%s was restored from a backup: without a saved `position`, events can be missed", conv)
             self._seen[conv] = row["from_seq"] - 1
