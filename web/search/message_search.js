@@ -2,17 +2,16 @@
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
-import { resolveSender } from "./sender.js";
-import { resolveScope } from "./scope.js";
+import { findOperator } from "./operators.js";
 
 const TYPING_PAUSE_MS = 200;
 /** A page of results can be empty without being the last. One load reads at most this many pages to find a result. */
 const EMPTY_PAGES_MAX = 10;
 
 export class MessageSearch {
-  /** The current query, as the fields of a `msg.search` request, or null. Its text may contain `from:` and `in:`. */
+  /** The current query, as the fields of a `msg.search` request, or null. Its text may contain operators. */
   query = null;
-  /** The result of `resolveSender` for the query that `messages` belong to. */
+  /** The result of `resolveOperators` for the query that `messages` belong to. */
   resolved = {};
   /** The results. The previous query's results stay until the first new page arrives. */
   messages = [];
@@ -73,8 +72,8 @@ export class MessageSearch {
   }
 
   async #resolve(query) {
-    const scoped = await resolveScope(this.#store, query);
-    return scoped.fields ? resolveSender(this.#store, scoped.fields) : scoped;
+    if (findOperator(query.text, () => true)) return (await import("./resolve.js")).resolveOperators(this.#store, query);
+    return { fields: query, readPage: before => this.#store.client.searchMessages({ ...query, before }) };
   }
 
   async #nextPage(isCurrent) {
@@ -84,8 +83,7 @@ export class MessageSearch {
     let page = { messages: [], next: this.next, problem: resolved.problem };
     for (let i = 0; i < EMPTY_PAGES_MAX && resolved.fields && isCurrent(); ++i) {
       const before = page.next;
-      page = await this.#store.client
-        .searchMessages({ ...resolved.fields, before })
+      page = await resolved.readPage(before)
         .catch(error => ({ messages: [], next: before, problem: errorText(error) }));
       if (!isCurrent()) break;
       this.isIncomplete ||= page.incomplete === true;

@@ -1,7 +1,7 @@
 // Renders message search results.
 
 import { hasCodes } from "../emoji/table.js";
-import { t } from "../i18n/i18n.js";
+import { listText, t } from "../i18n/i18n.js";
 import { userRow } from "../users/found_users.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
@@ -11,7 +11,7 @@ import { hashOf } from "../ui/names.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { contextOf } from "./context.js";
 import { MessageSearch } from "./message_search.js";
-import { widen } from "./scope.js";
+import { widen } from "./operators.js";
 
 /** Formats a result's time, including the year if it is not the current one. */
 export function timeOf(ms, now) {
@@ -69,17 +69,21 @@ export function statusOf(search) {
   if (search.problem) return t("Could not search: {reason}", { reason: search.problem });
   if (search.resolved.hint) return search.resolved.hint;
   if (search.isIncomplete) return t("Some messages may be missing. Try again in a moment.");
-  if (count > 0 || search.next) return "";
+  if (count > 0) return "";
+  if (search.next) return t("Nothing found yet. Older messages have not been searched.");
   return search.query.has_files ? t("No files found.") : t("No messages found.");
 }
 
 /** Says which conversations a search has covered, unless the user is searching the open one. */
-function coverageOf({ query, resolved: { fields } }, store) {
-  if (!query || query.conv || !fields) return "";
-  const one = store.client.conversations.get(fields.conv);
-  return one
-    ? t("Searched only in “{title}”.", { title: store.titleOf(one) })
-    : t("Searched your conversations. Groups that you have not joined are not included.");
+function coverageOf({ query, resolved: { fields, convs = [], note = "" } }, store) {
+  if (!query || !fields) return "";
+  if (query.conv) return note;
+  const titles = convs.flatMap(conv => store.client.conversations.get(conv) ?? []).map(one => store.titleOf(one));
+  const scope =
+    titles.length > 0
+      ? t("Searched only in “{title}”.", { title: listText([...new Set(titles)]) })
+      : t("Searched your conversations. Groups that you have not joined are not included.");
+  return `${scope} ${note}`.trim();
 }
 
 /**
@@ -95,7 +99,7 @@ export function resultList(store, { rowOf, input, title = "" }) {
   const status = h("p", { class: "list-empty", role: "status" });
   const more = textButton(t("Show more"), () => search.loadMore());
   const coverage = h("p", { class: "hint search-coverage" });
-  const wider = textButton(t("Search for similar words"), () => retype(widen(input.value)));
+  const wider = textButton(t("Search for similar words"), () => retype(widen(input.value, search.resolved.fields?.text)));
   const again = textButton(t("Try again"), () => {
     search.find(search.query);
     store.changed();
@@ -139,7 +143,7 @@ export function resultList(store, { rowOf, input, title = "" }) {
     more.hidden = !search.next;
     const hasFoundNothing =
       query && fields && !search.isLoading && !search.problem && !search.next && search.shown.length === 0;
-    wider.hidden = !hasFoundNothing || widen(query.text) === query.text;
+    wider.hidden = !hasFoundNothing || widen(query.text, fields.text) === query.text;
     coverage.textContent = coverageOf(search, store);
     again.hidden = !search.problem && !search.isIncomplete;
   }

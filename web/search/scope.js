@@ -1,35 +1,59 @@
-// The `in:GROUP` search operator, and the wider search that is offered when nothing is found.
+// The `in:CONVERSATION` search operator.
 
 import { t } from "../i18n/i18n.js";
 import { foldName } from "../ui/names.js";
+import { findOperator, joinWords as join } from "./operators.js";
 
-/** Matches a quoted phrase, in which `in:` is ordinary text, or the operator with a quoted or unquoted title. */
-const TOKEN = /["“„][^"“”]*["“”]?|(?<!\S)in:\s*#?(?:["“„]([^"“”]*)["“”]?|(\S*))/gi;
-/** A wider search shortens each word by up to this many letters, but keeps at least STEM_MIN. */
-const ENDING_MAX = 3;
-const STEM_MIN = 4;
-
-/** Resolves `in:` in the text of a search query. Returns {fields} with `conv`, or {hint}. */
-export async function resolveScope(store, query) {
-  const match = [...query.text.matchAll(TOKEN)].find(([, quoted, word]) => (quoted ?? word) !== undefined);
-  if (!match || query.conv) return { fields: query };
-  const name = (match[1] ?? match[2]).trim();
-  await store.loadAllConversations();
-  const titled = store.sorted().map(one => ({ conv: one.conv, title: foldName(store.titleOf(one)) }));
-  const exact = titled.filter(({ title }) => title === foldName(name));
-  const found = exact.length > 0 ? exact : titled.filter(({ title }) => name && title.startsWith(foldName(name)));
-  if (found.length === 0) return { hint: t("You are not in a conversation named “{name}”.", { name }) };
-  if (exact.length === 0 && found.length > 1)
-    return { hint: t("Several conversations match “{name}”. Type more of the name.", { name }) };
-  const text = `${query.text.slice(0, match.index)}${query.text.slice(match.index + match[0].length)}`.trim();
-  return text ? { fields: { ...query, conv: found[0].conv, text } } : { hint: t("Add the words to search for.") };
+/** Ignores what people leave out or vary when they type a title: a leading "#" or emoji, and dashes for spaces. */
+function plainOf(name) {
+  const folded = foldName(name);
+  return folded.replace(/[^\p{L}\p{N}]+/gu, " ").trim() || folded;
 }
 
-/** Drops the words' endings, so that "policies" also finds "policy": the server matches the beginnings of words. */
-export function widen(text) {
-  return text.replace(/(?:from|in):\s*(?:["“„][^"“”]*["“”]?|\S*)|["“„”]|([\p{L}\p{M}]+)/giu, (whole, word) => {
-    if (!word) return whole.length === 1 ? "" : whole;
-    const letters = [...word];
-    return letters.slice(0, Math.max(STEM_MIN, letters.length - ENDING_MAX)).join("");
+/** Returns each conversation as {conv, peer, names}. A direct message also goes by its user's id and display name. */
+async function listConversations(store) {
+  await store.loadAllConversations();
+  const all = store.sorted();
+  await store.profiles.load([...new Set(all.flatMap(one => one.peer ?? (one.groupDm ? one.participants : [])))]);
+  return all.map(one => {
+    const { conv, peer } = one;
+    const aliases = peer ? [peer, store.profiles.loadedNameOf(peer), peer === store.me && "me"] : [];
+    return { conv, peer, names: [store.titleOf(one), ...aliases].filter(Boolean) };
   });
+}
+
+/** Returns {found, rest}: the best matches, and the words after the name. Returns {hint} if there is no clear match. */
+function findConversations({ sign, value, after }, all) {
+  const named = isMatch => all.filter(({ names }) => names.some(isMatch));
+  const direct = all.filter(({ peer }) => sign === "@" && peer === value);
+  if (direct.length > 0) return { found: direct, rest: after };
+  // An unquoted title continues in the next words: `in:Cat Diaz zeppelin`. The longest title wins.
+  for (let count = after.length; value && count >= 0; --count)
+    for (const fold of [name => foldName(name).replace(/^#/, ""), plainOf]) {
+      const wanted = fold(join(value, after.slice(0, count)));
+      const found = named(name => fold(name) === wanted);
+      // A word such as "🎉" or "->" is no part of the title, although `plainOf` ignores it.
+      const isWhole = count === 0 || fold(join(value, after.slice(0, count - 1))) !== wanted;
+      if (found.length > 0 && isWhole) return { found, rest: after.slice(count) };
+    }
+  const wanted = plainOf(value);
+  const starting = named(name => wanted && plainOf(name).startsWith(wanted));
+  const found = starting.length > 0 ? starting : named(name => wanted && plainOf(name).includes(` ${wanted}`));
+  if (found.length === 0) return { hint: t("You are not in a conversation named “{name}”.", { name: value }) };
+  return new Set(found.map(({ names }) => plainOf(names[0]))).size > 1
+    ? { hint: t("Several conversations match “{name}”. Type more of the name.", { name: value }) }
+    : { found, rest: after };
+}
+
+/** Resolves each `in:` in a search text. Returns {text, convs}, where `text` is the rest, or {hint}. */
+export async function resolveScope(store, text) {
+  const convs = new Set();
+  let all;
+  for (let operator; (operator = findOperator(text, name => name === "in")); ) {
+    const { found, rest, hint } = findConversations(operator, (all ??= await listConversations(store)));
+    if (hint) return { hint };
+    for (const { conv } of found) convs.add(conv);
+    text = join(operator.before, rest);
+  }
+  return { text, convs: [...convs] };
 }

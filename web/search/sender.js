@@ -2,25 +2,17 @@
 
 import { t } from "../i18n/i18n.js";
 import { foldName, isUserId } from "../ui/names.js";
+import { findOperator, joinWords as join } from "./operators.js";
 
-/** Matches a quoted phrase, in which `from:` is ordinary text, or the operator with a quoted or unquoted name. */
-const TOKEN = /["“„][^"“”]*["“”]?|(?<!\S)from:\s*(@?)(?:["“„]([^"“”]*)["“”]?|(\S*))/gi;
 /** The most users that are offered for an ambiguous name. Finding the others takes a longer name. */
 const CHOICES_MAX = 6;
 
-const join = (...parts) => parts.flat().filter(Boolean).join(" ");
-
 /** Splits a search text at its first `from:`. Returns {before, name, hasAt, after: words}, or null without one. */
 export function parseSender(text) {
-  const match = [...text.matchAll(TOKEN)].find(([, at]) => at !== undefined);
-  if (!match) return null;
-  const [operator, at, quoted, word] = match;
-  return {
-    before: text.slice(0, match.index).trim(),
-    name: (quoted ?? word).trim(),
-    hasAt: at !== "",
-    after: text.slice(match.index + operator.length).match(/\S+/g) ?? [],
-  };
+  const operator = findOperator(text, name => name === "from");
+  if (!operator) return null;
+  const { before, sign, value, after } = operator;
+  return { before, name: value, hasAt: sign === "@", after };
 }
 
 /** Returns the best matches among `profiles` as [{user, text}], where `text` is the rest of the search text. */
@@ -40,7 +32,7 @@ function bestMatches({ before, name, hasAt, after }, profiles) {
       words.includes(` ${wanted} `),
       words.includes(` ${wanted}`) || isFound,
     ].indexOf(true);
-    return { user, rank, text: join(before, after.slice(extraWords)) };
+    return { user, rank, extraWords, text: join(before, after.slice(extraWords)) };
   });
   const best = matches.reduce((least, { rank }) => (rank < 0 ? least : Math.min(least, rank)), Infinity);
   return [...new Map(matches.filter(({ rank }) => rank === best).map(match => [match.user, match])).values()];
@@ -74,9 +66,10 @@ async function findMatches(store, parsed, conv) {
 
 /**
  * Resolves `from:` in the text of a search query. Returns {fields} for `msg.search`, or {hint, choices?} if the name
- * does not identify one user. Each choice is {user, text}, with the search text that selects the user.
+ * does not identify one user. Each choice is {user, text}, with the search text that selects the user. `typed` is
+ * the whole search text, whose other operators a choice must keep.
  */
-export async function resolveSender(store, query) {
+export async function resolveSender(store, query, typed = query.text) {
   const parsed = parseSender(query.text);
   if (!parsed) return { fields: query };
   const { name, after } = parsed;
@@ -85,8 +78,9 @@ export async function resolveSender(store, query) {
   const matches = await findMatches(store, parsed, query.conv);
   if (matches.length === 0) return { hint: t("There is no user named {name}.", { name }) };
   if (matches.length === 1) return { fields: { ...query, from: matches[0].user, text: matches[0].text } };
+  const whole = parseSender(typed);
   return {
     hint: t("Several users match “{name}”. Choose one.", { name }),
-    choices: matches.slice(0, CHOICES_MAX).map(({ user, text }) => ({ user, text: `from:@${user} ${text}` })),
+    choices: matches.slice(0, CHOICES_MAX).map(({ user, extraWords }) => ({ user, text: `from:@${user} ${join(whole.before, whole.after.slice(extraWords))}` })),
   };
 }

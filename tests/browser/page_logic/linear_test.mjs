@@ -8,7 +8,7 @@ import { visibleText } from "../../../clients/javascript/client/visible_text.js"
 import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
 import { closeSpans } from "../../../web/editing/formatting.js";
 import { tableOf } from "../../../web/editing/pasted_table.js";
-import { widen } from "../../../web/search/scope.js";
+import { findOperator, widen } from "../../../web/search/operators.js";
 import { withIds } from "../../../web/mentions/typed_names.js";
 import { begunAt, mentionParts, suggestions } from "../../../web/ui/mentions.js";
 import { codeAt } from "../../../web/emoji/search.js";
@@ -35,6 +35,7 @@ const FORMATTERS = {
   closeSpans,
   tableOf,
   widen,
+  findOperator: text => findOperator(text, () => true),
   linkParts,
   initialsOf,
   hueOf,
