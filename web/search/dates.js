@@ -40,7 +40,7 @@ function readNumbers(text, now) {
  * @param {number} now
  */
 export function readPeriod(typed, now) {
-  const text = foldName(typed).replace(/[٠-٩۰-۹]/g, digit => String(digit.charCodeAt(0) % 16));
+  const text = foldName(typed).replace(/[٠-٩۰-۹]/g, (/** @type {string} */ digit) => String(digit.charCodeAt(0) % 16));
   const numbers = readNumbers(text, now);
   /** @param {number[]} parts */
   const dateOf = ([year, month = 1, day = 1]) => new Date(year, month - 1, day);

@@ -3,7 +3,10 @@
 /** The operators of other chats are recognised too, so that the search can say that it does not support them. */
 const NAMES = "from|in|has|after|before|since|until|on|during|is|to|with";
 /** Matches a quoted phrase, in which an operator is ordinary text, or an operator with a quoted or unquoted value. */
-const TOKEN = new RegExp(`["“„][^"“”]*["“”]?|(?<!\\S)(-?(?:${NAMES}))[:：]\\s*([@#]?)(?:["“„]([^"“”]*)["“”]?|(\\S*))`, "gi");
+const TOKEN = new RegExp(
+  `["“„][^"“”]*["“”]?|(?<!\\S)(-?(?:${NAMES}))[:：]\\s*([@#]?)(?:["“„]([^"“”]*)["“”]?|(\\S*))`,
+  "gi",
+);
 /** A wider search shortens each word by up to this many letters, but keeps at least STEM_MIN. */
 const ENDING_MAX = 3;
 const STEM_MIN = 4;
@@ -48,7 +51,10 @@ export const joinWords = (...parts) => parts.flat().filter(Boolean).join(" ");
  */
 export function widen(text, searched = text) {
   const words = new Set(searched.match(/[\p{L}\p{M}]+/gu));
-  const parts = new RegExp(`(?<!\\S)(?:${NAMES})[:：]\\s*[@#]?(?:["“„][^"“”]*["“”]?|\\S*)|["“„”]|([\\p{L}\\p{M}]+)`, "giu");
+  const parts = new RegExp(
+    `(?<!\\S)(?:${NAMES})[:：]\\s*[@#]?(?:["“„][^"“”]*["“”]?|\\S*)|["“„”]|([\\p{L}\\p{M}]+)`,
+    "giu",
+  );
   return text.replace(parts, (whole, word) => {
     if (!words.has(word)) return word || whole.length > 1 ? whole : "";
     const letters = [...word];

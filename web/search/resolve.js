@@ -19,7 +19,7 @@ import { resolveSender } from "./sender.js";
 /** More conversations than this are searched with one request for all, whose results are then filtered. */
 const SEPARATE_CONVS_MAX = 3;
 /**
- * The limits that each date operator sets, as the start or the end of its day. Like in Slack, `after:` excludes the day.
+ * The limits that each date operator sets, as the start or the end of its day. As in Slack, `after:` excludes it.
  * @type {Record<string, {since?: "start" | "end", until?: "start" | "end"}>}
  */
 const DATE_LIMITS = {
@@ -59,7 +59,7 @@ function has(message, kind) {
  */
 function applyFilter({ name, value, typed }, { fields, kinds }, now) {
   const explain = (/** @type {string} */ examples) =>
-    t("The search does not understand “{text}”. Try {examples}. To search for the text itself, put it in quotes.", {
+    t("The search does not understand “{text}”. To search for that text, put it in quotes. Examples: {examples}", {
       text: typed,
       examples,
     });
@@ -70,7 +70,7 @@ function applyFilter({ name, value, typed }, { fields, kinds }, now) {
     fields.has_files ||= kind !== "link";
     return "";
   }
-  if (!DATE_LIMITS[name]) return explain(`from:, ${fields.conv ? "" : "in:, "}has:, after:, before:, on:`);
+  if (!DATE_LIMITS[name]) return explain(`from:me, ${fields.conv ? "" : "in:general, "}has:file, on:yesterday`);
   const period = readPeriod(value, now);
   if (!period) return explain(`${name}:${new Date(now).getFullYear()}-01-31, ${name}:yesterday`);
   const { since, until } = DATE_LIMITS[name];

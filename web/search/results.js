@@ -99,7 +99,9 @@ export function resultList(store, { rowOf, input, title = "" }) {
   const status = h("p", { class: "list-empty", role: "status" });
   const more = textButton(t("Show more"), () => search.loadMore());
   const coverage = h("p", { class: "hint search-coverage" });
-  const wider = textButton(t("Search for similar words"), () => retype(widen(input.value, search.resolved.fields?.text)));
+  const wider = textButton(t("Search for similar words"), () =>
+    retype(widen(input.value, search.resolved.fields?.text)),
+  );
   const again = textButton(t("Try again"), () => {
     search.find(search.query);
     store.changed();

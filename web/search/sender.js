@@ -81,6 +81,9 @@ export async function resolveSender(store, query, typed = query.text) {
   const whole = parseSender(typed);
   return {
     hint: t("Several users match “{name}”. Choose one.", { name }),
-    choices: matches.slice(0, CHOICES_MAX).map(({ user, extraWords }) => ({ user, text: `from:@${user} ${join(whole.before, whole.after.slice(extraWords))}` })),
+    choices: matches.slice(0, CHOICES_MAX).map(({ user, extraWords }) => ({
+      user,
+      text: `from:@${user} ${join(whole.before, whole.after.slice(extraWords))}`,
+    })),
   };
 }

@@ -16,7 +16,9 @@ async function search(text, { messages = [], conv } = {}) {
   const loaded = new Set();
   async function searchMessages(fields) {
     requests.push(fields);
-    const found = messages.filter(one => (!fields.conv || one.conv === fields.conv) && one.body.text.includes(fields.text));
+    const found = messages.filter(
+      one => (!fields.conv || one.conv === fields.conv) && one.body.text.includes(fields.text),
+    );
     const start = Number(fields.before ?? 0);
     return { messages: found.slice(start, start + 2), next: start + 2 < found.length ? `${start + 2}` : undefined };
   }
@@ -65,7 +67,11 @@ it("finds a conversation by the names that people type", async () => {
     ["in:random zeppelin in:summer", "random", "party"],
   ]) {
     const { requests } = await search(typed);
-    assert.deepEqual(requests.map(({ conv, text }) => [conv, text]), convs.map(conv => [conv, "zeppelin"]), typed);
+    assert.deepEqual(
+      requests.map(({ conv, text }) => [conv, text]),
+      convs.map(conv => [conv, "zeppelin"]),
+      typed,
+    );
   }
 });
 
@@ -74,7 +80,10 @@ it("lists each result from several conversations once, newest first", async () =
   const messages = convs.map((conv, i) => message(100 - i, conv, "x"));
   const seqsIn = (...wanted) => messages.filter(({ conv }) => wanted.includes(conv)).map(({ seq }) => seq);
   assert.deepEqual((await search("x in:sales", { messages })).seqs, seqsIn("s1", "s2"));
-  assert.deepEqual((await search("x in:sales in:cat in:random", { messages })).seqs, seqsIn("s1", "s2", "dm", "random"));
+  assert.deepEqual(
+    (await search("x in:sales in:cat in:random", { messages })).seqs,
+    seqsIn("s1", "s2", "dm", "random"),
+  );
 });
 
 it("reads dates in the forms that people type", async () => {
