@@ -7,6 +7,7 @@ import { toJson } from "../../../clients/javascript/client/json.js";
 import { visibleText } from "../../../clients/javascript/client/visible_text.js";
 import { beginningOf, hueOf, initialsOf, linkParts, textOf } from "../../../web/ui/format.js";
 import { closeSpans } from "../../../web/editing/formatting.js";
+import { quotedCodeOf } from "../../../web/editing/pasted_code.js";
 import { tableOf } from "../../../web/editing/pasted_table.js";
 import { findOperator, widen } from "../../../web/search/operators.js";
 import { withIds } from "../../../web/mentions/typed_names.js";
@@ -34,6 +35,7 @@ const isUser = name => USERS.includes(name);
 const FORMATTERS = {
   closeSpans,
   tableOf,
+  quotedCodeOf,
   widen,
   findOperator: text => findOperator(text, () => true),
   linkParts,
@@ -74,7 +76,7 @@ function timeOf(format, text, goodEnoughMs) {
 describe("text processing takes linear time", () => {
   for (const [name, format] of Object.entries(FORMATTERS))
     it(name, () => {
-      const noiseMs = name === "parseText" ? PARSER_NOISE_MS : NOISE_MS;
+      const noiseMs = ["parseText", "quotedCodeOf"].includes(name) ? PARSER_NOISE_MS : NOISE_MS;
       // The web client calls `withIds`, which resolves typed @names to user ids, only for text that
       // contains an @. Other inputs would only test the parser again.
       for (const parts of TEXTS.filter(parts => name !== "withIds" || `${parts}`.includes("@"))) {
