@@ -17,7 +17,7 @@ import { textOf } from "../ui/format.js";
 import { isComposing, isTouchScreen } from "../ui/keys.js";
 import { codeBlockAt } from "../ui/markdown/code_blocks.js";
 import { SuggestionBox } from "./suggestion_box.js";
-import { tableOf } from "../editing/pasted_table.js";
+import { markdownOfPaste } from "../editing/paste.js";
 import { textButton } from "../ui/dialog.js";
 
 /** How often the typing indicator is refreshed, and the idle time after which it stops. */
@@ -211,14 +211,14 @@ export class Composer {
   #onPaste(event) {
     const { value, selectionStart } = this.input;
     const read = type => event.clipboardData.getData(type);
-    const table =
-      !codeBlockAt(value, selectionStart) && tableOf(read("text/plain"), read("text/html").includes("<table"));
-    if (!table) return;
+    const pasted = read("text/plain").replace(/\r\n?/g, "\n");
+    const hasHtmlTable = read("text/html").includes("<table");
+    const insert = markdownOfPaste(pasted, { draft: value, caret: selectionStart, hasHtmlTable });
+    if (!insert) return;
     event.preventDefault();
     event.stopPropagation(); // a spreadsheet also copies an image of the cells
     // Two steps, so that Undo leaves the text as it was copied.
-    this.#editor.replace({ insert: read("text/plain").replace(/\r\n?/g, "\n") });
-    const insert = (/[^\n]$/.test(value.slice(0, selectionStart)) ? "\n" : "") + table;
+    this.#editor.replace({ insert: pasted });
     this.#editor.replace({ insert, from: selectionStart });
   }
 
