@@ -39,6 +39,18 @@ function patternOf(match, before) {
   return start + words.join("[*_~`]{0,3}\\s[*_~`]{0,3}") + (endsWord ? `(?!${LETTER})` : "");
 }
 
+/** Returns a regex for the matched words in the message's text, or in the name of the file with index `file`. */
+export function patternOfMatches(message, file = undefined) {
+  // The server's byte offsets refer to the Markdown source, so the words must be found again in the plain text.
+  const bytes = new TextEncoder().encode(file === undefined ? textOf(message) : message.files[file].name);
+  const read = (start, end) => new TextDecoder().decode(bytes.subarray(Math.max(start, 0), end));
+  const patterns = (message.matches ?? [])
+    .filter(place => place.file === file)
+    .sort((a, b) => b.end - b.start - (a.end - a.start))
+    .map(({ start, end }) => patternOf(read(start, end), [...read(start - 4, start)].at(-1)));
+  return patterns.length > 0 ? new RegExp(`(${patterns.join("|")})`, "iu") : null;
+}
+
 /**
  * Returns the snippet as a list of strings, with the matches at odd indices. The source is the message's plain text, or
  * the name of the first matching file. `nameOf(id)` returns a mentioned user's display name.
@@ -47,16 +59,8 @@ export function contextOf(message, nameOf) {
   const { files, matches } = message;
   if (!matches?.length) return [summaryOf(message, PART_MAX, nameOf)];
   const { file } = matches[0];
-  const source = file === undefined ? textOf(message) : files[file].name;
-  const text = file === undefined ? plainText(parseMessage(message), nameOf) : source;
-  // The server's byte offsets refer to the Markdown source, so locate the matched words again in the plain text.
-  const bytes = new TextEncoder().encode(source);
-  const read = (start, end) => new TextDecoder().decode(bytes.subarray(Math.max(start, 0), end));
-  const patterns = matches
-    .filter(place => place.file === file)
-    .sort((a, b) => b.end - b.start - (a.end - a.start))
-    .map(({ start, end }) => patternOf(read(start, end), [...read(start - 4, start)].at(-1)));
-  const parts = text.split(new RegExp(`(${patterns.join("|")})`, "iu"), PARTS_MAX);
+  const text = file === undefined ? plainText(parseMessage(message), nameOf) : files[file].name;
+  const parts = text.split(patternOfMatches(message, file), PARTS_MAX);
   // There may be no visible match, for example if the search matched a link's URL.
   return parts.map((part, i) => (i === 0 && parts.length > 1 ? endOf(part) : beginningOf(part, PART_MAX)));
 }

@@ -2,6 +2,7 @@
 
 import { StaleGuard } from "../client/stale_guard.js";
 import { errorText } from "../i18n/errors.js";
+import { rememberResults } from "./hits.js";
 import { findOperator } from "./operators.js";
 
 const TYPING_PAUSE_MS = 200;
@@ -66,13 +67,15 @@ export class MessageSearch {
       isCurrent => this.#nextPage(isCurrent),
       ({ messages, next, resolved, problem = "" }) => {
         Object.assign(this, { messages: [...earlier, ...messages], next, resolved, isLoading: false, problem });
+        rememberResults(this.#store, this.messages);
         this.#onChange();
       },
     );
   }
 
   async #resolve(query) {
-    if (findOperator(query.text, () => true)) return (await import("./resolve.js")).resolveOperators(this.#store, query);
+    if (findOperator(query.text, () => true))
+      return (await import("./resolve.js")).resolveOperators(this.#store, query);
     return { fields: query, readPage: before => this.#store.client.searchMessages({ ...query, before }) };
   }
 
@@ -83,7 +86,8 @@ export class MessageSearch {
     let page = { messages: [], next: this.next, problem: resolved.problem };
     for (let i = 0; i < EMPTY_PAGES_MAX && resolved.fields && isCurrent(); ++i) {
       const before = page.next;
-      page = await resolved.readPage(before)
+      page = await resolved
+        .readPage(before)
         .catch(error => ({ messages: [], next: before, problem: errorText(error) }));
       if (!isCurrent()) break;
       this.isIncomplete ||= page.incomplete === true;

@@ -2,12 +2,16 @@
 
 import { isOpen } from "../client/entries.js";
 import { t } from "../i18n/i18n.js";
+import { findHit } from "../search/hits.js";
 import { textButton } from "../ui/dialog.js";
+import { h } from "../ui/dom.js";
 import { textOf } from "../ui/format.js";
 
 /** Well above the height of a collapsed message, so that the button never hides only a line or two. */
 const LINES_MAX = 40;
 const LENGTH_MAX = 4000;
+/** The rest of a collapsed message fades out (css/formatting.css). */
+const UNFADED_SHARE = 0.85;
 
 /** The seqs of the expanded messages of the open conversation, so that a redrawn row stays expanded. */
 const expandedIn = new WeakMap();
@@ -36,4 +40,22 @@ export function withShowMore(text, message, { reading }) {
   }
   draw();
   return [text, button];
+}
+
+/**
+ * After a jump to a long message, marks its search hit. If that, or else a mention of the user, is not in its first
+ * lines, expands the message and returns the element to scroll to.
+ */
+export function revealInLongText(row, store) {
+  const button = row.querySelector(".show-more");
+  const text = button?.previousElementSibling;
+  if (!text) return;
+  const hit = findHit(text, Number(row.dataset.seq), store);
+  if (hit && !hit.startContainer.parentElement.matches("mark")) hit.surroundContents(h("mark"));
+  const target = hit ? text.querySelector("mark") : text.querySelector(".mention.mine");
+  if (!target) return;
+  const bottom = target.getBoundingClientRect().bottom - text.getBoundingClientRect().top;
+  if (bottom < text.offsetHeight * UNFADED_SHARE && text.matches(".collapsed")) return;
+  if (text.matches(".collapsed")) button.click();
+  return target;
 }
