@@ -21,6 +21,8 @@ export class ScrollPosition {
       else this.#measure();
       onMove();
     });
+    // Expanding a message keeps the user's place, even at the bottom.
+    content.addEventListener("click", ({ target }) => target.closest("[aria-expanded]") && this.#measure());
     const sizes = new ResizeObserver(() => {
       this.#noticeScroll();
       if (this.follows) this.toEnd();
@@ -49,6 +51,13 @@ export class ScrollPosition {
 
   toNode(node) {
     this.#scroller.scrollTop = node.offsetTop - this.#scroller.clientHeight / 3;
+    this.#measure();
+  }
+
+  /** Like `toNode`, for an element inside a row. */
+  toInline(element) {
+    const { top, height } = this.#scroller.getBoundingClientRect();
+    this.#scroller.scrollTop += element.getBoundingClientRect().top - top - height / 3;
     this.#measure();
   }
 

@@ -9,6 +9,7 @@ import { h } from "../ui/dom.js";
 import { onLongPress } from "../ui/long_press.js";
 import { rowsOf, tickOf } from "../ui/rows.js";
 import { WindowedList } from "../ui/windowed_list.js";
+import { revealInLongText } from "./long_text.js";
 import { MessageActions } from "./message_actions.js";
 import { openReactions } from "./message_menu.js";
 import { drawnRow, keyOf, stopRows } from "./message_row.js";
@@ -199,6 +200,8 @@ export class MessageList {
     this.#actions.show(null);
     node.classList.add("revealed");
     node.focus({ preventScroll: true });
+    const hit = revealInLongText(node, this.#store);
+    if (hit) this.position.toInline(hit);
   }
 
   #endReveal() {

@@ -40,6 +40,34 @@ withNode("searching", scene => {
     await club.close();
   });
 
+  it("a long message expands in place, and opens at its search hit", { timeout: LIMIT_MS }, async () => {
+    const club = await GroupScene.found(scene);
+    const log = word => Array.from({ length: 200 }, (_, i) => `step ${i} ${i === 120 ? word : "fine"}`).join("\n");
+    await club.say("ben", log("zeppelin"));
+    const newest = await club.say("ben", log("balloon"));
+    const { page } = await club.arrive({ seq: newest });
+    await club.reached(newest);
+    const row = page.locator(`[data-seq="${newest}"]`);
+    const { y } = await row.boundingBox();
+    await row.getByRole("button", { name: "Show more" }).click();
+    await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
+    assert.ok(Math.abs((await row.boundingBox()).y - y) < 60, "the message has moved");
+
+    const input = page.getByRole("searchbox", { name: "Search", exact: true });
+    await input.fill("zeppelin has:pin");
+    await page.getByText("does not understand").waitFor();
+    await checkScreen(page, "search_hint");
+    await input.fill("zeppelin in:chess club after:2020-01-01");
+    await page.locator("a.result").click();
+    await page.waitForFunction(() => {
+      const hit = document.querySelector(".text mark");
+      const { x, y } = hit?.getBoundingClientRect() ?? { x: 0, y: 0 };
+      return hit?.textContent === "zeppelin" && document.elementFromPoint(x + 2, y + 5) === hit;
+    });
+    await checkScreen(page, "search_hit");
+    await club.close();
+  });
+
   it("older conversations are listed only on request, or if no message is found", { timeout: LIMIT_MS }, async () => {
     const club = await GroupScene.found(scene);
     await club.say("ben", "The opening went well");
