@@ -12,8 +12,8 @@ function writeAddress({ openConv, reading: { thread, isFromThreadsView } }) {
   const isAtThread = history.state?.isThread;
   if (isAtThread && !thread) return goBack();
   if (!isAtThread) history.replaceState(history.state, "", hashOf(openConv));
-  if (thread)
-    history[isAtThread ? "replaceState" : "pushState"]({ isThread: true }, "", threadHashOf(openConv, thread));
+  if (thread && isAtThread) history.replaceState(history.state, "", threadHashOf(openConv, thread));
+  else if (thread) history.pushState({ isThread: true }, "", threadHashOf(openConv, thread));
 }
 
 /** Opens the view that the URL refers to, and follows URL changes until `signal` aborts. */

@@ -4,7 +4,6 @@ import { direction, isolate, t } from "../i18n/i18n.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { shortTimeOf } from "../ui/format.js";
-import { closeOnBack } from "../ui/history.js";
 import { logicalKey } from "../ui/keys.js";
 import { fileNameOf, isAvif, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage } from "./linked.js";
@@ -54,7 +53,6 @@ class Viewer {
     this.#addZoom();
     this.#dialog.addEventListener("keydown", event => this.#zoom?.isZoomed || this.#walk(KEY_STEPS[logicalKey(event)]));
     this.#followSwipes();
-    closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () => this.#draw());
   }
 

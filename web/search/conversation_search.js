@@ -10,7 +10,6 @@ import { authorAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, field, showDialog, textButton, uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { fullTimeOf } from "../ui/format.js";
-import { closeOnBack } from "../ui/history.js";
 import { markedText, resultList, timeOf } from "./results.js";
 
 /** Returns the timestamp of local midnight, `days` days after the date in `input`. Undefined if the date is invalid. */
@@ -73,7 +72,6 @@ export class ConversationSearch {
       this.#results.element,
     );
     this.#dialog.classList.add("search-dialog");
-    closeOnBack(this.#dialog);
     drawWhileOpen(this.#dialog, this.#store, () =>
       this.#store.current?.conv === this.#conv ? this.#author.draw() : this.#dialog.close(),
     );

@@ -3,6 +3,7 @@
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { h, iconButton } from "./dom.js";
+import { closeDialogsOnBack } from "./history.js";
 
 let lastId = 0;
 
@@ -19,7 +20,7 @@ function refocus() {
   activeElement.focus({ preventScroll: true });
 }
 
-/** Opens a modal dialog and returns it. It is a child of #app, so logging out removes it. */
+/** Opens a modal dialog and returns it. It is a child of #app, so logging out removes it. Back closes it. */
 export function showDialog(title, ...children) {
   const heading = h("h2", { id: uniqueId(), tabindex: -1 }, title);
   const dialog = h(
@@ -42,6 +43,7 @@ export function showDialog(title, ...children) {
   );
   document.getElementById("app").append(dialog);
   dialog.showModal();
+  closeDialogsOnBack();
   (dialog.querySelector("[autofocus]") ?? heading).focus();
   return dialog;
 }

@@ -3,6 +3,7 @@
 import { direction, t } from "../i18n/i18n.js";
 import { arrowKeys } from "./arrow_keys.js";
 import { h, icon } from "./dom.js";
+import { closeDialogsOnBack } from "./history.js";
 
 const GAP = 6;
 
@@ -110,5 +111,6 @@ export function openSheet(label, header, items) {
   );
   document.getElementById("app").append(sheet);
   sheet.showModal();
+  closeDialogsOnBack();
   return sheet;
 }

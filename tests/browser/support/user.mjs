@@ -255,9 +255,10 @@ export class User {
 
   /** Clicks an item in the settings, then returns to the previous view. */
   async chooseSetting(text) {
+    const { hash } = new URL(this.page.url());
     await this.choose("Settings");
     await this.page.locator(".settings-page").getByText(text, { exact: true }).click();
-    await this.page.goBack();
+    await this.page.evaluate(previous => location.assign(previous), hash || "#/"); // Back would close its dialog
   }
 
   async connected() {
