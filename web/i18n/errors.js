@@ -78,5 +78,19 @@ export function errorText({ name, code, reason, message, retry_after_ms }) {
     return t("This page could not be loaded. Please reload it.");
   if (name !== "CaucusError" || isEnglish()) return message;
   const texts = textsByCode(message, retry_after_ms);
-  return texts[reason] ?? texts[code] ?? message;
+  return texts[reason] ?? texts[code] ?? t("Something went wrong. Reload the page.");
 }
+
+/**
+ * Returns a `catch` handler for a request whose error codes mean something more specific than usual. `texts` has a
+ * translated sentence for each of them. English keeps the server's message.
+ */
+export function explainErrors(texts) {
+  return error => {
+    if (isEnglish() || error.reason || !texts[error.code]) throw error;
+    throw Object.assign(new Error(texts[error.code]), { code: error.code, retry: error.retry });
+  };
+}
+
+export const weakPasswordText = () => t("This password is too easy to guess. Choose a longer or less common one.");
+export const invalidLinkText = () => t("The link is invalid. Check that it is complete, or ask for a new one.");

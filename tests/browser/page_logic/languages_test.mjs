@@ -15,7 +15,7 @@ const messages = extractMessages();
 for (const [tag, catalogue] of readCatalogues(messages, read)) CATALOGUES[tag] = async () => ({ default: catalogue });
 CATALOGUES.fr = () => Promise.reject(new Error("no network"));
 const { direction, language, setLanguage, t } = await import("../../../web/i18n/i18n.js");
-const { errorText } = await import("../../../web/i18n/errors.js");
+const { errorText, explainErrors } = await import("../../../web/i18n/errors.js");
 const { clockOf, durationText, membersText, shortTimeOf } = await import("../../../web/ui/format.js");
 const { noticeText } = await import("../../../web/ui/notices.js");
 
@@ -150,6 +150,16 @@ test("every error code of the contract and of the client has a message", async (
     codes.filter(code => errorText(new CaucusError(code, "English")) === "English"),
     [],
   );
+});
+
+test("an unknown error code, and a code with a special meaning, get a translated sentence", async () => {
+  const explain = explainErrors({ bad_request: "Zu kurz." });
+  const error = new CaucusError("bad_request", "too short");
+  await setLanguage("de");
+  assert.match(errorText(new CaucusError("code_of_a_later_release", "English")), /Seite/);
+  assert.throws(() => explain(error), { code: "bad_request", message: "Zu kurz." });
+  await setLanguage("en");
+  assert.throws(() => explain(error), { message: "too short" });
 });
 
 test("Spanish puts the object pronoun before the verb, and names the exceeded quota", async () => {
