@@ -3,6 +3,7 @@
 
 import { secondFactor } from "../client/two_factor.js";
 import { readEmail } from "../email/api.js";
+import { explainErrors, weakPasswordText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
 import { otpField } from "../two_factor/parts.js";
@@ -43,7 +44,7 @@ export async function showPasswordDialog(session, change) {
       new_password: wanted.value,
       ...(email && { keep_email: form.elements.keep_email.value }),
       ...(otp && { otp: otp.value() }),
-    });
+    }).catch(explainErrors({ bad_request: weakPasswordText() }));
     dialog.close();
   }
   const form = actionForm(
