@@ -1,8 +1,11 @@
 // Requests about email addresses, and requests that send email.
 
 import { fetchJson, post } from "../client/http.js";
+import { usernamesFor } from "../entry/links.js";
+import { explainErrors } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
+import { isUserId } from "../ui/names.js";
 
 const headersOf = session => (session ? { Authorization: `Bearer ${session.token}` } : {});
 
@@ -18,6 +21,11 @@ export function requestEmail(path, fields, session) {
     `/api/v1/${path}`,
     { ...fields, language: document.documentElement.lang },
     headersOf(session),
+  ).catch(
+    explainErrors({
+      refused: t("The email could not be sent. Try again later."),
+      ...(fields.address && { bad_request: t("Enter a valid email address.") }),
+    }),
   );
 }
 
@@ -27,8 +35,9 @@ export function unsubscribe(code) {
 
 /** Mails a reset link, and returns the text to show. The server does not say whether it sent one. */
 export async function requestReset(typed) {
-  const name = typed.normalize("NFKC").trim();
-  for (const spelling of new Set([name, name.toLowerCase()])) await requestEmail("resets", { user: spelling });
+  const names = usernamesFor(typed);
+  if (!isUserId(names[0])) throw new Error(t("Enter your username."));
+  for (const user of names) await requestEmail("resets", { user });
   const sent = t("If this account has a confirmed email address, a reset link is on its way.");
-  return name.includes("@") ? `${sent} ${t("An email address works here only if it is also your username.")}` : sent;
+  return typed.includes("@") ? `${sent} ${t("An email address works here only if it is also your username.")}` : sent;
 }

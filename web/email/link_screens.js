@@ -2,16 +2,21 @@
 
 import { messageCard } from "../entry/card.js";
 import { t } from "../i18n/i18n.js";
+import { textButton } from "../ui/dialog.js";
 import { requestEmail, unsubscribe } from "./api.js";
 
 /** `mailed` is {address, code}. `show(element)` replaces the screen. */
 export function confirmCard(mailed, session, { show, onDone }) {
   const values = { address: mailed.address, name: session.user };
   async function confirm() {
-    await requestEmail("email/confirm", mailed, session);
+    await requestEmail("email/confirm", mailed, session).catch(error => {
+      // The link does not name its account, and the server gives the same answer for an expired link.
+      if (error.code !== "forbidden" || error.reason) throw error;
+      throw new Error(t("This link has expired, or is not for {name}. If it is for another account, log out.", values));
+    });
     show(messageCard(t("Your email address is confirmed"), mailed.address, onDone));
   }
-  return messageCard(
+  const card = messageCard(
     t("Confirm your email address"),
     t(
       "Use {address} for the account {name}? Password reset links will be sent to this address, unless you are an operator.",
@@ -20,6 +25,8 @@ export function confirmCard(mailed, session, { show, onDone }) {
     confirm,
     t("Confirm"),
   );
+  card.querySelector("form").append(textButton(t("Not now"), onDone, "secondary"));
+  return card;
 }
 
 export function unsubscribeCard(code, { show, onDone }) {

@@ -1,12 +1,14 @@
 // The password login form and the registration form.
 
 import { login, register } from "../api.js";
+import { errorText, explainErrors } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
+import { showPrompt } from "../ui/ask.js";
 import { actionForm, field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { passwordField } from "./card.js";
-import { isUserId, nameRules, userIn } from "../ui/names.js";
-import { activationOf, mailedAddressIn, suggestUsername } from "./links.js";
+import { nameRules, userIn } from "../ui/names.js";
+import { activationOf, mailedAddressIn, suggestUsername, usernamesFor } from "./links.js";
 
 /** Username validation. Self-chosen usernames allow fewer characters, to prevent look-alike impersonation. */
 const anyId = () => ({ pattern: "[A-Za-z0-9._@\\|+=~\\-]+", title: nameRules() });
@@ -50,18 +52,13 @@ function nameInput(user) {
   });
 }
 
-/**
- * Usernames are case-sensitive, so this tries the name as typed, then in lower case in case the keyboard capitalised
- * it. A display name such as "Ben Okafor" is converted to the username that registration suggested for it.
- */
 async function logInAs(typed, password) {
-  const plain = typed.normalize("NFKC").trim();
-  const name = isUserId(plain) ? plain : suggestUsername(plain) || typed;
+  const [name, lowerCase] = usernamesFor(typed);
   try {
     return await login(name, password);
   } catch (error) {
-    if (error.code !== "bad_credentials" || name === name.toLowerCase()) throw error;
-    return login(name.toLowerCase(), password);
+    if (error.code !== "bad_credentials" || !lowerCase) throw error;
+    return login(lowerCase, password);
   }
 }
 
@@ -107,6 +104,22 @@ function storeAddress(address, mailed, session) {
   return address.toLowerCase() === mailed.address.toLowerCase()
     ? requestEmail("email/confirm", mailed, session)
     : requestEmail("email", { address }, session);
+}
+
+/** The account works without the address, so after a failure the user can retry or continue. */
+async function storeAddressOrExplain(address, mailed, session) {
+  try {
+    await storeAddress(address, mailed, session);
+  } catch (error) {
+    const dialog = showPrompt(
+      t("Your email address was not saved"),
+      `${t("Your account is ready. You can add {address} later in the settings.", { address })} ${errorText(error)}`,
+      h("button", { class: "quiet" }, t("Continue")),
+      h("button", { class: "primary", value: "retry" }, t("Try again")),
+    );
+    await new Promise(resolve => dialog.addEventListener("close", resolve));
+    if (dialog.returnValue === "retry") await storeAddressOrExplain(address, mailed, session);
+  }
 }
 
 /** An imported user must claim their account. Another username would give them an empty one. */
@@ -172,12 +185,13 @@ export function registerForm({ onSession, button, link = {}, activation }, ...mo
         ...link,
         name: name.value.trim(),
         activation: activationOf(invited.value),
-      }).catch(error => {
-        throw link.setup ? error : explainTakenName(error, activationOf(invited.value));
-      });
+      })
+        .catch(explainErrors({ bad_request: t("Choose a password that is harder to guess, or another name.") }))
+        .catch(error => {
+          throw link.setup ? error : explainTakenName(error, activationOf(invited.value));
+        });
     const session = await login(user.value, password.input.value);
-    // The account works without the address, and the user can add it in the settings.
-    if (address.value) await storeAddress(address.value.trim(), mailed, session).catch(() => {});
+    if (address.value) await storeAddressOrExplain(address.value.trim(), mailed, session);
     await onSession(session, account.conv);
   }
 

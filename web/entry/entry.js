@@ -11,11 +11,12 @@ import {
 } from "../api.js";
 import { BASE } from "../base_url.js";
 import { StaleGuard } from "../client/stale_guard.js";
-import { errorText } from "../i18n/errors.js";
+import { errorText, explainErrors, invalidLinkText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { eraseCache } from "../state/storage.js";
+import { textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { linkOf } from "../ui/names.js";
+import { linkOf, userIn } from "../ui/names.js";
 import { loginView } from "../views/login.js";
 import { messageCard } from "./card.js";
 import { endedInviteCard, joinCard, resetCard, setupCard } from "./link_screens.js";
@@ -26,6 +27,11 @@ const expiredText = () => t("Your session has ended. Please log in again.");
 
 function setAddress(url = `${BASE}/`) {
   history.replaceState(null, "", url);
+}
+
+/** Whether the URL is a link that needs a screen of its own, even if a user is logged in. */
+function isAtLink() {
+  return Boolean(entryLinkIn(location.hash) || activationOf(location.hash));
 }
 
 function loadingView() {
@@ -57,7 +63,7 @@ class Entry {
     addEventListener(
       "hashchange",
       () => {
-        if (entryLinkIn(location.hash) || activationOf(location.hash)) this.#draw();
+        if (isAtLink()) this.#draw();
       },
       { signal },
     );
@@ -79,7 +85,7 @@ class Entry {
     // The next user must not see what the previous one had open.
     const isOtherUser = this.#expired && this.#expired.user !== session.user;
     if (conv) setAddress(linkOf(conv, BASE));
-    else if (isOtherUser || entryLinkIn(location.hash) || activationOf(location.hash)) setAddress();
+    else if (isOtherUser || isAtLink()) setAddress();
     this.#show(loadingView());
     this.#onSession(session);
   };
@@ -105,7 +111,7 @@ class Entry {
   async #view() {
     const link = entryLinkIn(location.hash);
     // The saved session may have expired or been revoked, so verify it first.
-    if (this.#session && (link || this.#ssoProblem) && (await whySessionEnded(this.#session))) {
+    if (this.#session && (isAtLink() || this.#ssoProblem) && (await whySessionEnded(this.#session))) {
       this.#session = null;
       eraseCache();
     }
@@ -120,8 +126,36 @@ class Entry {
       case "unsubscribe":
         return this.#emailLink(link);
       default:
-        return this.#session ? this.#finish(this.#session) : this.#login();
+        return this.#session ? this.#resume() : this.#login();
     }
+  }
+
+  #resume() {
+    const invited = userIn(activationOf(location.hash));
+    return invited && invited !== this.#session.user ? this.#otherUsersLink(invited) : this.#finish(this.#session);
+  }
+
+  #otherUsersLink(user) {
+    return this.#withLogOut(
+      messageCard(
+        t("This link is for {name}", { name: user }),
+        t("You are logged in as {name}. Pass the link on, or log out to use it.", { name: this.#session.user }),
+        this.#skipLink,
+      ),
+    );
+  }
+
+  /** Adds a button to `card` that logs the user out, and then opens the link again. */
+  #withLogOut(card) {
+    const logOut = async () => {
+      const { leaveAccount } = await import("./switch_account.js");
+      if (!(await leaveAccount(this.#session))) return;
+      this.#session = null;
+      await this.#draw();
+    };
+    const onClick = () => logOut().catch(error => this.#show(this.#failure(error)));
+    card.querySelector("form").append(textButton(t("Log out"), onClick, "secondary"));
+    return card;
   }
 
   async #login() {
@@ -168,16 +202,9 @@ class Entry {
   }
 
   async #reset(code) {
-    const reset = await resetInfo(code);
+    const reset = await resetInfo(code).catch(explainErrors({ forbidden: invalidLinkText() }));
     // Prevents another logged-in user, such as the admin, from using up the single-use password reset link.
-    if (this.#session && this.#session.user !== reset.user)
-      return messageCard(
-        t("This link is for {name}", { name: reset.user }),
-        t("You are logged in as {name}. Pass the link on, or log out and open it again.", {
-          name: this.#session.user,
-        }),
-        this.#skipLink,
-      );
+    if (this.#session && this.#session.user !== reset.user) return this.#otherUsersLink(reset.user);
     return resetCard(code, reset, this.#finish);
   }
 
@@ -186,8 +213,8 @@ class Entry {
     const handlers = { show: this.#show, onDone: this.#skipLink };
     if (kind === "unsubscribe") return unsubscribeCard(code, handlers);
     const mailed = mailedAddressIn(location.hash);
-    if (!mailed) throw new Error(t("The link is invalid. Check that it is complete, or ask for a new one."));
-    if (this.#session) return confirmCard(mailed, this.#session, handlers);
+    if (!mailed) throw new Error(invalidLinkText());
+    if (this.#session) return this.#withLogOut(confirmCard(mailed, this.#session, handlers));
     const onSession = session => {
       this.#session = session;
       return this.#draw();
@@ -211,10 +238,9 @@ class Entry {
       return this.#accept(invite);
     }
     if (this.#session)
-      return joinCard(invite, this.#session.user, {
-        onJoin: () => join(this.#session),
-        onSkip: this.#skipLink,
-      });
+      return this.#withLogOut(
+        joinCard(invite, this.#session.user, { onJoin: () => join(this.#session), onSkip: this.#skipLink }),
+      );
     return loginView({ server, invite, onSession: join, ssoProblem: this.#ssoProblem });
   }
 
@@ -236,11 +262,11 @@ class Entry {
  * contain `session`, the saved session, or `expired`, a session that has just ended.
  */
 export function enter(options) {
-  if (options.session && !entryLinkIn(location.hash) && !isBackFromProvider()) options.onSession(options.session);
+  if (options.session && !isAtLink() && !isBackFromProvider()) options.onSession(options.session);
   else new Entry(options).start();
 }
 
-/** Reloads the page when a logged-in user opens an invite, setup or reset link in this tab. */
+/** Reloads the page when a logged-in user opens an invite, setup, activation or reset link in this tab. */
 export function followEntryLinks(signal) {
-  addEventListener("hashchange", () => entryLinkIn(location.hash) && location.reload(), { signal });
+  addEventListener("hashchange", () => isAtLink() && location.reload(), { signal });
 }

@@ -1,6 +1,7 @@
 // The screens of setup links, invite links and reset links.
 
 import { resetPassword } from "../api.js";
+import { explainErrors, invalidLinkText, weakPasswordText } from "../i18n/errors.js";
 import { isolate, t, tn } from "../i18n/i18n.js";
 import { actionForm, field } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -92,7 +93,12 @@ export function endedInviteCard(invite, onSkip) {
 
 export function resetCard(code, { user, by }, onSession) {
   const password = passwordField(t("New password"), { isNew: true });
-  const action = async () => onSession(await resetPassword(code, user, password.input.value));
+  const action = async () =>
+    onSession(
+      await resetPassword(code, user, password.input.value).catch(
+        explainErrors({ bad_request: weakPasswordText(), forbidden: invalidLinkText() }),
+      ),
+    );
   return card(
     heading(
       t("Choose a new password"),

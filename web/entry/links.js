@@ -1,6 +1,6 @@
 // Parses setup, invite, reset, activation and email links, and suggests usernames.
 
-import { foldName } from "../ui/names.js";
+import { foldName, isUserId } from "../ui/names.js";
 
 const KINDS = { setup: "setup", i: "invite", reset: "reset", email: "email", unsubscribe: "unsubscribe" };
 
@@ -26,4 +26,15 @@ export function mailedAddressIn(hash) {
 export function suggestUsername(name) {
   const plain = foldName(name).replace(/[^a-z0-9 ._-]/g, "");
   return (plain.match(/[a-z0-9][a-z0-9_-]*/g) ?? []).join(".").slice(0, 64);
+}
+
+/**
+ * Returns the usernames that a user may mean. Usernames are case-sensitive, so the name as typed comes first, and then
+ * its lower case, in case the keyboard capitalised it. A display name such as "Ben Okafor" stands for the username that
+ * registration suggested for it.
+ */
+export function usernamesFor(typed) {
+  const plain = typed.normalize("NFKC").trim();
+  const name = isUserId(plain) ? plain : suggestUsername(plain) || typed;
+  return [...new Set([name, name.toLowerCase()])];
 }

@@ -1,0 +1,89 @@
+// Tests emailed links that are opened in the wrong account, and the forms that send email. The tests share one page,
+// and depend on each other.
+
+import assert from "node:assert/strict";
+import { after, before, describe, it } from "node:test";
+
+import { login } from "../../../clients/javascript/caucus.js";
+import { backEnd } from "../../process/lib/back_end.mjs";
+import { Node } from "../../process/lib/node.mjs";
+import { SmtpServer } from "../../process/lib/smtp.mjs";
+import { button } from "../support/club.mjs";
+import { command } from "../support/over_http.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { launchBrowser, PASSWORD, User } from "../support/user.mjs";
+import { LIMIT_MS } from "../support/with_node.mjs";
+
+describe("email and accounts", { timeout: LIMIT_MS }, () => {
+  let smtp, node, browser, user, page, operator, ask;
+  const sees = text => page.getByText(text).waitFor();
+
+  async function logOutOnCard() {
+    await button(page, "Log out").click();
+    await user.confirm("Log out");
+  }
+
+  before(async () => {
+    smtp = await SmtpServer.start();
+    node = await Node.start(smtp.nodeOptions);
+    browser = await launchBrowser();
+    user = await User.arrive(browser, await node.setupLink(), "olga");
+    ({ page } = user);
+    await user.createAccount("Olga");
+    operator = await login(node.http, { user: "olga", password: PASSWORD });
+    ask = backEnd(node, operator.token);
+  });
+  after(async () => {
+    await browser?.close();
+    await Promise.all([node?.remove(), smtp?.remove()]);
+  });
+
+  it("an activation link for someone else says so, and works after logging out", async () => {
+    await command(node.http, operator, "user.put", { user: "zoe.lind", email: "zoe@example.com", origin: "slack:1" });
+    await ask("POST", "admin/activations", { email: true });
+    const token = await user.storedToken();
+    await page.goto((await smtp.take("zoe@example.com")).link);
+    await sees("This link is for zoe.lind");
+    await checkScreen(page, "link_for_other_user");
+    const revoked = page.waitForResponse(/logout$/);
+    await logOutOnCard();
+    assert.equal((await revoked).request().headers().authorization, `Bearer ${token}`);
+    await user.createAccount("Zoe Lind");
+  });
+
+  it("a confirmation link for someone else says so, and works after logging in as them", async () => {
+    await ask("POST", "email", { address: "olga@example.com" });
+    await page.goto((await smtp.take("olga@example.com")).link);
+    await button(page, "Confirm").click();
+    await sees("is not for zoe.lind");
+    await logOutOnCard();
+    await sees("Log in to confirm");
+    await user.knock(PASSWORD);
+    await button(page, "Confirm").click();
+    await sees("Your email address is confirmed");
+  });
+
+  it("a display name that logs in also gets a reset link", async () => {
+    await page.evaluate(() => localStorage.clear());
+    await page.goto(node.url);
+    await page.getByLabel("Username").fill("Zoe Lind");
+    await page.getByText("Forgot your password?").click();
+    await button(page, "Email me a reset link").click();
+    assert.match((await smtp.take("zoe@example.com")).link, /#reset=/);
+  });
+
+  it("a registration says that the address was not saved while SMTP is down, and can retry", async () => {
+    const { code } = await command(node.http, operator, "invite.create", {});
+    await ask("POST", `invites/${code}/email`, { address: "kim@example.com" });
+    await page.goto((await smtp.take("kim@example.com")).link);
+    await smtp.down();
+    await page.getByLabel("Email address").fill("kim@example.org");
+    const registered = user.createAccount("Kim");
+    await sees("Your email address was not saved");
+    await checkScreen(page, "address_not_saved");
+    await smtp.up();
+    await button(page, "Try again").click();
+    await Promise.all([registered, smtp.take("kim@example.org")]);
+    await user.leave();
+  });
+});
