@@ -33,7 +33,7 @@ export class UserPicker {
     const { id, label, button } = options;
     this.#store = store;
     this.#options = options;
-    this.#search = new UserSearch(store, () => this.draw());
+    this.#search = new UserSearch(store, () => this.draw(), { withGuests: true });
     this.#list = h("ul", { id: `${id}-list`, role: "listbox", hidden: true, "aria-label": t("Suggestions") });
     this.input = h("input", {
       id,

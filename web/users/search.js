@@ -4,6 +4,8 @@ import { StaleGuard } from "../client/stale_guard.js";
 import { suggestions } from "../ui/mentions.js";
 
 const TYPING_PAUSE_MS = 100;
+/** With this many results from the directory, the user has to type more before guests are looked up. */
+const ENOUGH_RESULTS = 5;
 const FRESH_MS = 30_000;
 /** The maximum length of a display name or user id. */
 const TEXT_MAX = 64;
@@ -11,6 +13,7 @@ const TEXT_MAX = 64;
 export class UserSearch {
   #store;
   #redraw;
+  #withGuests;
   #guard = new StaleGuard();
   #timer = null;
   /** The latest query: {text, conv, at, response?}. */
@@ -18,8 +21,12 @@ export class UserSearch {
   /** The user ids from the latest response. They are reused until the next response arrives. */
   #found = [];
 
-  /** `redraw()` is called when results arrive from the server, and should call `find` again. */
-  constructor(store, redraw) {
+  /**
+   * `redraw()` is called when results arrive from the server, and should call `find` again. With `withGuests`, an admin
+   * also finds guests, whom the directory hides.
+   */
+  constructor(store, redraw, { withGuests = false } = {}) {
+    this.#withGuests = withGuests;
     this.#store = store;
     this.#redraw = redraw;
   }
@@ -49,7 +56,8 @@ export class UserSearch {
     const isWanted = user => (asAuthors || user !== store.me) && !skip(user);
     const matching = users => suggestions(text, [...users].filter(isWanted), nameOf);
     const found = this.#query.response ? this.#found.filter(isWanted) : matching(this.#found);
-    const familiar = matching(known).filter(user => !this.isComplete || found.includes(user));
+    const isListed = user => found.includes(user) || store.profiles.get(user).guest;
+    const familiar = matching(known).filter(user => !this.isComplete || isListed(user));
     return [...new Set([...found.filter(user => user === text), ...familiar, ...found])].slice(0, limit);
   }
 
@@ -74,10 +82,21 @@ export class UserSearch {
       this.#timer = setTimeout(() => this.#ask(query), TYPING_PAUSE_MS);
   }
 
+  async #search(fields) {
+    const { client, profiles } = this.#store;
+    const response = await profiles.search(fields);
+    const { role, directory } = client.hello;
+    const mayLackGuests = this.#withGuests && role === "admin" && directory === "all" && fields.text && !fields.conv;
+    if (!mayLackGuests || response.profiles.length >= ENOUGH_RESULTS) return response;
+    const { users = [], next } = await client.request("user.list", { text: fields.text }).catch(() => ({}));
+    const guests = users.filter(({ guest, disabled }) => guest && !disabled);
+    return { profiles: [...response.profiles, ...guests], more: response.more || Boolean(next) };
+  }
+
   #ask(query) {
     const fields = { text: query.text || undefined, conv: query.conv, with_disabled: query.asAuthors || undefined };
     // If the search fails, cached users and exact ids can still be selected.
-    const request = () => this.#store.profiles.search(fields).catch(() => null);
+    const request = () => this.#search(fields).catch(() => null);
     this.#guard.run(request, response => {
       if (!response) return;
       query.response = response;

@@ -41,6 +41,13 @@ withClub("the directory", [], club => {
     await ann.member("olga").getByText("Olga Berg").waitFor();
   });
 
+  it("suggests a guest to an admin who adds people", async () => {
+    await club.ask("olga", "user.put", { user: "g17", name: "Gus Hart", guest: true });
+    const olga = await club.visit("olga", `#/c/${encodeURIComponent(await club.group("olga", "Audit"))}`);
+    await (await olga.openGroup()).getByLabel("Add people").fill("gus h");
+    await chosenOption(olga.page, "Gus Hart").waitFor();
+  });
+
   it("is part of the search above the list", async () => {
     const olga = await club.visit("olga");
     const search = olga.page.getByLabel("Search", { exact: true });
