@@ -6,7 +6,8 @@ import { isLargeGroup } from "../client/conversation.js";
 import { Emitter } from "../client/emitter.js";
 import { codesLoaded } from "../emoji/table.js";
 import { FileLinks } from "../files/links.js";
-import { listText, t } from "../i18n/i18n.js";
+import { t } from "../i18n/i18n.js";
+import { groupDmTitle } from "../users/group_dm_title.js";
 import { nameOf } from "../ui/format.js";
 import { summaryOf } from "../ui/markdown.js";
 import { Blocks } from "./blocks.js";
@@ -66,11 +67,10 @@ export class Users extends Emitter {
 
   /** The title of a group, or the names of the other people in a direct message. */
   titleOf(conversation) {
-    const { peer, groupDm, participants } = conversation;
+    const { peer, groupDm } = conversation;
     if (peer) return peer === this.me ? t("Saved messages") : this.profiles.nameOf(peer);
     if (!groupDm) return nameOf(conversation);
-    const others = participants.filter(user => user !== this.me).map(user => this.profiles.nameOf(user));
-    return others.length > 0 ? listText(others) : t("Only you");
+    return groupDmTitle(conversation, this.#client, user => this.profiles.nameOf(user));
   }
 
   /** A one-line summary of a message, for previews and quotes. */
