@@ -1,7 +1,9 @@
 // Renders the cluster's health and, for each node, its leader and replica counts, connections, lag and latencies.
 
+import { BASE } from "../base_url.js";
 import { isolate, numberText, t, tn } from "../i18n/i18n.js";
 import { h, reconcile } from "../ui/dom.js";
+import { formatTime } from "../ui/format.js";
 
 const stateTexts = () => ({ active: t("active"), draining: t("draining"), removed: t("removed") });
 
@@ -78,17 +80,41 @@ function verdict({ health, summary, problems, advice }) {
   );
 }
 
+/** Says how old the view is, and links to the status pages of the other nodes. */
+function staleNotice({ nodes, time }) {
+  const urls = nodes.filter(({ state }) => state !== "removed").map(node => node.client_url.replace(/\/$/, ""));
+  const others = [...new Set(urls)].filter(url => /^https?:/.test(url) && url !== BASE && nodes.length > 1);
+  return [
+    h(
+      "p",
+      {},
+      t("The status below is from {time}, and may be outdated.", { time: formatTime(time, { timeStyle: "medium" }) }),
+      others.length > 0 && ` ${t("Try another node:")}`,
+    ),
+    others.length > 0 &&
+      h(
+        "ul",
+        {},
+        others.map(url => h("li", {}, h("a", { href: `${url}/cluster.html`, dir: "ltr" }, url))),
+      ),
+  ].filter(Boolean);
+}
+
 /** `draw(cluster)` renders the response of /api/v1/admin/cluster. `stale(why)` marks the view as outdated. */
 export function clusterView() {
   const health = h("div", {});
   const summary = h("p", { class: "cluster-summary" }, t("Loading…"));
   const problem = h("p", { class: "problem", role: "alert" });
+  const notice = h("div", { class: "stale-notice" });
   const nodes = h("ul", { class: "nodes" });
+  let last = null;
   // Focusable so that keyboard users can scroll the view, which contains no controls.
-  const element = h("div", { class: "cluster", tabindex: 0 }, problem, health, summary, nodes);
+  const element = h("div", { class: "cluster", tabindex: 0 }, problem, notice, health, summary, nodes);
   function draw(cluster) {
     const groups = Math.max(...cluster.nodes.map(node => Math.max(node.leaders, node.replicas, node.placed)), 1);
+    last = { nodes: cluster.nodes, time: Date.now() };
     problem.textContent = "";
+    notice.replaceChildren();
     summary.textContent = t("{name}, version {version}", { name: cluster.cluster, version: cluster.cluster_version });
     reconcile(health, [
       {
@@ -109,6 +135,7 @@ export function clusterView() {
   }
   function stale(why) {
     problem.textContent = why;
+    if (last && !notice.hasChildNodes()) notice.append(...staleNotice(last));
     element.classList.add("stale");
   }
   return { element, draw, stale };

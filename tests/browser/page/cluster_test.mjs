@@ -130,6 +130,25 @@ describe("the status page", { timeout: LIMIT_MS }, () => {
     await user.leave();
   });
 
+  it("marks the status as outdated while the node hangs, and links to the other nodes", async () => {
+    const { user, page, enter, sees } = await arrive();
+    const hanging = Promise.withResolvers();
+    let requests = 0;
+    const json = cluster([row(0, { client_url: node.url }), row(1), row(2, { state: "removed" })]);
+    await page.clock.install();
+    await page.route(PATH, route => (++requests === 2 ? hanging.resolve(route) : route.fulfill({ json })));
+    await enter("any");
+    const route = await hanging.promise;
+    await page.clock.fastForward(5000);
+    await sees("This node is not responding.");
+    const links = await page.locator(".cluster.stale a").evaluateAll(all => all.map(({ href }) => href));
+    assert.deepEqual(links, ["http://n1/cluster.html"]);
+    await checkScreen(page, "cluster_stale");
+    await route.fulfill({ json });
+    await page.getByText("may be outdated").waitFor({ state: "detached" });
+    await user.leave();
+  });
+
   it("asks for a new token if the old one has expired", async () => {
     const { user, page, enter, sees } = await arrive();
     let response = { status: 200, json: cluster([row(0)]) };
