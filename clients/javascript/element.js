@@ -15,6 +15,8 @@ const POLL_MS = 250;
 const START_TIMEOUT_MS = 15_000;
 /** Also the time that the host page has to set `server` and `getToken`. */
 const GRACE_MS = 2_000;
+/** An iframe that has failed to start is loaded again after a pause, which doubles up to this limit. */
+const RELOAD_PAUSE_MAX_MS = 30_000;
 /** The element reports an error after this many token requests in a row, 3 s apart, without a result from `getToken`. */
 const TOKEN_REQUESTS_MAX = 5;
 /** Input on the host page is reported to the iframe at most once per `POLL_MS`, so that the user does not count as idle. */
@@ -59,6 +61,9 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
   #sentOptions = null;
   #timer = null;
   #startTimer = null;
+  /** How many iframes in a row have failed to start. */
+  #failedStarts = 0;
+  #failedServer = null;
   #tokenRequests = 0;
   #hadInput = false;
   #noteInput = () => {
@@ -158,14 +163,21 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     this.#startTimer = setTimeout(() => {
       const server = this.getAttribute("server");
       if (!server) this.#reportError("cannot_connect", "<caucus-chat> needs the server attribute.");
-      else if (this.#sentOptions === null)
-        this.#reportError(
-          "cannot_connect",
-          `Cannot load the chat from ${server}. Check the URL, and that allow-origin includes ${location.origin}.`,
-        );
+      else if (this.#sentOptions === null) this.#reloadLater(server);
       else if (this.getAttribute("user") && !this.getToken)
         this.#reportError("no_token", "<caucus-chat> needs the getToken property.");
     }, delayMs);
+  }
+
+  #reloadLater(server) {
+    const pauseMs = Math.min(POLL_MS * 2 ** ++this.#failedStarts, RELOAD_PAUSE_MAX_MS);
+    this.#startTimer = setTimeout(() => this.#removeFrame(), pauseMs); // the next poll creates a new iframe
+    if (this.#failedStarts > 1 && server === this.#failedServer) return;
+    this.#failedServer = server;
+    this.#reportError(
+      "cannot_connect",
+      `Cannot load the chat from ${server}. Check the URL, and that allow-origin includes ${location.origin}.`,
+    );
   }
 
   get #origin() {
@@ -181,6 +193,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
     if (data?.caucus === "ready") {
       if (this.#sentOptions === null) this.#checkStartIn(GRACE_MS);
       this.#sentOptions = "";
+      this.#failedStarts = 0;
       this.#update();
     }
     if (data?.caucus === "ready" || data?.caucus === "token_needed") this.#sendToken();

@@ -214,6 +214,17 @@ withClub("<caucus-chat>", ["--allow-origin", site.origin, "--group-notifications
     assert.match(visitor.faults.pop(), /status 502/);
   });
 
+  it("loads its frame again after a failure", async () => {
+    const page = await visit("");
+    await page.route("**/embed.html", route => route.abort(), { times: 1 });
+    await page.evaluate(server => {
+      const chat = document.body.appendChild(Object.assign(document.createElement("caucus-chat"), { getToken }));
+      chat.setAttribute("user", "ann");
+      chat.setAttribute("server", server);
+    }, club.base);
+    await page.frameLocator("iframe").locator("#new-conversation").waitFor();
+  });
+
   it("reports each mistake as an error event", async () => {
     const page = await visit("");
     const { token } = club.sessions.ann;
