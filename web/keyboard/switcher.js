@@ -6,7 +6,7 @@ import { UserSearch } from "../users/search.js";
 import { contextOf } from "../search/context.js";
 import { MessageSearch } from "../search/message_search.js";
 import { statusOf } from "../search/results.js";
-import { parseSender } from "../search/sender.js";
+import { findSender } from "../search/operators.js";
 import { authorAvatar, avatarOf, userAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
@@ -76,7 +76,7 @@ export class Switcher {
   }
 
   #findChoices(text) {
-    const query = this.#store.client.hello.search && parseSender(text) ? { text } : null;
+    const query = this.#store.client.hello.search && findSender(text) ? { text } : null;
     if (query?.text !== this.#messages.query?.text) this.#messages.find(query);
     const groups = this.#groups.find(query ? "" : text);
     return query ? this.#messageChoices(text) : this.#nameChoices(text, groups);

@@ -41,6 +41,9 @@ export function findOperator(text, isWanted) {
   };
 }
 
+/** @param {string} text */
+export const findSender = text => findOperator(text, name => name === "from");
+
 /** @param {(string | string[])[]} parts */
 export const joinWords = (...parts) => parts.flat().filter(Boolean).join(" ");
 

@@ -2,17 +2,15 @@
 
 import { t } from "../i18n/i18n.js";
 import { foldName, isUserId } from "../ui/names.js";
-import { findOperator, joinWords as join } from "./operators.js";
+import { findSender, joinWords as join } from "./operators.js";
 
 /** The most users that are offered for an ambiguous name. Finding the others takes a longer name. */
 const CHOICES_MAX = 6;
 
 /** Splits a search text at its first `from:`. Returns {before, name, hasAt, after: words}, or null without one. */
-export function parseSender(text) {
-  const operator = findOperator(text, name => name === "from");
-  if (!operator) return null;
-  const { before, sign, value, after } = operator;
-  return { before, name: value, hasAt: sign === "@", after };
+function parseSender(text) {
+  const operator = findSender(text);
+  return operator && { ...operator, name: operator.value, hasAt: operator.sign === "@" };
 }
 
 /** Returns the best matches among `profiles` as [{user, text}], where `text` is the rest of the search text. */

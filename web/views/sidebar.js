@@ -9,7 +9,7 @@ import { ConversationList } from "../list/conversation_list.js";
 import { foundUsers } from "../users/found_users.js";
 import { browseButton } from "../users/open_groups.js";
 import { searchResults } from "../search/results.js";
-import { parseSender } from "../search/sender.js";
+import { findSender } from "../search/operators.js";
 import { accountMenu } from "../settings/account_menu.js";
 import { threadsLink } from "../threads/loader.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -77,7 +77,7 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
     const wanted = foldName(filter.value);
     results.draw(filter.value);
     list.draw(wanted, { defersOlder: results.mayHaveResults() });
-    users.draw(parseSender(filter.value) ? "" : filter.value.trim(), list.shown);
+    users.draw(findSender(filter.value) ? "" : filter.value.trim(), list.shown);
     steps.draw();
     empty.hidden = !list.isBlank || [users, results, steps].some(part => !part.element.hidden);
     empty.textContent =
