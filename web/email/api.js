@@ -2,9 +2,11 @@
 
 import { fetchJson, post } from "../client/http.js";
 import { usernamesFor } from "../entry/links.js";
-import { explainErrors } from "../i18n/errors.js";
+import { errorText, explainErrors } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { nodes } from "../nodes.js";
+import { showPrompt } from "../ui/ask.js";
+import { h } from "../ui/dom.js";
 import { isUserId } from "../ui/names.js";
 
 const headersOf = session => (session ? { Authorization: `Bearer ${session.token}` } : {});
@@ -40,4 +42,27 @@ export async function requestReset(typed) {
   for (const user of names) await requestEmail("resets", { user });
   const sent = t("If this account has a confirmed email address, a reset link is on its way.");
   return typed.includes("@") ? `${sent} ${t("An email address works here only if it is also your username.")}` : sent;
+}
+
+/** The address that received the invitation is confirmed at once. Any other gets a confirmation link. */
+function storeAddress(address, mailed, session) {
+  return address.toLowerCase() === mailed.address.toLowerCase()
+    ? requestEmail("email/confirm", mailed, session)
+    : requestEmail("email", { address }, session);
+}
+
+/** The account works without the address, so after a failure the user can retry or continue. */
+export async function storeAddressOrExplain(address, mailed, session) {
+  try {
+    await storeAddress(address, mailed, session);
+  } catch (error) {
+    const dialog = showPrompt(
+      t("Your email address was not saved"),
+      `${t("Your account is ready. You can add {address} later in the settings.", { address })} ${errorText(error)}`,
+      h("button", { class: "quiet" }, t("Continue")),
+      h("button", { class: "primary", value: "retry" }, t("Try again")),
+    );
+    await new Promise(resolve => dialog.addEventListener("close", resolve));
+    if (dialog.returnValue === "retry") await storeAddressOrExplain(address, mailed, session);
+  }
 }

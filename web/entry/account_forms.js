@@ -1,9 +1,8 @@
 // The password login form and the registration form.
 
 import { login, register } from "../api.js";
-import { errorText, explainErrors } from "../i18n/errors.js";
+import { explainErrors } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
-import { showPrompt } from "../ui/ask.js";
 import { actionForm, field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { passwordField } from "./card.js";
@@ -62,10 +61,6 @@ async function logInAs(typed, password) {
   }
 }
 
-async function requestEmail(...request) {
-  return (await import("../email/api.js")).requestEmail(...request);
-}
-
 function resetRequest(user) {
   const status = h("p", { role: "status" });
   const problem = problemLine();
@@ -97,29 +92,6 @@ export function loginForm({ onSession, button, user: known, notice, hasEmail }) 
     ),
   );
   return form;
-}
-
-/** The address that received the invitation is confirmed at once. Any other gets a confirmation link. */
-function storeAddress(address, mailed, session) {
-  return address.toLowerCase() === mailed.address.toLowerCase()
-    ? requestEmail("email/confirm", mailed, session)
-    : requestEmail("email", { address }, session);
-}
-
-/** The account works without the address, so after a failure the user can retry or continue. */
-async function storeAddressOrExplain(address, mailed, session) {
-  try {
-    await storeAddress(address, mailed, session);
-  } catch (error) {
-    const dialog = showPrompt(
-      t("Your email address was not saved"),
-      `${t("Your account is ready. You can add {address} later in the settings.", { address })} ${errorText(error)}`,
-      h("button", { class: "quiet" }, t("Continue")),
-      h("button", { class: "primary", value: "retry" }, t("Try again")),
-    );
-    await new Promise(resolve => dialog.addEventListener("close", resolve));
-    if (dialog.returnValue === "retry") await storeAddressOrExplain(address, mailed, session);
-  }
 }
 
 /** An imported user must claim their account. Another username would give them an empty one. */
@@ -177,6 +149,7 @@ export function registerForm({ onSession, button, link = {}, activation }, ...mo
   }
 
   async function action() {
+    const email = address.value ? await import("../email/api.js") : null;
     if (account?.user !== user.value)
       // Registration is skipped on a retry if it had already succeeded and only the login failed.
       account = await register({
@@ -191,7 +164,7 @@ export function registerForm({ onSession, button, link = {}, activation }, ...mo
           throw link.setup ? error : explainTakenName(error, activationOf(invited.value));
         });
     const session = await login(user.value, password.input.value);
-    if (address.value) await storeAddressOrExplain(address.value.trim(), mailed, session);
+    await email?.storeAddressOrExplain(address.value.trim(), mailed, session);
     await onSession(session, account.conv);
   }
 
