@@ -5,7 +5,7 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 
 import { login } from "../../../clients/javascript/caucus.js";
-import { backEnd } from "../../process/lib/back_end.mjs";
+import { addKey, backEnd } from "../../process/lib/back_end.mjs";
 import { Node } from "../../process/lib/node.mjs";
 import { SmtpServer } from "../../process/lib/smtp.mjs";
 import { button } from "../support/club.mjs";
@@ -39,7 +39,8 @@ describe("email and accounts", { timeout: LIMIT_MS }, () => {
   });
 
   it("an activation link for someone else says so, and works after logging out", async () => {
-    await command(node.http, operator, "user.put", { user: "zoe.lind", email: "zoe@example.com", origin: "slack:1" });
+    const importer = backEnd(node, await addKey(node, "importer"));
+    await importer("PUT", "users/zoe.lind", { email: "zoe@example.com", origin: "slack:1" });
     await ask("POST", "admin/activations", { email: true });
     const token = await user.storedToken();
     await page.goto((await smtp.take("zoe@example.com")).link);

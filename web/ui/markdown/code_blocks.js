@@ -6,16 +6,15 @@ export const BLOCK_MARK = "\ufdd0";
 
 /** Recognised language tags. Any other first line is kept as code. "make" is omitted because it is also a command. */
 const LANGUAGES = new Set(
-  `apache applescript arduino asm astro bash bat batch bicep c c# c++ cc cjs clj clojure cmake cmd cobol
-  coffeescript conf console cpp crystal cs csharp css csv cuda cxx cypher dart delphi diff docker dockerfile
-  dotenv elixir elm erlang ex exs f# fish fortran fs fsharp gherkin glsl go golang gql gradle graphql groovy
-  handlebars haskell hcl hpp hs html http ini java javascript jinja jinja2 jl js json json5 jsonc jsonl jsonnet
-  jsx julia kotlin kql kt kts latex liquid lisp lua makefile markdown matlab md mdx mermaid mjs mts mysql nasm
-  nginx nim nix objc objective-c objectivec ocaml pascal patch perl pgsql php pl plain plaintext plantuml
-  plpgsql plsql postgres postgresql powershell prisma prolog promql properties proto protobuf ps1 pwsh py python
-  python3 r racket razor rb regex rego rs rst ruby rust sass scala scheme scss sh shell shell-session sol
-  solidity sparql sql sqlite svelte svg swift tcl terraform tex text tf tfvars toml ts tsql tsv tsx twig txt
-  typescript vb vba vbnet verilog vhdl vim vue wasm xhtml xml xslt yaml yml zig zsh`.split(/\s+/),
+  `apache asm astro bash bat batch bicep c c# c++ cc cjs clj clojure cmake cmd coffeescript conf console cpp cs
+  csharp css csv cuda cxx dart diff docker dockerfile dotenv elixir elm erlang ex exs f# fish fortran fs fsharp
+  gherkin glsl go golang gql gradle graphql groovy handlebars haskell hcl hpp hs html http ini java javascript
+  jinja jinja2 jl js json json5 jsonc jsonl jsx julia kotlin kt kts latex lisp lua makefile markdown matlab md
+  mdx mermaid mjs mts mysql nasm nginx nim nix objc objective-c objectivec ocaml pascal patch perl pgsql php pl
+  plain plaintext plantuml plpgsql plsql postgres postgresql powershell prisma prolog promql properties proto
+  protobuf ps1 pwsh py python python3 r rb regex rs rst ruby rust sass scala scheme scss sh shell shell-session
+  solidity sql sqlite svelte svg swift tcl terraform tex text tf tfvars toml ts tsql tsv tsx txt typescript vb
+  vba verilog vhdl vim vue wasm xml xslt yaml yml zig zsh`.split(/\s+/),
 );
 
 /** Matches an opening fence. Also matches inline code, so that a fence inside it is skipped. */
