@@ -3,7 +3,7 @@
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { removeAuthorItem } from "../moderation/remove_member.js";
-import { reportMessage } from "../users/blocking.js";
+import { reportMessage } from "../users/loader.js";
 import { showReaders } from "../reading/readers.js";
 import { copyText } from "../ui/clipboard.js";
 import { textOf } from "../ui/format.js";
