@@ -479,6 +479,8 @@ export class CaucusClient extends BatchCommands {
 
   takeOver(saved) {
     for (const conv of this.outbox.adopt(saved)) this.emit("outbox", { conv });
+    // Another client may have filled a placeholder.
+    for (const { conv, isPlaceholder } of this.outbox.pending()) if (isPlaceholder) this.#sender.pump(conv);
   }
 
   retry(cid, conv) {

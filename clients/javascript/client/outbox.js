@@ -45,10 +45,14 @@ const isSameUser = (a, b) => !a || !b || a === b;
  *   acked    stored by the server, but not in the local conversation log yet
  *   failed   abandoned; the user can retry or discard it
  * In every state, `isLocalOnly` means that the server has certainly not stored the message.
+ *
+ * A queued entry with `isPlaceholder` has no content yet. It reserves a position, and later messages wait behind it.
  */
 export class Outbox {
   /** The current user. Other users' messages are neither shown nor sent until their author logs in again. */
   user = null;
+  /** If true, `abandon` keeps unsent messages as failed. The web client sets it. Not public API. */
+  _keepsAbandoned = false;
   #entries = new Set();
   #store;
 
@@ -81,7 +85,15 @@ export class Outbox {
    */
   add(message) {
     let entry = this.get(message.cid, message.conv);
-    if (!entry || entry.state === "failed") {
+    if (entry?.isPlaceholder && this.#store?.reread?.(entry) === null) {
+      // Another client has removed the placeholder. That must not count as discarding the message.
+      this.discard(entry);
+      entry = undefined;
+    }
+    if (entry?.isPlaceholder) {
+      Object.assign(entry, message, { at: entry.at, isPlaceholder: false });
+      this.#save();
+    } else if (!entry || entry.state === "failed") {
       this.#entries.delete(entry);
       const isLocalOnly = !entry || entry.isLocalOnly;
       this.#entries.add((entry = { ...message, user: this.user, state: "queued", isLocalOnly }));
@@ -90,6 +102,34 @@ export class Outbox {
       throw new CaucusError("conflict", "Another message with this cid is being sent.");
     }
     return (entry.promise ??= new Promise((resolve, reject) => Object.assign(entry, { resolve, reject })));
+  }
+
+  /**
+   * Adds a placeholder in front of the queued messages that were written after `at`. `add` fills it. Not public API.
+   */
+  _reserve(conv, cid, at) {
+    if (this.get(cid, conv)) return;
+    const entries = [...this.#entries];
+    const later = entries.findIndex(entry => entry.conv === conv && entry.state === "queued" && entry.at > at);
+    const placeholder = { conv, cid, at, user: this.user, state: "queued", isLocalOnly: true, isPlaceholder: true };
+    entries.splice(later < 0 ? entries.length : later, 0, placeholder);
+    this.#entries = new Set(entries);
+    this.#save();
+  }
+
+  /** Adds a message as failed, without sending it. Not public API. */
+  _addFailed(message, error) {
+    if (this.get(message.cid, message.conv)) return;
+    this.#entries.add({ ...message, user: this.user, state: "failed", outcome: error, isLocalOnly: true });
+    this.#save();
+  }
+
+  /** Gives up the messages of a conversation that the user is no longer a member of. */
+  abandon(conv) {
+    for (const entry of this.pending(conv))
+      if (!this._keepsAbandoned || !this.refresh(entry) || entry.state === "acked" || entry.isPlaceholder)
+        this.discard(entry);
+      else if (entry.state !== "failed") this.setState(entry, "failed", new CaucusError("conv_not_found"));
   }
 
   get(cid, conv) {
@@ -110,7 +150,9 @@ export class Outbox {
 
   /** Returns the outbox entries to display: failed ones, and those not yet in the conversation's log. */
   of(conv) {
-    return this.pending(conv).filter(({ isInLog, state }) => !isInLog || state === "failed");
+    return this.pending(conv).filter(
+      ({ isInLog, state, isPlaceholder }) => !isPlaceholder && (!isInLog || state === "failed"),
+    );
   }
 
   conversations() {
@@ -130,6 +172,7 @@ export class Outbox {
   /** Applies what other clients that share the store did to an entry. Returns false if one of them removed it. */
   refresh(entry) {
     const saved = this.#store?.reread?.(entry);
+    if (entry.isPlaceholder && saved?.body) Object.assign(entry, contentOf(saved), { isPlaceholder: false });
     if (saved !== undefined && !saved?.isLocalOnly) entry.isLocalOnly = false;
     return saved !== null;
   }
@@ -174,7 +217,7 @@ export class Outbox {
   #save() {
     this.#store?.save(
       [...this.#entries].map(entry => {
-        const { at, user, reply_to_id, hasChosenCid, isLocalOnly, state, outcome } = entry;
+        const { at, user, reply_to_id, hasChosenCid, isLocalOnly, isPlaceholder, state, outcome } = entry;
         return {
           ...contentOf(entry),
           at,
@@ -182,6 +225,7 @@ export class Outbox {
           ...(reply_to_id && { reply_to_id }),
           ...(hasChosenCid && { hasChosenCid }),
           ...(isLocalOnly && { isLocalOnly }),
+          ...(isPlaceholder && { isPlaceholder }),
           ...(state === "failed" && {
             refusal: {
               code: outcome.code,

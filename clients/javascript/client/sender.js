@@ -81,6 +81,7 @@ export class Sender {
       this.#outbox.discard(entry);
       return this.#handlers.onChange(conv, cid);
     }
+    if (entry.isPlaceholder) return;
     const wasLocalOnly = entry.isLocalOnly;
     this.#outbox.setState(entry, "sending");
     try {
