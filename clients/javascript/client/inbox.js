@@ -274,7 +274,7 @@ export class Inbox {
   drop(conv) {
     this.#invalidateRequest(conv);
     if (!this.conversations.has(conv)) return;
-    for (const entry of this.#outbox.pending(conv)) this.#outbox.discard(entry);
+    this.#outbox.abandon(conv);
     this.forget(conv);
   }
 
