@@ -35,7 +35,7 @@ export class Tray {
   #draftKey;
   /**
    * One batch of attachments per message: [{key, conv, draftKey, attachments, isOriginal, message?, at?, isKept?,
-   * hasFailed?}]. `message` is set once the user has pressed Send.
+   * hasFailed?}]. `message` and `at` are set once the user has pressed Send.
    */
   #batches = [];
   #warnBeforeUnload = event => event.preventDefault();
@@ -106,10 +106,24 @@ export class Tray {
     this.#update();
   }
 
-  /** Sends the open draft's attachments with this text, as soon as all uploads have finished. */
-  send(text, replyTo, options) {
-    const message = { text, replyTo, ...options };
-    this.#onEdit(Object.assign(this.#draft, { message, at: this.#store.client.nodeTime() }));
+  /**
+   * Sends the open draft's attachments with this text, as soon as all uploads have finished. `writtenAt` is as in
+   * `Store.send`.
+   */
+  send(text, replyTo, { writtenAt, ...options }) {
+    const batch = Object.assign(this.#draft, { message: { text, replyTo, ...options }, at: writtenAt ?? Date.now() });
+    this.keepOrder();
+    this.#onEdit(batch);
+  }
+
+  /**
+   * Call this before sending a message. Offline, it makes that message wait for the earlier ones in this tray. Online, a
+   * long upload must not hold up the conversation.
+   */
+  keepOrder() {
+    if (this.#store.client.state === "online") return;
+    for (const { conv, key, at, message, hasFailed } of this.#batches)
+      if (message && !hasFailed && conv === this.#conv) this.#store.unsent.reserve(conv, key, at);
   }
 
   /** Re-renders after the user has changed a message's attachments, and persists them if it is waiting to be sent. */
@@ -143,13 +157,13 @@ export class Tray {
 
   /** Turns a waiting message into the draft again. Its uploads continue. */
   #takeBack(batch) {
-    const { conv, draftKey, isOriginal, attachments, message } = batch;
+    const { conv, draftKey, isOriginal, attachments, message, at } = batch;
     if (attachments.length + (this.#draft?.attachments.length ?? 0) > FILES_MAX)
       return this.#store.emit("problem", { text: tooManyFilesText() });
     if (!this.#draft) this.#batches.push({ key: randomId(), conv, draftKey, attachments: [], isOriginal });
     this.#draft.attachments.push(...attachments.splice(0));
     this.#discard(batch);
-    this.#handlers.onTakeBack({ ...message, body: { text: message.text }, reply_to: message.replyTo, files: [] });
+    this.#handlers.onTakeBack({ ...message, body: { text: message.text }, reply_to: message.replyTo, files: [], at });
   }
 
   #discard(batch) {
@@ -163,7 +177,10 @@ export class Tray {
     const over = this.#batches.filter(isOver);
     this.#batches = this.#batches.filter(batch => !isOver(batch));
     for (const { key, conv, draftKey, attachments, message } of over)
-      if (attachments.length > 0)
+      if (attachments.length === 0) {
+        this.#store.unsent.release(conv, key);
+        if (message?.text) this.#handlers.onReturn(draftKey, message.text);
+      } else
         this.#store.send(message.text, message.replyTo, {
           conv,
           cid: key,
@@ -172,7 +189,6 @@ export class Tray {
           link_preview: message.link_preview,
           files: attachments.map(({ uploaded }) => uploaded),
         });
-      else if (message?.text) this.#handlers.onReturn(draftKey, message.text);
     over.forEach(({ key }) => this.#store.waitingFiles.remove(key));
     listenIf(
       this.#batches.some(({ isKept }) => !isKept),
@@ -191,6 +207,7 @@ export class Tray {
     const error = message && attachments.find(attachment => attachment.error)?.error;
     batch.hasFailed = Boolean(error);
     const store = this.#store;
+    if (error && !hasFailed) store.unsent.release(conv, batch.key); // a failed message blocks no later one
     const one = store.client.conversations.get(conv);
     if (error && !hasFailed && one && (draftKey !== this.#draftKey || conv !== store.openConv))
       store.emit("problem", {

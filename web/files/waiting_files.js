@@ -16,6 +16,8 @@ export class WaitingFiles {
   #storage;
   /** Maps each waiting message's key to the AbortController that releases its lock or cancels the request. */
   #locks = new Map();
+  /** The keys of this tab's waiting messages, including those that could not be stored. */
+  #keys = new Set();
 
   /** Without `storage`, nothing is persisted. */
   constructor(storage) {
@@ -26,9 +28,15 @@ export class WaitingFiles {
     return (await this.#update()).size === 0;
   }
 
+  /** Whether a message is waiting in this tab or in the storage. */
+  async has(key) {
+    return this.#keys.has(key) || (await this.#update()).has(key);
+  }
+
   /** Adds or replaces a waiting message's record {key, at, sources, ...}. Returns whether it is stored. */
   async keep(record) {
     const { key } = record;
+    this.#keys.add(key);
     this.#lock(key, () => {});
     const records = await this.#update(stored => {
       const grown = new Map(stored).set(key, record);
@@ -44,6 +52,7 @@ export class WaitingFiles {
 
   /** Releases a waiting message's lock, so that another tab or a later `adopt` can take it over. */
   release(key) {
+    this.#keys.delete(key);
     this.#locks.get(key)?.abort();
     this.#locks.delete(key);
   }

@@ -91,7 +91,6 @@ export class Switcher {
       wanted,
       textOf,
     );
-    const open = find => this.#finish(async () => this.#handlers.onOpen(await find()));
     const users =
       !text || !store.may("start")
         ? []
@@ -105,17 +104,15 @@ export class Switcher {
         name: store.titleOf(one),
         hint: one.unread > 0 ? tn("{count} unread", "{count} unread", one.unread) : "",
         face: () => avatarOf(one, store, "small"),
-        pick: () => open(() => one),
+        pick: () => this.#finish(() => this.#handlers.onOpen(one)),
       })),
-      ...users.map(user =>
-        this.#userChoice(user, () => open(() => store.client.create({ kind: "direct", members: [user] }))),
-      ),
+      ...users.map(user => this.#userChoice(user, () => this.#finish(() => store.talkTo(user)))),
       ...bestOf(groups, wanted, textOf).map(group => ({
         key: group.conv,
         name: store.titleOf(group),
         hint: t("Join public group"),
         face: () => avatarOf(group, store, "small"),
-        pick: () => open(() => store.client.join(group.conv)),
+        pick: () => this.#finish(() => store.joinGroup(group)),
       })),
     ];
   }

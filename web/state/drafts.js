@@ -12,6 +12,14 @@ const isChange = ({ text, replyTo, mayBeStored }) => Boolean(text || replyTo || 
 const fitsNode = draft => new TextEncoder().encode(JSON.stringify(draft)).length <= BYTES_MAX;
 const versionOf = ({ text = "", replyTo = 0 } = {}) => `${replyTo} ${text}`;
 
+/** Whether a message begins with a draft's text. Sending replaces the names in mentions, so those are not compared. */
+function isSentAs({ text }, { body, mentions }) {
+  const sent = String(body?.text);
+  const draft = text.trim();
+  if (!mentions?.length) return sent.startsWith(draft);
+  return sent.startsWith(draft.split("@")[0]) && sent.includes(draft.split(/\s/).at(-1));
+}
+
 /** Returns a Map: key -> {text, replyTo}. Validates the draft, because a third-party client can store any JSON. */
 function unpack(conv, draft) {
   const threads = Object.entries(draft?.threads ?? {}).map(([seq, part]) => [`${conv}/${seq}`, part]);
@@ -77,6 +85,18 @@ export class Drafts {
     this.#timer = setTimeout(() => this.upload(), text ? PAUSE_MS : 0);
   }
 
+  /** Deletes the drafts and edits of a conversation that the user cannot open, and returns their texts. */
+  takeAll({ conv, draft }) {
+    const stored = unpack(conv, draft);
+    return [...new Set([conv, ...stored.keys(), ...this.#written.draftKeys(`${conv}/`)])].flatMap(key => {
+      const local = this.#written.draft(key);
+      const text = [local.edited?.text, (isChange(local) ? local : stored.get(key))?.text].filter(Boolean).join("\n");
+      this.#written.keepDraft(key, { text: "" });
+      this.#onChange(key);
+      return text.trim() ? [text] : [];
+    });
+  }
+
   /** Uploads all local changes now, for example when the user switches conversations. */
   upload() {
     clearTimeout(this.#timer);
@@ -93,8 +113,11 @@ export class Drafts {
     const changes = fitsNode(packWith(all)) ? all : all.filter(([, { text }]) => !text);
     if (changes.length === 0) return;
     const draft = packWith(changes);
-    for (const [key, change] of changes)
-      this.#written.keepDraft(key, { ...change, mayBeStored: true, sentOver: versionOf(this.#storedPart(key)) });
+    const sentAfter = this.#client.conversations.get(conv).log?.head;
+    for (const [key, change] of changes) {
+      const sentOver = versionOf(this.#storedPart(key));
+      this.#written.keepDraft(key, { ...change, mayBeStored: true, sentOver, sentAfter });
+    }
     this.#uploading.add(conv);
     const isDone = await this.#client.setDraft(conv, draft).then(
       () => true,
@@ -120,15 +143,28 @@ export class Drafts {
    * draft has changed since. Uploading them again could overwrite newer edits from another device.
    */
   #dropOvertaken() {
-    for (const [key, { sentOver }] of this.#changes())
-      if (
-        sentOver &&
-        this.#client.conversations.get(convIn(key))?.unknown === false &&
-        sentOver !== versionOf(this.#storedPart(key))
-      ) {
+    for (const [key, change] of this.#changes()) {
+      const one = this.#client.conversations.get(convIn(key));
+      if (!change.sentOver || one?.unknown !== false) continue;
+      if (change.sentOver !== versionOf(this.#storedPart(key))) {
         this.#dropChange(key);
         this.#onChange(key);
-      }
+      } else if (change.text && change.sentAfter < one.log?.head) this.#dropIfSent(key, change);
+    }
+  }
+
+  /** The server's draft also looks unchanged if it arrived, and another device has sent it. Only the history shows that. */
+  async #dropIfSent(key, change) {
+    const conv = convIn(key);
+    this.#uploading.add(conv);
+    const page = await this.#client.history(conv, { after: change.sentAfter, limit: 100 }).catch(() => null);
+    this.#uploading.delete(conv);
+    const isSent = page?.messages.some(message => message.from === this.#client.me && isSentAs(change, message));
+    if (isSent && versionOf(this.#written.draft(key)) === versionOf(change)) {
+      this.#dropChange(key);
+      this.#onChange(key);
+    }
+    this.upload();
   }
 
   #dropChange(key) {

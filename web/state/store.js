@@ -7,11 +7,15 @@ import { randomId } from "../client/timers.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
+import { actingRole } from "../moderation/remove_member.js";
 import { Reading } from "../reading/reading.js";
-import { convOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
+import { convOf, hashOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
+import { Changes } from "./changes.js";
 import { Drafts } from "./drafts.js";
+import { Unsent } from "./unsent.js";
 import { Users } from "./users.js";
 import { hasVersion6 } from "./versions.js";
+import { guardWrites } from "./writes.js";
 import { Pins } from "./pins.js";
 import { MentionResolver } from "../mentions/resolver.js";
 
@@ -47,7 +51,10 @@ export class Store extends Users {
   #prepared = new Set();
   /** The conversations whose permissions were requested. The SDK then keeps them up to date. */
   #withRights = new WeakSet();
-  #reacting = new Set();
+  /** conv -> title, for the conversations that the user has chosen and that are still being created or joined. */
+  #opening = new Map();
+  /** The open conversation, if the user has looked away from it after reading everything. */
+  #leftAsRead = null;
   #leaving = null;
   #listing = null;
   #growthTimer = null;
@@ -63,6 +70,9 @@ export class Store extends Users {
     this.waitingFiles = waitingFiles;
     this.mentions = new MentionResolver(this);
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
+    guardWrites(client);
+    this.unsent = new Unsent(this);
+    this.changes = new Changes(this, written);
     this.pins = new Pins(client, () => this.changed());
     this.on("change", () => this.watch(this.current));
     client.on("conversation", () => {
@@ -94,6 +104,11 @@ export class Store extends Users {
 
   get current() {
     return this.client.conversations.get(this.openConv) ?? null;
+  }
+
+  /** The title of the open conversation while it is being created or joined, otherwise undefined. */
+  get openingTitle() {
+    return this.current ? undefined : this.#opening.get(this.openConv);
   }
 
   /** Whether the user is active in this tab. Visible messages are marked as read only while this is true. */
@@ -129,6 +144,13 @@ export class Store extends Users {
       this.mayHere("edit") &&
       (this.mayHere("custom") || Object.keys(body).every(key => key === "text"))
     );
+  }
+
+  /** Whether the user may delete this message of the open conversation. */
+  mayDelete({ from }) {
+    const one = this.current;
+    const moderates = one.kind === "group" && actingRole(one, this.client) !== "member" && !one.mutedUntil;
+    return this.mayHere("delete") && (from === this.me || moderates);
   }
 
   /** The sum of the unread badges of all loaded conversations. */
@@ -224,12 +246,57 @@ export class Store extends Users {
       this.drafts?.upload();
       this.openConv = conv;
       this.#dividers.delete(conv);
+      this.#leftAsRead = null;
       this.pins.open(conv);
       this.reading = new Reading(this);
     }
     if (seq) this.reading.goTo(seq);
     this.#prepareCurrent();
     this.changed();
+  }
+
+  /** Opens a conversation before the URL changes, so that the next keystroke cannot reach the previous one. */
+  goTo(conv) {
+    this.open(conv);
+    this.emit("navigate", hashOf(conv));
+  }
+
+  /** Opens the direct conversation with a user, and creates it if needed. */
+  talkTo(user) {
+    const isOwn = user === this.me;
+    return this.#openAhead(`d:${[this.me, user].sort().join(":")}`, this.titleOf({ peer: user }), () =>
+      this.client.create({ kind: "direct", members: isOwn ? [] : [user] }),
+    );
+  }
+
+  /** Opens and joins a public group. */
+  joinGroup(group) {
+    return this.#openAhead(group.conv, this.titleOf(group), () => this.client.join(group.conv));
+  }
+
+  /**
+   * Opens a conversation at once, while `enter()` creates or joins it. The user can already write there, and the
+   * messages wait behind a placeholder. The response never navigates, because the user may be typing elsewhere by then.
+   */
+  async #openAhead(conv, title, enter) {
+    if (this.client.conversations.has(conv) || this.#opening.has(conv)) return this.goTo(conv);
+    this.#opening.set(conv, title);
+    this.goTo(conv);
+    await this.attempt(() =>
+      enter().catch(error => {
+        this.unsent.keepDrafts({ conv }, error);
+        throw error;
+      }),
+    );
+    this.#opening.delete(conv);
+    this.unsent.release(conv, conv);
+    this.#prepareCurrent();
+    this.changed();
+  }
+
+  /** Whether a conversation is being created or joined. */
+  isOpening(conv) {
+    return this.#opening.has(conv);
   }
 
   /** Loads the rest of the conversation list. At startup, only the most recent conversations are loaded. */
@@ -264,19 +331,28 @@ export class Store extends Users {
 
   /**
    * Called when the user switches away from the tab. Moves the "New messages" divider so that later messages appear as
-   * new.
+   * new. An old divider stays until such a message arrives, because removing it would move the rows under the pointer.
    */
   lookAway() {
     const one = this.current;
-    if (one) this.#dividers.set(one.conv, one.firstUnread - 1);
+    this.#leftAsRead = one?.unread === 0 ? one : null;
+    if (one?.unread > 0) this.#dividers.set(one.conv, one.firstUnread - 1);
   }
 
-  /** Sends a message. `reply_to` is the seq of the message being replied to, if any. */
-  send(typed, reply_to, { conv = this.openConv, ...options } = {}) {
+  /**
+   * Sends a message. `reply_to` is the seq of the message being replied to, if any. With `writtenAt`, the message goes
+   * in front of the queued ones that were written after that time.
+   */
+  send(typed, reply_to, { conv = this.openConv, writtenAt, ...options } = {}) {
     const { thread_only } = options;
+    if (this.isOpening(conv)) this.unsent.reserve(conv, conv, Date.now());
+    if (writtenAt) this.unsent.reserve(conv, (options.cid = randomId()), writtenAt);
     const one = this.client.conversations.get(conv);
     if (!thread_only) one?.clearUnreadMark(); // the server also clears it on a send
-    if (!one?.unread && !thread_only) this.#dividers.set(conv, null);
+    if (!one?.unread && !thread_only) {
+      this.#dividers.set(conv, null);
+      this.#leftAsRead = null;
+    }
     const bodyOf = text => (text ? { text } : {});
     const send = async ({ text, mentions, mentions_all }) => {
       if (this.#written?.release(options.cid) === false) return;
@@ -353,41 +429,33 @@ export class Store extends Users {
   }
 
   /** Replaces the text of a message and keeps all other fields of its body. */
-  edit({ conv, seq, id, body }, typed) {
-    return this.attempt(() =>
-      this.mentions.resolve(conv, typed, ({ text, ...named }) =>
-        this.client.edit(conv, seq, { ...body, text }, { id, ...named }),
-      ),
-    );
+  edit(message, text, draftKey = message.conv) {
+    return this.changes.add(message, { kind: "edit", text, draftKey, body: message.body, files: message.files });
   }
 
-  deleteMessage({ conv, seq, id }) {
-    return this.attempt(() => this.client.deleteMessage(conv, seq, { id }));
+  deleteMessage(message) {
+    return this.changes.add(message, { kind: "delete" });
   }
 
   stopMessage({ conv, seq, id }) {
     return this.attempt(() => this.client.closeMessage(conv, seq, "cancelled", { id }));
   }
 
-  /** Adds or removes the user's reaction. Repeated calls are ignored while the request is in flight,
-   * because the state to toggle is not known yet. */
-  async toggleReaction({ conv, seq, id, reactions = {} }, reaction) {
-    const key = `${conv} ${seq} ${reaction}`;
-    if (this.#reacting.has(key)) return;
-    const users = usersOf(reactions, reaction);
-    this.#reacting.add(key);
-    await this.attempt(() => this.client.react(conv, seq, reaction, !users.includes(this.me), { id }));
-    this.#reacting.delete(key);
+  /** Adds or removes the user's reaction. */
+  toggleReaction(message, reaction) {
+    const on = !usersOf(message.reactions ?? {}, reaction).includes(this.me);
+    return this.changes.add(message, { kind: "react", reaction, on });
   }
 
   /** Whether the user may pin messages of the open conversation. */
   get mayPin() {
-    const { kind, role, open, groupDm } = this.current;
-    return this.mayHere("pin") && (kind === "direct" || groupDm || role !== "member" || open);
+    const { kind, open, groupDm } = this.current;
+    const isAdmin = actingRole(this.current, this.client) !== "member";
+    return this.mayHere("pin") && (kind === "direct" || groupDm || isAdmin || open);
   }
 
-  togglePin({ conv, seq, id }) {
-    return this.attempt(() => this.client.pin(conv, seq, !this.pins.has(seq), { id }));
+  togglePin(message) {
+    return this.changes.add(message, { kind: "pin", on: !this.pins.has(message.seq) });
   }
 
   toggleContact(user) {
@@ -414,6 +482,7 @@ export class Store extends Users {
 
   #placeDivider(one) {
     const isNew = !this.#dividers.has(one.conv);
+    if (this.#leftAsRead === one && one.unread > 0 && !isNew) this.lookAway();
     if (isNew) this.#markAtOpen = one.unreadFrom;
     if (isNew || this.#staysUnread(one)) this.#dividers.set(one.conv, one.unread > 0 ? one.firstUnread - 1 : null);
   }
@@ -427,7 +496,7 @@ export class Store extends Users {
 
   /** Loads a conversation from a later page of the list. Only the whole list proves that the user is not a member. */
   #findCurrent() {
-    if (!this.client.hasAllConversations && !this.#listing)
+    if (!this.client.hasAllConversations && !this.#listing && !this.isOpening(this.openConv))
       this.client.known(this.openConv).catch(() => this.loadAllConversations());
   }
 

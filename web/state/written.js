@@ -1,5 +1,5 @@
-// Stores drafts and unsent messages in localStorage. They survive reloads, closed tabs and expired sessions,
-// and are deleted at logout.
+// Stores drafts, unsent messages and unsent changes to messages in localStorage. They survive reloads, closed tabs
+// and expired sessions, and are deleted at logout.
 
 import { keyOf } from "../base_url.js";
 import { findStorage, MemoryStorage } from "../browser/storage.js";
@@ -16,12 +16,13 @@ const DRAFT_MAX = 100_000;
 const LEFT_AFTER_MS = 5000;
 
 /** An unsent message is saved again whenever this value changes. */
-const versionOf = ({ refusal, isLocalOnly }) => [!refusal, !isLocalOnly].join();
+const versionOf = ({ refusal, isLocalOnly, isPlaceholder }) => [!refusal, !isLocalOnly, !isPlaceholder].join();
 
 export class Written {
   #storage;
   #unsent;
   #drafts;
+  #changes;
   /** Idempotency key (`cid`) -> {order, version, isSaved} for this tab's messages. Other stored messages belong to
    * other tabs. */
   #own = new Map();
@@ -35,6 +36,7 @@ export class Written {
     // User ids cannot contain a slash, so the prefixes of two users never overlap.
     this.#unsent = `${keyOf("unsent")}/${user}/`;
     this.#drafts = `${keyOf("draft")}/${user}/`;
+    this.#changes = `${keyOf("change")}/${user}/`;
   }
 
   // -- unsent messages; `load`, `save` and `reread` are the SDK's `outboxStore` --
@@ -45,7 +47,8 @@ export class Written {
 
   /** Stores a message that is not in the outbox yet. `save` replaces it. After a crash, `leftBehind` returns it. */
   hold(message) {
-    this.#write(this.#unsent + message.cid, { ...message, at: Date.now(), order: this.#nextOrder(), isHeld: true });
+    const order = this.#own.get(message.cid)?.order ?? this.#nextOrder();
+    this.#write(this.#unsent + message.cid, { ...message, at: Date.now(), order, isHeld: true });
     if (this.#read(this.#unsent + message.cid)) this.#held.add(message.cid);
   }
 
@@ -79,21 +82,27 @@ export class Written {
 
   save(entries) {
     const gone = new Set(this.#own.keys());
-    for (const entry of entries) {
+    entries.forEach((entry, i) => {
       gone.delete(entry.cid);
-      this.#saveOne(entry);
-    }
+      this.#saveOne(entry, entries[i - 1], entries[i + 1]);
+    });
     for (const cid of gone) {
       this.#own.delete(cid);
       this.#storage.removeItem(this.#unsent + cid);
     }
   }
 
-  #saveOne(entry) {
+  /** Returns the `order` of a new message, which may have been inserted in front of a saved one. */
+  #orderBetween(previous, next) {
+    const [low, high] = [previous, next].map(entry => this.#own.get(entry?.cid)?.order);
+    return high ? (high + (low < high ? low : high - 1)) / 2 : this.#nextOrder();
+  }
+
+  #saveOne(entry, previous, next) {
     const version = versionOf(entry);
     const known = this.#own.get(entry.cid);
     if (known?.version === version || this.reread(entry) === null) return;
-    const order = known?.order ?? this.#nextOrder();
+    const order = known?.order ?? this.#orderBetween(previous, next);
     const key = this.#unsent + entry.cid;
     this.#write(key, { ...entry, order });
     this.#own.set(entry.cid, { order, version, isSaved: this.#storage.getItem(key) !== null });
@@ -106,6 +115,22 @@ export class Written {
 
   get isFull() {
     return this.#keys(this.#unsent).reduce((sum, key) => sum + this.#storage.getItem(key).length, 0) > UNSENT_MAX;
+  }
+
+  // -- changes to messages (changes.js) ---------------------------------------
+
+  /** Returns the unsent changes of all tabs, oldest first. */
+  changes() {
+    return this.#readAll(this.#changes)
+      .map(([, change]) => change)
+      .sort((a, b) => a.at - b.at);
+  }
+
+  /** Saves a change, or deletes it if `change` is null. Returns whether the storage has it. */
+  keepChange(key, change) {
+    this.#storage.removeItem(this.#changes + key);
+    if (change) this.#write(this.#changes + key, change);
+    return this.#read(this.#changes + key) !== null;
   }
 
   // -- drafts -----------------------------------------------------------------
@@ -121,8 +146,9 @@ export class Written {
   }
 
   /** Saves a draft. `mayBeStored` means that the server may have a copy, so an empty draft is kept as a
-   * pending deletion. `sentOver` is the server's version of the draft at the time this one was uploaded. */
-  keepDraft(conv, { text, edited, replyTo, mayBeStored, sentOver }) {
+   * pending deletion. `sentOver` is the server's version of the draft at the time this one was uploaded, and
+   * `sentAfter` is the conversation's newest seq at that time. */
+  keepDraft(conv, { text, edited, replyTo, mayBeStored, sentOver, sentAfter }) {
     const key = this.#drafts + conv;
     if (!text && !edited && !replyTo && !mayBeStored) return this.#storage.removeItem(key);
     if (this.#storage.getItem(key) === null) this.#dropDrafts(DRAFTS_MAX - 1);
@@ -132,6 +158,7 @@ export class Written {
       replyTo,
       mayBeStored,
       sentOver,
+      sentAfter,
       at: Date.now(),
       ...(edited && { edited: { ...edited, text: cut(edited.text) } }),
     });
@@ -147,24 +174,29 @@ export class Written {
   // -- code shared by drafts and unsent messages ------------------------------
 
   get isEmpty() {
-    return this.#keys(this.#unsent).length + this.#keys(this.#drafts).length === 0;
+    return this.#allKeys.length === 0;
+  }
+
+  get #allKeys() {
+    return [this.#unsent, this.#drafts, this.#changes].flatMap(prefix => this.#keys(prefix));
   }
 
   /** Deletes the user's drafts and unsent messages at logout. Also blocks further writes, because an edit
    * in flight could still fail and save its text as a draft. */
   forget() {
     this.#forgotten = true;
-    for (const key of [...this.#keys(this.#unsent), ...this.#keys(this.#drafts)]) this.#storage.removeItem(key);
+    for (const key of this.#allKeys) this.#storage.removeItem(key);
   }
 
   /** Listens for changes by other tabs until `signal` aborts. Calls `onGone(cid)` when a message was sent
-   * or discarded, and `onDraft(conv)` when a draft has changed. */
-  follow({ onGone, onDraft }, signal) {
+   * or discarded, `onDraft(conv)` when a draft has changed, and `onChanges()` when `changes` has a new result. */
+  follow({ onGone, onDraft, onChanges }, signal) {
     addEventListener(
       "storage",
-      ({ key, newValue }) => {
-        if (key?.startsWith(this.#unsent) && newValue === null) onGone(key.slice(this.#unsent.length));
+      ({ key }) => {
+        if (key?.startsWith(this.#unsent) && this.#read(key) === null) onGone(key.slice(this.#unsent.length));
         if (key?.startsWith(this.#drafts)) onDraft(key.slice(this.#drafts.length));
+        if (key?.startsWith(this.#changes)) onChanges();
       },
       { signal },
     );

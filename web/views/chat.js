@@ -10,8 +10,8 @@ import { Timeline } from "../reading/timeline.js";
 import { ConversationSearch } from "../search/conversation_search.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
-import { h, iconButton } from "../ui/dom.js";
-import { membersText, presenceText, typingText } from "../ui/format.js";
+import { h, icon, iconButton } from "../ui/dom.js";
+import { membersText, presenceText, textOf, typingText } from "../ui/format.js";
 import { logo } from "../ui/logo.js";
 import { plainTopic } from "../ui/markdown.js";
 import { Composer, sentBelowText } from "./composer.js";
@@ -56,7 +56,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     written,
     onLeave: () => list.focus(),
     onSent: () =>
-      store.current.unread > 0 && !list.isAtEnd ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest(),
+      store.current?.unread > 0 && !list.isAtEnd ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest(),
   });
   const list = new Timeline(store, composer);
   const thread = new ThreadPanel(store, {
@@ -67,7 +67,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const replies = newRepliesBar(store);
   const alone = aloneBar(store);
   const blocked = blockedBar(store);
-  const onClick = () => (store.current.peer ? store.showUser(store.current.peer) : onMembers());
+  const onClick = () => (store.current?.peer ? store.showUser(store.current.peer) : store.current && onMembers());
   const face = h("button", { type: "button", class: "chat-face", onClick, title: t("Details") });
   const title = h("h2", { class: "chat-title" });
   const lock = privateMark();
@@ -78,6 +78,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const contact = iconButton("contacts", t("Add to contacts"), () =>
     store.attempt(() => store.toggleContact(store.current.peer)),
   );
+  const opening = h("div", { class: "opening" });
   const chat = h(
     "section",
     { class: "chat", "aria-label": t("Conversation") },
@@ -96,6 +97,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     pins.element,
     replies.element,
     list.element,
+    opening,
     composer.element,
     blocked.element,
   );
@@ -123,13 +125,28 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     contact.ariaPressed = String(store.contacts.has(one.peer));
   }
 
+  /** Shows the title, the queued messages and the composer of a conversation that is being created or joined. */
+  function drawOpening() {
+    title.textContent = store.openingTitle;
+    subtitle.textContent = t("Loading…");
+    subtitle.classList.remove("live");
+    blocked.element.hidden = true;
+    opening.replaceChildren(
+      ...store.client.outbox.of(store.openConv).map(entry => h("p", { dir: "auto" }, textOf(entry), icon("clock"))),
+    );
+    composer.open(store.openConv);
+  }
+
   function draw() {
     const one = store.current;
-    chat.hidden = !one;
+    const isOpening = store.openingTitle !== undefined;
+    chat.hidden = !one && !isOpening;
+    chat.classList.toggle("is-opening", isOpening);
     empty.hidden = store.openConv !== null;
     start.hidden = !store.may("start");
-    missing.draw(one === null ? store.openConv : null);
+    missing.draw(chat.hidden ? store.openConv : null);
     thread.draw();
+    if (isOpening) drawOpening();
     if (!one) return;
     drawHead(one);
     alone.draw();

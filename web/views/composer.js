@@ -42,6 +42,8 @@ export class Composer {
   #pauseTimer = null;
   #edited = null; // the message that is being edited
   #below = ""; // the draft to restore when the edit ends
+  /** Draft key -> when the queued message that was taken back into that draft had been written. */
+  #writtenAt = new Map();
   #editor;
   #suggestions;
   #tray;
@@ -309,7 +311,8 @@ export class Composer {
 
   /** Starts editing a message. The current draft is restored afterwards. */
   edit({ conv, seq, id, body, files }) {
-    const message = { conv, seq, id, body, files };
+    const pending = this.#store.changes.of({ conv, seq }).find(({ kind }) => kind === "edit");
+    const message = { conv, seq, id, body: pending ? { ...body, text: pending.text } : body, files };
     this.#show(this.#edited ? this.#below : this.input.value, { message, text: textOf(message) });
     this.#keep();
     this.input.focus();
@@ -322,8 +325,9 @@ export class Composer {
     this.input.focus();
   }
 
-  /** Moves an unsent message back into the composer, in front of the current draft. */
+  /** Moves an unsent message back into the composer, in front of the current draft. A queued one keeps its position. */
   takeBack(entry) {
+    if (entry.state !== "failed") this.#writtenAt.set(this.#draftKey, entry.at);
     const begun = this.#edited ? this.#below : this.input.value;
     if (entry.reply_to !== this.#thread) this.#replyTo = entry.reply_to ?? this.#replyTo;
     this.alsoToConversation.checked = !entry.thread_only;
@@ -335,6 +339,7 @@ export class Composer {
 
   #editLast() {
     const { current, reading } = this.#store;
+    if (!current) return false;
     const { lines } = this.#thread ? reading.replies : current.log;
     const last = lines.findLast(
       line => isMessage(line) && this.#store.mayEdit(line) && (this.#thread || !line.thread_only),
@@ -372,7 +377,7 @@ export class Composer {
     // After an undo, autocomplete would immediately replace the restored ":tada:" again.
     if (isTyped) this.#suggestions.update({ mayReplace: true });
     else this.#suggestions.close();
-    if (this.#edited || !this.input.value.trim()) return this.#stopTyping();
+    if (this.#edited || !this.input.value.trim() || !this.#store.current) return this.#stopTyping();
     clearTimeout(this.#pauseTimer);
     this.#pauseTimer = setTimeout(() => this.#stopTyping(), TYPING_PAUSE_MS);
     if (performance.now() - this.#toldAt < TYPING_EVERY_MS) return;
@@ -399,12 +404,14 @@ export class Composer {
     if (!this.#tray.hasFiles) this.#toldAt = -Infinity;
     this.#stopTyping();
     this.#suggestions.close();
+    this.#tray.keepOrder();
     // Send before the draft is deleted, so that an error does not lose the text.
     const sender = this.#tray.hasFiles ? this.#tray : this.#store;
     sender.send(text, this.#replyTo ?? this.#findThreadMessage(), {
       in_thread: Boolean(this.#thread) && this.#store.hasFollowedThreads,
       thread_only: !this.alsoToConversationRow.hidden && !this.alsoToConversation.checked,
       link_preview: takePreview(this.previewBar, this.#store),
+      writtenAt: this.#takeWrittenAt(),
     });
     this.alsoToConversation.checked = false;
     this.#replyTo = undefined;
@@ -414,25 +421,24 @@ export class Composer {
     this.#onSent();
   }
 
+  /** Returns when a message that was taken back had been written, if later messages are still queued. */
+  #takeWrittenAt() {
+    const writtenAt = this.#writtenAt.get(this.#draftKey);
+    this.#writtenAt.delete(this.#draftKey);
+    const isLater = ({ state, at }) => state === "queued" && at > writtenAt;
+    return this.#store.client.outbox.pending(this.#conv).some(isLater) ? writtenAt : undefined;
+  }
+
   /** Returns `reply_to` for a thread reply: the root, or the latest reply if the root is hidden or has expired. */
   #findThreadMessage() {
     const { current, reading } = this.#store;
-    return this.#thread < current.log.firstSeq ? reading.replies.lines.at(-1)?.seq : this.#thread;
+    return this.#thread < current?.log.firstSeq ? reading.replies.lines.at(-1)?.seq : this.#thread;
   }
 
-  async #saveEdit(text) {
+  #saveEdit(text) {
     const message = this.#edited;
-    const key = this.#draftKey;
-    const edited = { message, text };
     this.#endEdit();
-    if (text === textOf(message)) return;
-    // Keep the edit as a draft until the server acknowledges it, so that it survives a reload or an error.
-    this.#store.drafts.keep(key, { text: this.input.value, edited, replyTo: this.#replyTo });
-    const done = await this.#store.edit(message, text);
-    const { edited: kept, ...draft } = this.#store.drafts.get(key);
-    if (kept && kept.message.seq !== message.seq) return; // another edit has begun
-    this.#store.drafts.keep(key, { ...draft, ...(!done && { edited }) });
-    if (key === this.#draftKey && (!done || this.#edited)) this.#load();
+    if (text !== textOf(message)) this.#store.edit(message, text, this.#draftKey);
   }
 
   /** Updates the textarea's height, the Send button and the link preview to match the text. */

@@ -19,13 +19,10 @@ function textOf(error, user) {
 export class ContactsDialog {
   #store;
   #dialog = null;
-  #onTalk;
   #search;
 
-  /** `onTalk(conversation)`: opens the direct conversation with a contact. */
-  constructor(store, { onTalk }) {
+  constructor(store) {
     this.#store = store;
-    this.#onTalk = onTalk;
     this.#search = new UserSearch(store, () => this.#draw());
     this.#build();
     store.on("change", () => this.#draw());
@@ -61,6 +58,7 @@ export class ContactsDialog {
   }
 
   open() {
+    if (this.#dialog?.open) return;
     this.#search.reset();
     this.input.value = "";
     this.problem.textContent = "";
@@ -124,13 +122,10 @@ export class ContactsDialog {
     (row?.querySelector(".icon-button") ?? this.input).focus();
   }
 
-  async #talk(user) {
+  #talk(user) {
     if (!this.#store.may("start")) return this.#store.showUser(user);
-    await this.#attempt(async () => {
-      const one = await this.#store.client.create({ kind: "direct", members: [user] });
-      this.#dialog.close();
-      this.#onTalk(one);
-    }, user);
+    this.#dialog.close();
+    this.#store.talkTo(user);
   }
 
   #draw() {

@@ -210,7 +210,8 @@ export class GroupDialog {
     this.openText.textContent = isJoinable(one) ? openText(this.#store.client) : t("Every member can add people");
     this.retention.draw(one);
     this.policy.draw(one);
-    this.link.hidden = !mayInviteTo(one, this.#store.client);
+    const maySend = one.readOnly === "off" ? this.#store.mayHere("send") : this.#store.may("send");
+    this.link.hidden = !mayInviteTo(one, this.#store.client) || !maySend;
     this.hooks.hidden = !mayManageHooks(one, this.#store.client);
     this.leaveButton.hidden = !this.#store.mayHere("leave");
     this.#tabs.draw();

@@ -24,8 +24,10 @@ export function explainConflict(error) {
 export async function addPeople(store, group, users) {
   if (!group.groupDm) return store.client.addMembers(group.conv, users);
   const members = [...group.participants, ...users];
+  const dialog = document.querySelector("dialog[open]");
   const { conv } = await store.client.create({ kind: "group", group_dm: true, members });
-  store.emit("navigate", hashOf(conv));
+  // After closing the dialog, the user may be typing elsewhere.
+  if (dialog?.open !== false) store.emit("navigate", hashOf(conv));
 }
 
 export class GroupMembers {
@@ -114,7 +116,7 @@ export class GroupMembers {
       // Set the text only when it changes, or screen readers would announce it again.
       this.#status.textContent = status;
     this.#addForm.hidden = group.groupDm
-      ? !store.may("start")
+      ? !store.may("start") || !store.may("send")
       : (actingRole(group, store.client) === "member" && !group.open) || !store.mayHere("invite");
     this.#picker.draw();
   }

@@ -92,8 +92,6 @@ export class MessageActions {
     this.#message = usable ? message : null;
     this.element.hidden = !usable;
     if (!usable) return this.#sheet?.close();
-    const own = message.from === this.#store.me;
-    const { kind, role } = this.#store.current;
     this.react.hidden = !this.#store.mayHere("react");
     this.reply.hidden = !this.#store.client.knows("msg.get") || !this.#store.mayHere("send");
     this.thread.hidden = this.reply.hidden || (message.thread ?? message.seq) === this.#store.reading.thread;
@@ -101,7 +99,7 @@ export class MessageActions {
     this.pin.hidden = !this.#store.mayPin;
     this.pin.title = this.#store.pins.has(message.seq) ? t("Unpin") : t("Pin");
     this.pin.ariaLabel = this.pin.title;
-    this.erase.hidden = !this.#store.mayHere("delete") || !(own || (kind === "group" && role !== "member"));
+    this.erase.hidden = !this.#store.mayDelete(message);
     this.#position();
   }
 
@@ -229,7 +227,7 @@ export class MessageActions {
       button: t("Delete"),
       text: t("“{text}” will be deleted for everyone. This cannot be undone.", { text }),
     });
-    if (wanted) await this.#store.deleteMessage(message);
+    if (wanted) this.#store.deleteMessage(message);
     node.focus();
   }
 }

@@ -224,7 +224,9 @@ export class MessageList {
       actions: this.#rowActions,
       isStalled:
         store.client.state !== "online" ||
-        store.client.outbox.of(store.openConv).some(({ state, tries }) => state === "sending" && tries),
+        store.client.outbox
+          .pending(store.openConv)
+          .some(({ state, tries, isPlaceholder }) => isPlaceholder || (state === "sending" && tries)),
       now: store.client.nodeTime(),
       tickOf: seq => tickOf(seq, receiptsOf(store), me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,

@@ -15,6 +15,9 @@ import { clockOf, dayLabel, fullTimeOf, hueOf, listNames, textOf } from "../ui/f
 import { formattedText } from "./formatted_text.js";
 import { withShowMore } from "./long_text.js";
 
+/** How many characters of a pending edit are shown. */
+const PENDING_TEXT_MAX = 80;
+
 const tickKinds = () => ({
   waiting: ["clock", t("Waiting to be sent")],
   sent: ["check", t("Sent")],
@@ -112,6 +115,23 @@ function unsentButtons(entry, actions) {
 function delayTextOf(entry, { isStalled }) {
   if (!isStalled || !["queued", "sending"].includes(entry?.state)) return "";
   return entry.isLocalOnly ? t("Not sent yet") : t("May have been sent");
+}
+
+/** Shows an edit, deletion, reaction or pin that the server has not confirmed yet. */
+function pendingChange(change, store) {
+  const { kind, text, reaction, on, isLocalOnly } = change;
+  const action = {
+    edit: `${t("Edit")}: ${text?.slice(0, PENDING_TEXT_MAX)}`,
+    delete: t("Delete"),
+    react: `${on ? t("React") : t("Remove")}: ${reaction}`,
+    pin: on ? t("Pin") : t("Unpin"),
+  }[kind];
+  return h(
+    "div",
+    { class: "delayed" },
+    h("span", {}, t("Waiting to be sent"), " · ", h("bdi", {}, action)),
+    isLocalOnly && h("button", { type: "button", onClick: () => store.changes.cancel(change) }, t("Cancel")),
+  );
 }
 
 function failure(entry, actions) {
@@ -227,7 +247,7 @@ function stripeOf({ hook, body }) {
   );
 }
 
-function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons, delay }) {
+function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons, delay, changes }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
@@ -271,6 +291,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons,
     reactions(message, { store, me, actions }),
     failed && failure(entry, actions),
     delay && h("div", { class: "delayed" }, h("span", {}, delay), unsentButtons(entry, actions)),
+    changes.map(change => pendingChange(change, store)),
   );
 }
 
@@ -340,8 +361,9 @@ function messageRow(row, context) {
         : "waiting";
   const buttons = buttonsOf(message, context);
   const delay = delayTextOf(entry, context);
+  const changes = context.store.changes.delayedOf({ conv: context.store.openConv, seq: message.seq });
   const build = oldRow => {
-    const node = bubble(row, { ...context, ticks, oldRow, buttons, delay });
+    const node = bubble(row, { ...context, ticks, oldRow, buttons, delay, changes });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
@@ -351,6 +373,7 @@ function messageRow(row, context) {
       versionOf(row, ticks) +
       !buttons +
       delay +
+      changes.map(({ cid, isLocalOnly }) => [cid, isLocalOnly]) +
       usersVersionOf(message, context.store) +
       (message.reactions ? context.store.mayHere("react") : "") +
       (message.replies && context.store.reading.countUnreadIn(message.seq)) +

@@ -62,6 +62,7 @@ export class NewConversation {
     this.defaultBox = h("input", { type: "checkbox", onChange: () => this.#draw() });
     this.defaultRow = defaultGroupRow(this.defaultBox);
     this.problem = h("p", { class: "problem", role: "alert" });
+    this.forbidden = h("p", { class: "hint" }, t("You cannot create groups. Choose one person."));
     this.submit = h("button", { type: "submit", class: "primary" });
     this.form = h(
       "form",
@@ -77,6 +78,7 @@ export class NewConversation {
       this.titleRow,
       this.openRow,
       this.defaultRow,
+      this.forbidden,
       this.problem,
       this.submit,
     );
@@ -106,6 +108,11 @@ export class NewConversation {
     return this.#users.length > 1 || this.asGroup.checked;
   }
 
+  /** Creating a group, even a group direct message, needs the `send` permission. */
+  get #isGroupForbidden() {
+    return this.#isGroup && !this.#store.may("send");
+  }
+
   get #isGroupDm() {
     const wantsMore =
       this.title.value.trim() || this.asGroup.checked || this.openBox.checked || this.defaultBox.checked;
@@ -114,28 +121,33 @@ export class NewConversation {
   }
 
   #draw() {
+    if (!this.#store.may("send")) this.asGroup.checked = false;
     this.groupRow.hidden = this.#users.length > 1 || !this.#store.may("send");
-    this.titleRow.hidden = !this.#isGroup;
-    this.openRow.hidden = !this.#isGroup || !this.#store.may("invite");
+    this.titleRow.hidden = !this.#isGroup || this.#isGroupForbidden;
+    this.forbidden.hidden = !this.#isGroupForbidden;
+    this.openRow.hidden = this.titleRow.hidden || !this.#store.may("invite");
     this.defaultRow.hidden = !this.#isGroup || !this.#store.client.hello.operator;
     this.#groups.element.hidden = this.#isGroup;
     this.titleHint.hidden = !this.#isGroupDm;
     this.submit.textContent = this.#isGroup && !this.#isGroupDm ? t("Create group") : t("Start conversation");
-    this.submit.disabled = this.#isCreating || (this.#picker.isEmpty && !this.#isGroup);
+    this.submit.disabled = this.#isCreating || this.#isGroupForbidden || (this.#picker.isEmpty && !this.#isGroup);
   }
 
-  #finish(conversation) {
-    this.#dialog.close();
+  /** If the user has closed the dialog meanwhile, does not navigate, because they may be typing elsewhere. */
+  #finish(conversation, dialog = this.#dialog) {
+    if (!dialog.open) return;
+    dialog.close();
     this.#onCreated(conversation);
   }
 
   async #create() {
-    if (!this.#picker.takeTyped()) return;
+    if (!this.#picker.takeTyped() || this.#isGroupForbidden) return;
     if (this.#users.length === 0 && !this.#isGroup) {
       this.problem.textContent = t("Add at least one other person.");
       return;
     }
     const { client } = this.#store;
+    const dialog = this.#dialog;
     this.#isCreating = true;
     this.#draw();
     try {
@@ -150,7 +162,7 @@ export class NewConversation {
       );
       if (this.defaultBox.checked && !this.defaultRow.hidden)
         await this.#store.attempt(() => setDefaultGroup({ client, operate: this.#operate }, one.conv, true));
-      this.#finish(one);
+      this.#finish(one, dialog);
     } catch (error) {
       this.problem.textContent = this.#problemOf(error);
     } finally {

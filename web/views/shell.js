@@ -4,14 +4,13 @@ import { followKeys } from "../keyboard/shortcuts.js";
 import { showCard } from "../users/card.js";
 import { threadsPane } from "../threads/loader.js";
 import { h } from "../ui/dom.js";
-import { hashOf } from "../ui/names.js";
 import { announcer } from "./announcer.js";
 import { bannerView } from "./banner.js";
 import { chatView } from "./chat.js";
-import { ContactsDialog } from "./contacts.js";
 import { NewConversation } from "./new_conversation.js";
 import { sidebarView } from "./sidebar.js";
 import { toastView } from "./toast.js";
+import { unsentBar } from "./unsent_bar.js";
 
 /**
  * The maximum number of missed events that the SDK fetches for one conversation. If more are missing, it skips them,
@@ -19,16 +18,25 @@ import { toastView } from "./toast.js";
  */
 export const LONGEST_HOLE = 500;
 
+/** Returns a function that opens the contacts dialog. Its code is loaded on first use. */
+function contactsOpener(store, signal) {
+  let dialog = null;
+  return () =>
+    store.attempt(async () => {
+      const { ContactsDialog } = await import("./contacts.js");
+      if (!signal.aborted) (dialog ??= new ContactsDialog(store)).open();
+    });
+}
+
 /** Builds the sidebar, with the dialogs and shortcuts that open other conversations. */
 function inboxView(store, { account, operate, signal }) {
-  const onTalk = ({ conv }) => store.emit("navigate", hashOf(conv));
+  const onTalk = ({ conv }) => store.goTo(conv);
   const dialog = new NewConversation(store, { onCreated: onTalk, operate });
-  const contacts = new ContactsDialog(store, { onTalk });
   const onNew = options => dialog.open(options);
   const sidebar = sidebarView(store, {
     account,
     onNew,
-    onContacts: () => contacts.open(),
+    onContacts: contactsOpener(store, signal),
     onTalk,
     signal,
   });
@@ -89,8 +97,9 @@ export function shellView(store, { title, written, signal, isAlone, bell, offer,
     {
       onGone: cid => client.outbox.get(cid) && client.discard(cid),
       onDraft: conv => chat.redrawDraft(conv),
+      onChanges: () => store.changes.reload(),
     },
     signal,
   );
-  return [banner.element, offer, shell, toastView(store), announcer(store)].filter(Boolean);
+  return [banner.element, offer, unsentBar(store), shell, toastView(store), announcer(store)].filter(Boolean);
 }

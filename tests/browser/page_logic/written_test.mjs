@@ -191,12 +191,14 @@ describe("drafts", () => {
 describe("drafts on the node", () => {
   /** Opens a tab while the server holds `draft`. `respond()` completes the oldest in-flight request
    * to save a draft. */
-  function openTab(draft, storage = new Storage()) {
-    const one = { conv: "c", unknown: false, draft };
+  function openTab(draft, storage = new Storage(), messages = []) {
+    const one = { conv: "c", unknown: false, draft, log: { head: messages.length } };
     const waiting = [];
     const client = Object.assign(new Emitter(), {
       state: "online",
+      me: "anna",
       knows: () => true,
+      history: async () => ({ messages }),
       conversations: new Map([["c", one]]),
       setDraft: (_, sent) => new Promise(resolve => waiting.push(() => resolve((one.draft = sent)))),
     });
@@ -248,6 +250,20 @@ describe("drafts on the node", () => {
     write("c", "A long letter");
     await settled();
     assert.equal(openTab({ text: "Hi" }, storage).drafts.get("c").text, "A long letter");
+  });
+
+  it("of a closed tab do not come back after another device has sent them", async () => {
+    for (const [from, sent, left] of [
+      ["anna", "On Sunday", ""],
+      ["anna", "Something else", "On"],
+      ["ben", "On Sunday", "On"],
+    ]) {
+      const { storage, write } = openTab(null);
+      write("c", "On");
+      const { drafts } = openTab(null, storage, [{ from, body: { text: sent } }]);
+      await settled();
+      assert.equal(drafts.get("c").text, left);
+    }
   });
 
   it("of a closed tab are kept, unless another device has edited them", () => {

@@ -134,6 +134,12 @@ withNode(
       assert(await page.locator("#new-open").isHidden());
       await shop("PUT", `users/${anna.name}`, { rights: { start: true, send: false } });
       await page.getByLabel("Make it a group").waitFor({ state: "hidden" });
+      for (const name of ["ben", "clara"]) {
+        await page.locator("#people").fill(scene.name(name));
+        await page.locator("#people").press("Enter");
+      }
+      await page.getByText("You cannot create groups.").waitFor();
+      assert(await page.locator("#new-dialog .primary").isDisabled());
       await club.close();
     });
   },

@@ -1,0 +1,82 @@
+// Keeps unsent messages in the order in which they were written, and keeps text that can no longer be sent.
+
+import { CaucusError } from "../client/errors.js";
+import { randomId } from "../client/timers.js";
+
+export class Unsent {
+  #store;
+  #outbox;
+
+  /** @param {any} store */
+  constructor(store) {
+    const { client } = store;
+    this.#store = store;
+    this.#outbox = client.outbox;
+    this.#outbox._keepsAbandoned = true;
+    for (const name of ["ready", "outbox"]) client.on(name, () => this.#releaseOrphans());
+    // Deferred, because the attachment tray returns its messages to the drafts on the same event.
+    client.on("removed", (/** @type {{conv: string}} */ one) =>
+      queueMicrotask(() => this.keepDrafts(one, new CaucusError("conv_not_found"))),
+    );
+  }
+
+  /**
+   * The failed messages that no timeline shows, because the user is not in their conversation.
+   * @returns {any[]}
+   */
+  get stranded() {
+    const { conversations } = this.#store.client;
+    return this.#outbox
+      .all()
+      .filter((/** @type {any} */ { state, conv }) => state === "failed" && !conversations.has(conv));
+  }
+
+  /**
+   * Makes the messages that are written after `at` wait until the message `cid` is sent or released.
+   * @param {string} conv
+   * @param {string} cid
+   * @param {number} at
+   */
+  reserve(conv, cid, at) {
+    this.#outbox._reserve(conv, cid, at);
+  }
+
+  /**
+   * Removes a placeholder, unless this tab or another one has filled it.
+   * @param {string} conv
+   * @param {string} cid
+   */
+  release(conv, cid) {
+    const entry = this.#outbox.get(cid, conv);
+    if (!entry?.isPlaceholder) return;
+    this.#outbox.refresh(entry);
+    if (entry.isPlaceholder) this.#store.client.discard(cid, conv);
+  }
+
+  /**
+   * Keeps a text as a failed message.
+   * @param {{conv: string, cid: string, text: string}} message
+   * @param {Error} error
+   */
+  keepText({ conv, cid, text }, error) {
+    this.#outbox._addFailed({ conv, cid, body: { text }, at: Date.now() }, error);
+    this.#store.changed();
+  }
+
+  /**
+   * Turns the drafts of a conversation that the user cannot open into failed messages.
+   * @param {{conv: string}} one
+   * @param {Error} error
+   */
+  keepDrafts(one, error) {
+    for (const text of this.#store.drafts?.takeAll(one) ?? [])
+      this.keepText({ conv: one.conv, cid: randomId(), text }, error);
+  }
+
+  /** A crash or a full storage can leave a placeholder without its files. It must not block its conversation. */
+  async #releaseOrphans() {
+    const store = this.#store;
+    for (const { conv, cid, isPlaceholder } of this.#outbox.pending())
+      if (isPlaceholder && !store.isOpening(cid) && !(await store.waitingFiles.has(cid))) this.release(conv, cid);
+  }
+}
