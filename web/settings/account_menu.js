@@ -6,7 +6,6 @@ import { showInvites } from "../invites/loader.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { userAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
-import { hashOf } from "../ui/names.js";
 
 const statuses = () => [
   ["online", t("Online")],
@@ -53,11 +52,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
     ),
   );
   const admin = item("people", t("Administration"), () => location.assign(ADMIN_URL));
-  const saved = item("star", t("Saved messages"), () =>
-    store.attempt(async () =>
-      store.emit("navigate", hashOf((await store.client.create({ kind: "direct", members: [] })).conv)),
-    ),
-  );
+  const saved = item("star", t("Saved messages"), () => store.talkTo(store.me));
   const invite = item("link", t("Invite people"), () => showInvites(store));
   const menu = arrowKeys(
     h(

@@ -8,10 +8,9 @@ import { presenceText } from "../ui/format.js";
 import { kindBadge } from "./label.js";
 import { editProfile } from "./loader.js";
 
-async function talkTo(store, user, onTalk) {
-  const conversation = await store.client.create({ kind: "direct", members: [user] });
+function talkTo(store, user) {
   for (const dialog of document.querySelectorAll("dialog[open]")) dialog.close();
-  onTalk(conversation);
+  store.talkTo(user);
 }
 
 /**
@@ -24,7 +23,7 @@ export function showCard(store, user, onTalk) {
   const { element: problem, attempt } = problemLine();
   const title = h("span");
   const facts = h("div", { class: "person-card" });
-  const talk = textButton(tc("verb", "Message"), () => attempt(() => talkTo(store, user, onTalk)), "primary");
+  const talk = textButton(tc("verb", "Message"), () => talkTo(store, user), "primary");
   const toggleBlock = async () => (await import("./blocking.js")).toggleBlock(store, user);
   const block = textButton("", () => attempt(toggleBlock), "quiet danger");
   const about = h("p", { class: "person-about", dir: "auto" });

@@ -15,13 +15,11 @@ export function userRow(user, store, onClick) {
 
 /**
  * Returns {element, draw(text, conversations)}. `draw` omits users whose direct conversation is already listed in
- * `conversations`. Calls `onTalk(conversation)` when a user is selected, and `redraw()` when results arrive.
+ * `conversations`. Calls `onTalk(user)` when a user is selected, and `redraw()` when results arrive.
  */
 export function foundUsers(store, { onTalk, redraw }) {
   const search = new UserSearch(store, redraw);
   const element = h("ul", { class: "rows found-people" });
-  const talkTo = user =>
-    store.attempt(async () => onTalk(await store.client.create({ kind: "direct", members: [user] })));
 
   function draw(text, conversations) {
     const skip = user => conversations.some(({ peer }) => peer === user);
@@ -29,7 +27,7 @@ export function foundUsers(store, { onTalk, redraw }) {
     element.hidden = users.length === 0;
     reconcile(
       element,
-      users.map(user => userRow(user, store, () => talkTo(user))),
+      users.map(user => userRow(user, store, () => onTalk(user))),
     );
   }
   return { element, draw };

@@ -132,6 +132,7 @@ function browseGroups(store, onOpen) {
     label: t("Public groups"),
     pageSize: 50,
     onJoined: group => {
+      if (!dialog.open) return; // the user may be typing elsewhere by now
       dialog.close();
       onOpen(group);
     },

@@ -30,9 +30,9 @@ export function sidebarView(store, { onNew, onContacts, onTalk, signal, account:
   const results = searchResults(store, filter);
   const users = foundUsers(store, {
     redraw: draw,
-    onTalk: conversation => {
+    onTalk: user => {
       filter.value = "";
-      onTalk(conversation);
+      store.talkTo(user);
     },
   });
   const contacts = iconButton("contacts", t("Contacts"), onContacts);
