@@ -44,14 +44,15 @@ export class JumpButtons {
     for (const element of this.elements) element.classList.remove("shown");
   }
 
-  draw() {
+  /** With `hasSkipped`, the button for the newest message stays at the end too, because it marks everything as read. */
+  draw(hasSkipped) {
     const one = this.#store.current;
     const inView = this.#list.inView.map(({ seq }) => seq);
     const isSeen = seq => this.#store.isLooking && inView.includes(seq);
     this.#noteMentions(one, isSeen);
     this.#drawUnread(one, isSeen, inView);
     this.mention.classList.toggle("shown", this.#unseenMentions.length > 0);
-    this.newest.classList.toggle("shown", !this.#list.position.follows);
+    this.newest.classList.toggle("shown", !this.#list.position.follows || (hasSkipped && one.unread > 0));
     this.#count.textContent = one.unread ? numberText(one.unread) : "";
     this.newest.ariaLabel = one.unread
       ? tn("Go to the newest message, {count} unread", "Go to the newest message, {count} unread", one.unread)

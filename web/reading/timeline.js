@@ -24,6 +24,8 @@ export class Timeline {
   #hasScrolled = false;
   /** Whether the user has scrolled here from the first unread message, rather than jumping past it. */
   #isReadingOn = false;
+  /** Whether the user has jumped to a message past unread ones. Those stay unread, even if the jump reaches the end. */
+  #hasSkipped = false;
   #wasAtEnd = false;
   /** Whether an automatic jump to an earlier message is still loading. */
   #isGoingBack = false;
@@ -51,7 +53,7 @@ export class Timeline {
   }
 
   get isAtEnd() {
-    return this.#list.position.follows;
+    return this.#list.position.follows && !this.#hasSkipped;
   }
 
   focus() {
@@ -59,7 +61,7 @@ export class Timeline {
   }
 
   goToNewest() {
-    this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = false;
+    this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = this.#hasSkipped = false;
     this.#store.reading.goToNewest();
     this.#list.position.toEnd();
   }
@@ -69,9 +71,10 @@ export class Timeline {
     const { current: one, reading } = store;
     if (reading !== this.#reading) {
       this.#reading = reading;
-      this.#hasScrolled = this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = false;
+      this.#hasScrolled = this.#isReadingOn = this.#wasAtEnd = this.#isGoingBack = this.#hasSkipped = false;
       this.#list.clear();
       this.#buttons.clear();
+      if (!store.isLooking && one.unread === 0) store.lookAway();
     }
     reading.limitLines(this.#list.place);
     const {
@@ -121,6 +124,7 @@ export class Timeline {
     if (!target) return;
     this.#hasScrolled = true;
     this.#isReadingOn = this.#isGoingBack = false;
+    this.#hasSkipped = !target.isQuiet || this.#hasSkipped; // `#markSeen` clears it if nothing was skipped
     const seq = this.#list.findFrom(target.seq);
     if (target.isExact && seq !== target.seq) this.#store.emit("problem", { text: t("This message does not exist.") });
     if (seq && target.isQuiet) this.#list.scrollTo(seq);
@@ -157,6 +161,8 @@ export class Timeline {
     const { hasOlder, base } = this.#reading.excerpt ?? one.log;
     const firstNew = list.findFrom(one.firstUnread) ?? Infinity;
     this.#isReadingOn ||= (!hasOlder || base < one.firstUnread) && list.inView[0]?.seq <= firstNew;
+    this.#hasSkipped &&= !this.#isReadingOn && one.unread > 0;
+    if (this.#hasSkipped) return;
     if (!list.position.follows) {
       if (this.#isReadingOn && list.lastSeen > one.read) this.#store.markSeen(list.lastSeen);
     } else if (this.#wasAtEnd && one.unreadFrom === null && one.unread > list.inView.length) {
@@ -175,7 +181,7 @@ export class Timeline {
     // Mark nothing as read while a jump to a message is pending or the timeline is hidden.
     if (!one || reading !== this.#reading || reading.target || !this.#hasScrolled || this.isCovered) return;
     const { position } = this.#list;
-    this.#buttons.draw();
+    this.#buttons.draw(this.#hasSkipped);
     this.#places.set(one, this.#list.place);
     if (store.isPrepared(one.conv) && store.isLooking) this.#markSeen(one);
     this.#wasAtEnd = position.follows && !reading.target;

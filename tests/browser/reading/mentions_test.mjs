@@ -40,4 +40,16 @@ withNode("mentions", scene => {
     await badge.waitFor({ state: "detached" });
     await club.close();
   });
+
+  it("opening the newest mention leaves the skipped messages unread", { timeout: LIMIT_MS }, async () => {
+    const club = await GroupScene.found(scene);
+    const seqs = await club.fill("line", 60, i => i % 20 === 19 && { mentions: [club.session.user] });
+    const { page } = await club.arrive({ seq: seqs.at(-1) });
+    await club.reached(seqs.at(-1));
+    await page.locator(".jump.shown", { hasText: "60" }).waitFor();
+    assert.equal(await page.locator(".to-mention.shown").count(), 1);
+    await page.locator(".jump").click();
+    await club.anna.row("Chess club").locator(".badge").waitFor({ state: "detached" });
+    await club.close();
+  });
 });
