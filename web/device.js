@@ -39,13 +39,14 @@ export function followDevice(store, written, signal, alerts) {
   }
   listen(document, "freeze", endGrace);
   listen(window, "pagehide", endGrace);
-  function followLook() {
+  function followLook(event) {
     reportActivity(); // immediately, because a hidden tab may never render again
     if (!store.isLooking) {
       client.flushMarks();
       client.cache.flush();
       store.drafts.upload();
-      store.lookAway();
+      // An embedded chat gets `focus` before its host reports it. Moving the divider would make that click miss.
+      if (event?.type !== "focus") store.lookAway();
     }
     store.changed();
   }

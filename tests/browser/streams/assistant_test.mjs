@@ -136,8 +136,7 @@ withClub("the assistant", ["--allow-origin", site?.origin], club => {
     await shows(frame, "Assam.");
     await until("the answer to end", async () => (await button(frame, "Stop").count()) === 0);
     await restart();
-    // Use the keyboard, because the click that focuses the frame can move the timeline.
-    await button(frame, "Delete them").and(frame.locator("[aria-disabled=false]")).press("Enter");
+    await button(frame, "Delete them").click();
     await shows(frame, "You chose “Delete them”.");
     await frame.getByText("Assam.").first().waitFor({ state: "detached" });
     assert.equal(await button(frame, "Delete them").count(), 1);
