@@ -111,7 +111,7 @@ function editEmail(user, tab) {
   );
 }
 
-async function toggleDisabled(user, tab) {
+export async function toggleDisabled(user, tab) {
   if (
     user.disabled ||
     (await ask({
