@@ -7,6 +7,14 @@ import { ADMIN_URL } from "../base_url.js";
 /** New abuse reports are polled. The server sends no event for them, because no shard has the list of all admins. */
 const POLL_MS = 15_000;
 
+/** Calls `load` whenever the reports may have changed, until `signal` aborts. */
+export function pollReports(client, signal, load) {
+  const timer = setInterval(load, POLL_MS);
+  signal.addEventListener("abort", () => clearInterval(timer));
+  signal.addEventListener("abort", client.on("ready", load));
+  document.addEventListener("visibilitychange", load, { signal });
+}
+
 /** Returns the badge, which is hidden when the count is zero. The store's `reports` event refreshes it. */
 export function reportBadge(store, signal) {
   const { client } = store;
@@ -18,10 +26,7 @@ export function reportBadge(store, signal) {
     badge.hidden = response.count === 0;
     badge.textContent = numberText(response.count) + (response.more ? "+" : "");
   }
-  const timer = setInterval(load, POLL_MS);
-  signal.addEventListener("abort", () => clearInterval(timer));
-  document.addEventListener("visibilitychange", load, { signal });
-  client.on("ready", load);
+  pollReports(client, signal, load);
   store.on("reports", load);
   load();
   return badge;

@@ -1,15 +1,27 @@
 // The admin Reports tab, which lists the messages that users have reported.
 
+import { BASE } from "../base_url.js";
 import { kindOf } from "../files/kinds.js";
 import { linkedImage } from "../files/linked.js";
 import { fileCard } from "../files/message_files.js";
 import { isolate, t } from "../i18n/i18n.js";
+import { removeMember } from "../moderation/remove_member.js";
 import { ask } from "../ui/ask.js";
 import { textButton } from "../ui/dialog.js";
-import { h, orElse } from "../ui/dom.js";
+import { h, iconButton, orElse } from "../ui/dom.js";
 import { nameOf, shortTimeOf, textOf } from "../ui/format.js";
+import { openMenu } from "../ui/menu.js";
+import { linkOf } from "../ui/names.js";
 import { PagedList, recordText } from "../ui/paged_list.js";
+import { showCard } from "../users/card.js";
 import { approvalPieces, labelOf, pieces } from "../views/formatted_text.js";
+import { pollReports } from "./report_badge.js";
+import { toggleDisabled } from "./users.js";
+
+const isDirect = ({ conv }) => conv.startsWith("d:");
+const keyOf = ({ conv, seq, reporter, ts }) => [conv, seq, reporter, ts].join(" ");
+/** The admin role grants nothing in direct messages, including group direct messages. */
+const isOutOfReach = ({ code }) => ["forbidden", "conv_not_found", "not_member"].includes(code);
 
 /** Closing one abuse report closes all reports about the same message, so remove them all from the list. */
 function dropReports({ conv, seq }, list) {
@@ -24,6 +36,16 @@ async function closeReport(report, client, list) {
   dropReports(report, list);
 }
 
+async function isStillOpen({ conv, seq }, client) {
+  let after;
+  do {
+    const { reports, next } = await client.reports({ after });
+    if (reports.some(report => report.conv === conv && report.seq === seq)) return true;
+    after = next;
+  } while (after);
+  return false;
+}
+
 async function deleteMessage(report, client, list) {
   if (
     !(await ask({
@@ -33,8 +55,58 @@ async function deleteMessage(report, client, list) {
     }))
   )
     return;
+  // If another admin has closed the report, `report.close` succeeds without deleting. So delete the message directly too.
+  const wasOpen = await isStillOpen(report, client);
   await client.closeReport(report.conv, report.seq, { ...preconditionOf(report), delete_message: true });
+  try {
+    if (!wasOpen || !isDirect(report)) await client.deleteMessage(report.conv, report.seq, preconditionOf(report));
+  } catch (error) {
+    if (!isOutOfReach(error) && error.code !== "message_not_found") throw error;
+    if (isOutOfReach(error) && !wasOpen) {
+      dropReports(report, list);
+      throw new Error(t("This report was already closed. Without a report, admins cannot delete direct messages."));
+    }
+  }
   dropReports(report, list);
+}
+
+function mayDisable({ disabled, removal, role, bot, operator }, client) {
+  return !disabled && !removal && !bot && role !== "service" && (!operator || client.hello.operator);
+}
+
+async function joinAndShow({ conv, seq }, store) {
+  await store.client.addMembers(conv, [store.me]);
+  location.assign(linkOf(conv, BASE, seq));
+}
+
+/** Returns the menu that leads to the conversation and acts on the author. It offers only what the server allows now. */
+async function menuItemsOf(report, store, list) {
+  const { client } = store;
+  const { conv, seq, message } = report;
+  const author = message.hook_creator ?? message.from;
+  const orNull = error => (error.retry ? Promise.reject(error) : null);
+  const [info, account, own] = await Promise.all([
+    !isDirect(report) && client.conversation(conv).catch(orNull),
+    author !== store.me && client.user(author).catch(orNull),
+    client.known(conv).catch(orNull),
+  ]);
+  const isGroup = info && !info.group_dm;
+  const item = (icon, label, action) => ({ icon, label, run: () => list.attempt(action) });
+  const confirm = text => store.emit("problem", { text });
+  const onChanged = { update: () => confirm(t("Account disabled")) };
+  return [
+    own && item("forward", t("Go to message"), () => location.assign(linkOf(conv, BASE, seq))),
+    !own && isGroup && item("forward", t("Join group"), () => joinAndShow(report, store)),
+    item("person", t("View profile"), () => showCard(store, author)),
+    isGroup &&
+      account &&
+      item("close", t("Remove from group"), async () => {
+        if (await removeMember(store, conv, author)) confirm(t("Removed from this group."));
+      }),
+    account &&
+      mayDisable(account, client) &&
+      item("block", t("Disable"), () => toggleDisabled(account, { client, list: onChanged })),
+  ];
 }
 
 /** Renders a reported attachment. Images can be reviewed inline, but stay collapsed until the admin opens them. */
@@ -64,13 +136,14 @@ function describeAuthor(message, profiles) {
 
 function rowOf(report, store, list) {
   const { client, profiles } = store;
-  const { conv, message, reporter, reason, ts } = report;
-  const isDirect = conv.startsWith("d:");
+  const { message, reporter, reason, ts } = report;
   const name = profiles.nameOf(reporter);
-  const origin = isDirect
+  const origin = isDirect(report)
     ? t("Reported by {name} in a direct message", { name })
     : t("Reported by {name} in “{title}”", { name, title: nameOf(report) });
   const run = action => () => list.attempt(() => action(report, client, list)).then(() => store.emit("reports"));
+  const showMenu = async () => openMenu(more, t("More"), await menuItemsOf(report, store, list));
+  const more = iconButton("more", t("More"), () => list.attempt(showMenu), { "aria-haspopup": "menu" });
   return h(
     "li",
     { class: "report" },
@@ -99,23 +172,35 @@ function rowOf(report, store, list) {
       { class: "record-actions" },
       textButton(t("Close report"), run(closeReport)),
       textButton(t("Delete message"), run(deleteMessage), "quiet danger"),
+      more,
     ),
   );
 }
 
-export function reportsTab({ client, store }) {
+/** Loads pages until there are `count` reports, so that a refresh does not undo "Show more". */
+async function loadReports(client, after, count) {
+  const { reports, next } = await client.reports({ after });
+  if (!next || reports.length >= count) return { reports, next };
+  const rest = await loadReports(client, next, count - reports.length);
+  return { ...rest, reports: [...reports, ...rest.reports] };
+}
+
+export function reportsTab({ client, store, signal }) {
   const list = new PagedList({
     label: t("Reports"),
     empty: t("No open reports."),
     rowOf: report => rowOf(report, store, list),
     load: async after => {
-      const { reports, next } = await client.reports({ after });
+      const { reports, next } = await loadReports(client, after, after ? 1 : list.items.length);
       await store.profiles.load(
         reports.flatMap(({ reporter, message }) => [reporter, message.hook_creator ?? message.from]),
       );
-      return { items: reports, next };
+      // An unchanged report keeps its row, and so its focus and its opened images.
+      const shown = new Map(list.items.map(report => [keyOf(report), report]));
+      return { items: reports.map(report => shown.get(keyOf(report)) ?? report), next };
     },
   });
+  pollReports(client, signal, () => !document.hidden && client.state === "online" && list.reload());
   list.reload();
   return h(
     "div",

@@ -113,6 +113,47 @@ withClub("an operator", ["--server-name", "St Mary’s"], club => {
     assert.deepEqual((await club.ask("olga", "report.list")).reports, []);
   });
 
+  it("sees new reports arrive, and acts on one that another admin has closed", async () => {
+    const conv = await club.group("ben", "Cars", ["ann"]);
+    await club.ask("ben", "conv.create", { kind: "direct", members: ["ann"] });
+    const olga = await club.visit("olga", "admin#reports");
+    const { page } = olga;
+    await page.getByText("No open reports.").waitFor();
+    const targets = [];
+    for (const where of [conv, "d:ann:ben"]) {
+      targets.push({ conv: where, seq: await club.say("ben", where, where === conv ? "Spam" : "Scam") });
+      await club.ask("ann", "msg.report", targets.at(-1));
+    }
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange"))); // polls at once
+    const report = hasText => page.locator(".report", { hasText });
+    await button(report("Spam"), "More").click();
+    await page.getByRole("menu").waitFor();
+    const items = await page.getByRole("menuitem").allTextContents();
+    assert.deepEqual(items, ["Join group", "View profile", "Remove from group", "Disable"]);
+    await checkScreen(page, "report_menu");
+    await page.getByRole("menuitem", { name: "Remove from group" }).click();
+    await olga.confirm("Remove");
+    await page.getByText("Removed from this group.").waitFor();
+    for (const [i, text] of ["Spam", "Scam"].entries()) {
+      await button(report(text), "Delete message").click();
+      await club.ask("olga", "report.close", targets[i]);
+      await olga.confirm("Delete");
+      await report(text).waitFor({ state: "detached" });
+    }
+    await page.getByText("This report was already closed.").waitFor();
+    assert.ok((await club.ask("ann", "msg.get", { conv, seqs: [targets[0].seq] })).messages[0].deleted);
+  });
+
+  it("can delete and pin messages in a group as an ordinary member", async () => {
+    const conv = await club.group("ben", "Boats", ["olga"]);
+    await club.say("ben", conv, "Ahoy");
+    const olga = await club.visit("olga", `#/c/${conv}`);
+    await olga.act("Ahoy", "Pin");
+    await olga.page.locator(".pin-bar").waitFor();
+    await olga.delete("Ahoy");
+    await olga.sees("Message deleted");
+  });
+
   it("creates an incoming webhook, sees its messages labelled, and revokes it", async () => {
     await club.group("olga", "Ops", ["ann"]);
     const olga = await club.visit("olga");
