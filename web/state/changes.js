@@ -4,6 +4,8 @@
 import { CaucusError, needsLogin } from "../client/errors.js";
 import { randomId } from "../client/timers.js";
 import { errorText } from "../i18n/errors.js";
+import { t } from "../i18n/i18n.js";
+import { offlineError } from "./writes.js";
 
 /** Beyond this number of queued changes, a new one is refused. */
 const CHANGES_MAX = 100;
@@ -80,7 +82,7 @@ export class Changes {
     const change = { ...action, conv, seq, id, key, cid: randomId(), at: Date.now(), isLocalOnly: true };
     this.#read();
     if (action.kind !== "edit" && this.#find(key)) return;
-    if (this.#changes.length >= CHANGES_MAX) return this.#fail(change, CaucusError.disconnected());
+    if (this.#changes.length >= CHANGES_MAX) return this.#fail(change, offlineError());
     if (this.#store.client.state === "online") {
       this.#recent.add(change.cid);
       setTimeout(() => {
@@ -149,7 +151,7 @@ export class Changes {
   /** @param {Change} change */
   async #request({ kind, conv, seq, id, cid, at, on, reaction, body, text: typed }) {
     const { client, mentions } = this.#store;
-    if (Date.now() - at > AGE_MAX_MS) throw new CaucusError("expired");
+    if (Date.now() - at > AGE_MAX_MS) throw new CaucusError("expired", t("The message expired while waiting for a connection."));
     if (kind === "delete") return client.deleteMessage(conv, seq, { id });
     if (kind === "react") return client.react(conv, seq, reaction, on, { id, cid });
     if (kind === "pin") return client.pin(conv, seq, on, { id });

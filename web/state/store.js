@@ -128,7 +128,11 @@ export class Store extends Users {
   /** Whether the user has a permission in the open conversation. Falls back to the account-wide
    * permissions until those of the conversation are loaded. */
   mayHere(right) {
-    return this.current?.rights?.includes(right) ?? this.may(right);
+    const one = this.current;
+    // The server lists the permissions of the group role, but also lets a server admin act as an owner.
+    const isOwners = one?.kind === "group" && ["pin", "invite"].includes(right) && one.rights?.includes("send");
+    if (isOwners && one.role === "member" && actingRole(one, this.client) === "owner") return true;
+    return one?.rights?.includes(right) ?? this.may(right);
   }
 
   /**
@@ -276,18 +280,19 @@ export class Store extends Users {
 
   /**
    * Opens a conversation at once, while `enter()` creates or joins it. The user can already write there, and the
-   * messages wait behind a placeholder. The response never navigates, because the user may be typing elsewhere by then.
+   * messages wait behind a placeholder. The response does not take the user back, who may be typing elsewhere by then.
    */
   async #openAhead(conv, title, enter) {
     if (this.client.conversations.has(conv) || this.#opening.has(conv)) return this.goTo(conv);
     this.#opening.set(conv, title);
     this.goTo(conv);
-    await this.attempt(() =>
-      enter().catch(error => {
-        this.unsent.keepDrafts({ conv }, error);
-        throw error;
-      }),
-    );
+    try {
+      const entered = await enter();
+      if (entered.conv !== conv && this.openConv === conv) this.goTo(entered.conv); // a server with other ids
+    } catch (error) {
+      this.unsent.keepDrafts({ conv }, error);
+      this.emit("problem", { text: errorText(error) });
+    }
     this.#opening.delete(conv);
     this.unsent.release(conv, conv);
     this.#prepareCurrent();

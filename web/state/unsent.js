@@ -16,7 +16,7 @@ export class Unsent {
     for (const name of ["ready", "outbox"]) client.on(name, () => this.#releaseOrphans());
     // Deferred, because the attachment tray returns its messages to the drafts on the same event.
     client.on("removed", (/** @type {{conv: string}} */ one) =>
-      queueMicrotask(() => this.keepDrafts(one, new CaucusError("conv_not_found"))),
+      queueMicrotask(() => this.keepDrafts(one, CaucusError.noLongerMember())),
     );
   }
 

@@ -2,6 +2,10 @@
 // and changes to messages (changes.js) are queued on top of this.
 
 import { CaucusError } from "../client/errors.js";
+import { t } from "../i18n/i18n.js";
+
+export const offlineError = () =>
+  new CaucusError("disconnected", t("The server cannot be reached. Check your connection."), { retry: true });
 
 /**
  * Makes the client's write commands fail at once while it is offline. The SDK would retry them invisibly, and closing
@@ -18,7 +22,7 @@ export function guardWrites(client) {
   for (const method of ["_write", "join", "leave"]) {
     const send = client[method].bind(client);
     client[method] = (/** @type {unknown[]} */ ...request) => {
-      if (isOffline) return Promise.reject(CaucusError.disconnected());
+      if (isOffline) return Promise.reject(offlineError());
       // Only the latest command can be repeated: in "on, off, on", the third must be sent. Each call has a new `cid`.
       const key = JSON.stringify([method, request], (name, value) => (name === "cid" ? undefined : value));
       if (latest?.key === key) return latest.response;

@@ -74,6 +74,11 @@ export class CaucusError extends Error {
     return new CaucusError("cannot_connect", `Cannot connect. ${hint}${cause.message.trim()}`, { cause });
   }
 
+  /** Creates the error for a message whose conversation the user was removed from. */
+  static noLongerMember() {
+    return new CaucusError("conv_not_found", "This conversation does not exist, or you are not a member.");
+  }
+
   /** Creates the error for a connection that ended before the response. The command may or may not have run. */
   static disconnected() {
     return new CaucusError("disconnected", "The connection was lost.", { retry: true });

@@ -129,7 +129,7 @@ export class Outbox {
     for (const entry of this.pending(conv))
       if (!this._keepsAbandoned || !this.refresh(entry) || entry.state === "acked" || entry.isPlaceholder)
         this.discard(entry);
-      else if (entry.state !== "failed") this.setState(entry, "failed", new CaucusError("conv_not_found"));
+      else if (entry.state !== "failed") this.setState(entry, "failed", CaucusError.noLongerMember());
   }
 
   get(cid, conv) {
