@@ -85,18 +85,20 @@ async function menuItemsOf(report, store, list) {
   const { conv, seq, message } = report;
   const author = message.hook_creator ?? message.from;
   const orNull = error => (error.retry ? Promise.reject(error) : null);
-  const [info, account, own] = await Promise.all([
+  const [info, account] = await Promise.all([
     !isDirect(report) && client.conversation(conv).catch(orNull),
     author !== store.me && client.user(author).catch(orNull),
-    client.known(conv).catch(orNull),
   ]);
+  const isMember = isDirect(report)
+    ? conv.split(":").slice(1).includes(store.me)
+    : info && (await client.members(conv, { users: [store.me] })).members.length > 0;
   const isGroup = info && !info.group_dm;
   const item = (icon, label, action) => ({ icon, label, run: () => list.attempt(action) });
   const confirm = text => store.emit("problem", { text });
   const onChanged = { update: () => confirm(t("Account disabled")) };
   return [
-    own && item("forward", t("Go to message"), () => location.assign(linkOf(conv, BASE, seq))),
-    !own && isGroup && item("forward", t("Join group"), () => joinAndShow(report, store)),
+    isMember && item("forward", t("Go to message"), () => location.assign(linkOf(conv, BASE, seq))),
+    !isMember && isGroup && item("forward", t("Join group"), () => joinAndShow(report, store)),
     item("person", t("View profile"), () => showCard(store, author)),
     isGroup &&
       account &&
