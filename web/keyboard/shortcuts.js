@@ -1,55 +1,10 @@
-// Global keyboard shortcuts, and the dialog that lists them.
+// Global keyboard shortcuts. help.js lists them.
 
-import { FORMATS } from "../editing/formatting.js";
-import { t } from "../i18n/i18n.js";
-import { showDialog } from "../ui/dialog.js";
-import { h } from "../ui/dom.js";
-import { isApple, isComposing, letterOf } from "../ui/keys.js";
+import { isComposing, letterOf } from "../ui/keys.js";
 import { Switcher } from "./switcher.js";
 
-const [CTRL, ALT] = isApple() ? ["⌘", "⌥"] : ["Ctrl", "Alt"];
-
-const listKeys = () => [
-  [t("Go to a conversation or a person"), CTRL, "K"],
-  [t("Previous conversation"), ALT, "↑"],
-  [t("Next conversation"), ALT, "↓"],
-  [t("Previous unread conversation"), ALT, "Shift", "↑"],
-  [t("Next unread conversation"), ALT, "Shift", "↓"],
-  [t("Move in the conversation list"), "↑", "↓"],
-  [t("Show a conversation's options"), "Shift", "F10"],
-  [t("Edit your last message"), "↑"],
-  [t("Start a new line"), "Shift", "Enter"],
-  [t("Send from inside a code block"), CTRL, "Enter"],
-  ...FORMATS.map(({ label, keys }) => [
-    label(),
-    CTRL,
-    ...keys.replace("alt", ALT).replace("shift", "Shift").split("+"),
-  ]),
-  [t("Undo"), CTRL, "Z"],
-  [t("Redo"), CTRL, "Shift", "Z"],
-  [t("Cancel, close, or leave the message box"), "Esc"],
-  [t("Move between messages"), "↑", "↓"],
-  [t("Show a message's actions"), "Enter"],
-  [t("Keyboard shortcuts"), "?"],
-  [t("Keyboard shortcuts (while typing)"), CTRL, "/"],
-];
-
-export function showKeys() {
-  showDialog(
-    t("Keyboard shortcuts"),
-    h(
-      "dl",
-      { class: "shortcuts" },
-      listKeys().flatMap(([text, ...keys]) => [
-        h("dt", {}, text),
-        h(
-          "dd",
-          {},
-          keys.map(key => h("kbd", {}, key)),
-        ),
-      ]),
-    ),
-  );
+export function showKeys(store) {
+  store.attempt(async () => (await import("./help.js")).showHelp());
 }
 
 /** Moves the focus to the composer for a printable key that nothing else takes. The browser then types the key there. */
@@ -69,7 +24,7 @@ export function followKeys(store, { list, ...handlers }, signal) {
     if (altKey && step) return () => (shiftKey ? list.openNextUnread(step) : list.openNext(step));
     // In a text input, "?" must type the character, even if the input is empty.
     const asksForKeys = hasCtrl ? key === "/" : key === "?" && !target.matches("input, textarea");
-    return asksForKeys ? showKeys : null;
+    return asksForKeys ? () => showKeys(store) : null;
   };
   addEventListener(
     "keydown",

@@ -10,12 +10,6 @@ import { PagedList } from "../ui/paged_list.js";
 /** The server's maximum page size for `conv.members`. */
 const PAGE = 100;
 
-/** Returns the open conversation's receipts as a Map: user -> {delivered, read}. Undefined if unavailable. */
-export function receiptsOf(store) {
-  const one = store.current;
-  return isLargeGroup(one) ? undefined : store.membersOf(one?.conv);
-}
-
 function userRow(user, store) {
   return h("li", {}, userAvatar(user, store, { size: "tiny" }), h("bdi", {}, store.profiles.nameOf(user)));
 }
@@ -52,7 +46,7 @@ function pagedReaders(seq, store) {
 }
 
 function knownReaders(seq, store) {
-  const receipts = receiptsOf(store);
+  const { receipts } = store;
   const others = [...(receipts?.keys() ?? [])].filter(user => user !== store.me);
   const hasRead = user => receipts.get(user).read >= seq;
   if (others.length === 0) return [h("p", {}, receipts ? t("Nobody else is here.") : t("Loading…"))];

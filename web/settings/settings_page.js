@@ -1,6 +1,5 @@
 // The user settings page.
 
-import { showOwnFiles } from "../files/own_files.js";
 import { LANGUAGES, t } from "../i18n/i18n.js";
 import { chooseLanguage, chosenLanguage } from "../i18n/page.js";
 import { showKeys } from "../keyboard/shortcuts.js";
@@ -9,7 +8,6 @@ import { editProfile, showBlocked } from "../users/loader.js";
 import { field } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { isTouchScreen } from "../ui/keys.js";
-import { deviceSettings, sharedSettings } from "./notification_settings.js";
 import { themeField } from "./theme.js";
 
 function section(title, ...rows) {
@@ -53,10 +51,11 @@ function sectionsOf(
   { alerts, emailSection, onPassword, onTwoFactor, onSessions, onLogoutEverywhere, onExport, onRemove },
 ) {
   const knows = op => store.client.knows(op);
+  const build = async name => (await import("./notification_settings.js"))[name](store, alerts);
   const endsTokens = knows("token.renew");
   return [
-    section(t("Notifications on this device"), deviceSettings(store, alerts)),
-    section(t("Notifications on all devices"), knows("notifications.set") && sharedSettings(store, alerts)),
+    optionalSection(t("Notifications on this device"), () => build("deviceSettings")),
+    knows("notifications.set") && optionalSection(t("Notifications on all devices"), () => build("sharedSettings")),
     optionalSection(t("Email"), emailSection),
     section(t("Appearance"), h("div", { class: "settings-fields" }, themeField(), compactSetting(store))),
     section(
@@ -64,7 +63,7 @@ function sectionsOf(
       languageField(store),
       knows("profile.set") && store.may("profile") && link("person", t("Your profile"), () => editProfile(store)),
       knows("block.add") && link("block", t("Blocked users"), () => showBlocked(store)),
-      !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), showKeys),
+      !isTouchScreen() && link("keyboard", t("Keyboard shortcuts"), () => showKeys(store)),
     ),
     section(
       t("Security"),
@@ -75,7 +74,10 @@ function sectionsOf(
     ),
     section(
       t("Your data"),
-      knows("file.list") && link("file", t("Your files"), () => showOwnFiles(store)),
+      knows("file.list") &&
+        link("file", t("Your files"), () =>
+          store.attempt(async () => (await import("../files/own_files.js")).showOwnFiles(store)),
+        ),
       knows("file.link") && link("download", t("Download my data"), onExport),
       knows("account.remove") && store.may("account") && link("trash", t("Delete account"), onRemove),
     ),

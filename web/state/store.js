@@ -1,6 +1,7 @@
 // The web client's UI state on top of the SDK: the open conversation, the position of the "new messages"
 // divider, and the actions that views can trigger.
 
+import { isLargeGroup } from "../client/conversation.js";
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { countReplies, isInTimeline, withoutReplies } from "../client/threads.js";
 import { randomId } from "../client/timers.js";
@@ -104,6 +105,11 @@ export class Store extends Users {
 
   get current() {
     return this.client.conversations.get(this.openConv) ?? null;
+  }
+
+  /** The open conversation's receipts as a Map: user -> {delivered, read}. Undefined if unavailable. */
+  get receipts() {
+    return isLargeGroup(this.current) ? undefined : this.membersOf(this.current?.conv);
   }
 
   /** The title of the open conversation while it is being created or joined, otherwise undefined. */

@@ -2,7 +2,6 @@
 
 import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
-import { receiptsOf, showReaders } from "../reading/readers.js";
 import { ScrollPosition } from "../reading/scroll_position.js";
 import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
@@ -11,7 +10,7 @@ import { rowsOf, tickOf } from "../ui/rows.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { revealInLongText } from "./long_text.js";
 import { MessageActions } from "./message_actions.js";
-import { openReactions } from "./message_menu.js";
+import { openReactions, openReaders } from "./message_menu.js";
 import { drawnRow, keyOf, stopRows } from "./message_row.js";
 
 /** How long a message stays highlighted after a jump to it. */
@@ -54,7 +53,7 @@ export class MessageList {
       react: (message, reaction) => store.toggleReaction(message, reaction),
       goTo: onGoTo,
       openThread: seq => store.reading.openThread(seq),
-      showReaders: (tick, seq) => showReaders(tick, seq, store),
+      showReaders: (tick, seq) => openReaders(tick, seq, store),
     };
     this.#build(label);
     onLongPress(this.#list, target => this.#findPressAction(target));
@@ -228,7 +227,7 @@ export class MessageList {
           .pending(store.openConv)
           .some(({ state, tries, isPlaceholder }) => isPlaceholder || (state === "sending" && tries)),
       now: store.client.nodeTime(),
-      tickOf: seq => tickOf(seq, receiptsOf(store), me),
+      tickOf: seq => tickOf(seq, store.receipts, me),
       animate: ({ message, entry }) => entry || message.seq > this.#drawnSeen,
     };
     const items = rows.flatMap(row => [row, ...stopRows(row, this.#context)]);

@@ -4,7 +4,6 @@ import { BASE } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { removeAuthorItem } from "../moderation/remove_member.js";
 import { reportMessage } from "../users/loader.js";
-import { showReaders } from "../reading/readers.js";
 import { copyText } from "../ui/clipboard.js";
 import { textOf } from "../ui/format.js";
 import { linkOf } from "../ui/names.js";
@@ -16,6 +15,17 @@ async function copy(store, text) {
 /** Opens the list of users who reacted. `first` is the reaction to list first, if any. */
 export function openReactions(message, store, first) {
   store.attempt(async () => (await import("../reading/responders.js")).showReactions(message, store, first));
+}
+
+/** Opens the read receipts of a message at `anchor`. */
+export function openReaders(anchor, seq, store) {
+  const { openConv } = store;
+  store.attempt(async () => {
+    const { showReaders } = await import("../reading/readers.js");
+    // A render may have replaced the message's row meanwhile.
+    const shown = anchor.isConnected ? anchor : document.querySelector(`[data-seq="${seq}"] .tick`);
+    if (shown && store.openConv === openConv) showReaders(shown, seq, store);
+  });
 }
 
 /** Returns a message's menu items for `openMenu`. `button` is the element at which the menu opens. */
@@ -41,7 +51,7 @@ export function menuItemsOf(message, store, button) {
       run: () => openReactions(message, store),
     },
     isOwn &&
-      isInConversation && { icon: "checks", label: t("Read receipts"), run: () => showReaders(button, seq, store) },
+      isInConversation && { icon: "checks", label: t("Read receipts"), run: () => openReaders(button, seq, store) },
     isInConversation && {
       icon: "unread",
       label: t("Mark as unread"),
