@@ -74,7 +74,7 @@ describe("contacts in the web client", {
     const anna = await annaAt({ viewport: PHONE, hasTouch: true });
     const { page } = anna;
     await page.getByRole("button", { name: "Contacts", exact: true }).tap();
-    const wide = await page.evaluate(() => document.querySelector(".contacts-dialog").scrollWidth <= innerWidth);
+    const wide = await page.locator(".contacts-dialog").evaluate(dialog => dialog.scrollWidth <= innerWidth);
     assert.ok(wide);
     await page.getByRole("button", { name: /^C?\s*clara/ }).tap();
     await page.locator(".contacts-dialog").waitFor({ state: "hidden" });

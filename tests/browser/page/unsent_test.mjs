@@ -81,6 +81,7 @@ withClub("typed text", ["--directory", "all"], club => {
     await button(page, "Show").click();
     await button(page, "Discard").nth(1).waitFor();
     assert.deepEqual(await page.locator("dialog blockquote").allTextContents(), ["A long message", "A draft"]);
+    await page.getByText("you are not a member").first().waitFor();
     await checkScreen(page, "not_sent");
     await button(page, "Discard").first().click();
     await button(page, "Discard").click();

@@ -57,7 +57,7 @@ export class Network {
 
   /** Responds to the commands `op` with `forbidden`, until `restore`. */
   reject(op) {
-    const err = { code: "forbidden", text: "", retry: false };
+    const err = { code: "forbidden", text: "You don't have permission to do that.", retry: false };
     this.#intercept = { op, handle: ({ rid }, socket) => socket.send(JSON.stringify({ re: rid, err })) };
   }
 }
