@@ -151,7 +151,8 @@ export class Changes {
   /** @param {Change} change */
   async #request({ kind, conv, seq, id, cid, at, on, reaction, body, text: typed }) {
     const { client, mentions } = this.#store;
-    if (Date.now() - at > AGE_MAX_MS) throw new CaucusError("expired", t("The message expired while waiting for a connection."));
+    if (Date.now() - at > AGE_MAX_MS)
+      throw new CaucusError("expired", t("The message expired while waiting for a connection."));
     if (kind === "delete") return client.deleteMessage(conv, seq, { id });
     if (kind === "react") return client.react(conv, seq, reaction, on, { id, cid });
     if (kind === "pin") return client.pin(conv, seq, on, { id });
