@@ -64,3 +64,11 @@ export function filesText(files) {
       : tn("{count} file", "{count} files", files.length);
   return arePictures ? t("Image") : fileNameOf(files[0]);
 }
+
+/** Browsers report no MIME type for some of these formats. */
+const VIDEO_NAME = /\.(mp4|m4v|mov|3g[p2]|lr[vf]|insv|360|webm|mkv|avi|m2?ts|mpe?g|wmv|mxf)$/i;
+
+/** @param {{type: string, name: string}} file */
+export function isVideo({ type, name }) {
+  return type.startsWith("video/") || VIDEO_NAME.test(name);
+}

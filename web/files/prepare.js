@@ -4,9 +4,8 @@
 import { t } from "../i18n/i18n.js";
 import { h } from "../ui/dom.js";
 import { readAnimation } from "./animation.js";
-import { boxOf, isAvif, kindOf } from "./kinds.js";
+import { boxOf, isAvif, isVideo, kindOf } from "./kinds.js";
 import { encodePreview } from "./preview.js";
-import { isVideo, removeVideoMetadata } from "./video.js";
 
 /** Photos are also detected by extension, because browsers report no MIME type for some of these formats. */
 const PHOTO_NAME = /\.(jpe?g|hei[cf]|tiff?|jxl|dng|cr[23]|nef|arw|orf|raf|rw2)$/i;
@@ -141,7 +140,7 @@ async function measureVideo(file) {
 export async function prepareFile(file, { isOriginal }) {
   const mustClean = !isOriginal && mayHaveCameraData(file);
   if (isPhoto(file) || kindOf(file) === "picture") return preparePicture(file, mustClean);
-  const cleaned = mustClean && (await removeVideoMetadata(file).catch(rejectCleanup));
+  const cleaned = mustClean && (await (await import("./video.js")).removeVideoMetadata(file).catch(rejectCleanup));
   return {
     file: cleaned ? new File([cleaned], file.name, { type: file.type }) : file,
     ...(kindOf(file) === "video" && (await measureVideo(file))),

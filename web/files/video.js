@@ -1,16 +1,9 @@
-// Recognises videos, and strips their location and camera metadata.
+// Strips the location and camera metadata of videos.
 
 import { EBML_HEADER, removeMatroskaMetadata } from "./matroska.js";
 import { removeMp4Metadata } from "./mp4.js";
 
-/** Browsers report no MIME type for some of these formats. */
-const VIDEO_NAME = /\.(mp4|m4v|mov|3g[p2]|lr[vf]|insv|360|webm|mkv|avi|m2?ts|mpe?g|wmv|mxf)$/i;
 const SNIFFED_BYTES = 1024;
-
-/** @param {{type: string, name: string}} file */
-export function isVideo({ type, name }) {
-  return type.startsWith("video/") || VIDEO_NAME.test(name);
-}
 
 /**
  * Returns a Blob of the same size. Throws a RangeError if the file cannot be cleaned, as in any other format.

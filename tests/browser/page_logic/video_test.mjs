@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { it } from "node:test";
-import { isVideo, removeVideoMetadata } from "../../../web/files/video.js";
+import { isVideo } from "../../../web/files/kinds.js";
+import { removeVideoMetadata } from "../../../web/files/video.js";
 
 const read = name => readFileSync(new URL(`../files/videos/${name}`, import.meta.url));
 const clean = async bytes => Buffer.from(await (await removeVideoMetadata(new Blob([bytes]))).arrayBuffer());
