@@ -301,6 +301,15 @@ task<frame::reply> user_commands::on(caller call, frame::block_list request) {
   if (page.users.size() > limit) {
     page.users.pop_back();
     page.next = page.users.back().value();
+  } else if (request.after.empty() && !page.users.empty()
+             && services_->settings.cluster_version() >= version_1_3) {
+    std::string names;
+    for (const auto& user : page.users)
+      names.append(user.value()).push_back(' ');
+    page.digest = std::to_string(stable_hash(names));
+    page.unchanged = page.digest == request.known;
+    if (page.unchanged)
+      page.users.clear();
   }
   co_return frame::with_units(std::move(page), units);
 }

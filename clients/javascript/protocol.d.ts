@@ -2159,6 +2159,9 @@ export interface BlockListFields {
   /** The maximum number of results per page. 0 selects the default of 100. Values above 1000
    * are treated as 1000. */
   limit?: number;
+  /** The `digest` of an earlier response. If it is still the same, the response has `unchanged`
+   * and no users. */
+  known?: string;
 }
 
 /** The response to `block.list`. */
@@ -2166,6 +2169,11 @@ export interface BlockPage {
   users: string[];
   /** The cursor for the next page, to pass as `after`. Omitted on the last page. */
   next?: string;
+  /** Identifies the list, for `known`. Set only if one page holds the whole list, and it is not
+   * empty. */
+  digest?: string;
+  /** True if `digest` equals `known`. `users` is then empty. */
+  unchanged?: true;
 }
 
 /** Sets the caller's notification level for a conversation. */
@@ -5283,6 +5291,9 @@ export interface Methods<B = Body> {
     /** The maximum number of results per page. 0 selects the default of 100. Values above 1000
      * are treated as 1000. */
     limit?: number;
+    /** The `digest` of an earlier response. If it is still the same, the response has `unchanged`
+     * and no users. */
+    known?: string;
   }): Promise<BlockPage>;
   /** Sets the caller's notification level for a conversation.
    * @param conv A conversation id. Clients must treat it as opaque.

@@ -3549,6 +3549,11 @@ components:
           type: integer
           minimum: 0
           description: The maximum number of results per page. 0 selects the default of 100. Values above 1000 are treated as 1000.
+        known:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `digest` of an earlier response. If it is still the same, the response has `unchanged` and no users.
       required:
         - op
     BlockListReply:
@@ -3574,6 +3579,16 @@ components:
             $ref: "#/components/schemas/UserId"
         next:
           $ref: "#/components/schemas/Next"
+        digest:
+          type: string
+          minLength: 1
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: Identifies the list, for `known`. Set only if one page holds the whole list, and it is not empty.
+        unchanged:
+          type: boolean
+          const: true
+          description: True if `digest` equals `known`. `users` is then empty.
     BlockRemoveCommand:
       type: object
       description: Unblocks a user.

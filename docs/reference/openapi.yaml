@@ -5255,6 +5255,11 @@ components:
           minimum: 0
           description: The maximum number of results per page. 0 selects the default of 100. Values above 1000 are treated as 1000.
           format: int64
+        known:
+          type: string
+          maxLength: 64
+          pattern: ^[^\u0000-\u001f\u007f]*$
+          description: The `digest` of an earlier response. If it is still the same, the response has `unchanged` and no users.
       required:
         - op
     BlockRemoveCommand:

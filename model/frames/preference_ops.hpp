@@ -70,6 +70,9 @@ struct block_list {
 
   std::string after; // the previous page's `next`, or empty
   std::uint32_t limit = 0;
+  std::string known{};
+
+  static constexpr std::tuple added_fields{added_field{&block_list::known, 6}};
 
   static constexpr declaration declared{.name = "block.list",
                                         .where = runs_at::own_user,
@@ -88,6 +91,9 @@ struct block_list {
     d.optional("limit", limit, api::clamped(0, limits::blocks_max),
                "The maximum number of results per page. 0 selects the default "
                "of 100.");
+    d.optional("known", known, api::text(0, limits::user_bytes_max),
+               "The `digest` of an earlier response. If it is still the same, "
+               "the response has `unchanged` and no users.");
   }
 
   void named_rights(auto&) const {}

@@ -547,11 +547,22 @@ struct block_page {
 
   std::vector<user_id> users{};
   std::string next{};
+  std::string digest{};
+  bool unchanged = false;
+
+  static constexpr std::tuple added_fields{
+    added_field{&block_page::digest, 6},
+    added_field{&block_page::unchanged, 6}};
 
   void describe(auto& d) const {
     d.object("BlockPage", "The response to `block.list`.");
     d.required("users", users, api::list(0, limits::blocks_max));
     d.optional("next", next, api::next);
+    d.optional("digest", digest, api::text(1, limits::user_bytes_max),
+               "Identifies the list, for `known`. Set only if one page holds "
+               "the whole list, and it is not empty.");
+    d.optional("unchanged", unchanged,
+               "True if `digest` equals `known`. `users` is then empty.");
   }
 };
 

@@ -11,6 +11,9 @@ export class Blocks extends UserList {
   #guard = new StaleGuard();
   /** Collapsed messages that the user has expanded, as "CONV SEQ". */
   #unfolded = new Set();
+  /** The server's digest of the list, or null after any change. With it, the server need not send the list again. */
+  #digest = null;
+  #changes = 0;
 
   constructor(client, onChange, timers = realTimers) {
     super(onChange);
@@ -19,13 +22,36 @@ export class Blocks extends UserList {
       this.#guard.record(user);
       this.set(user, on);
     });
-    const loader = new Loader({ client, timers, load: () => this.loadPages(range => client.blocks(range)) });
+    const loader = new Loader({ client, timers, load: () => this.#load() });
     // Reload the block list after a reconnect (`ready`) or after the server has skipped events (`heads`).
     for (const name of ["ready", "heads"])
       client.on(name, () => {
         if (client.knows("block.list")) loader.request("blocks");
         loader.flush();
       });
+  }
+
+  async #load() {
+    const [known, changes] = [this.#digest, this.#changes];
+    let digest;
+    await this.loadPages(async range => {
+      const page = await this.#client.blocks({ ...range, ...(known && { known }) });
+      ({ digest } = page);
+      return page.unchanged ? { users: this.users } : page;
+    });
+    this.#digest = (changes === this.#changes && digest) || null;
+  }
+
+  set(user, isListed) {
+    this.#digest = null;
+    ++this.#changes;
+    super.set(user, isListed);
+  }
+
+  /** Saves the list in the offline cache. The digest comes second, because restoring the list resets it. */
+  keepIn(cache) {
+    cache.keep("blocks", this);
+    cache.keep("blocks_digest", { save: () => this.#digest, restore: digest => (this.#digest = digest) });
   }
 
   save() {

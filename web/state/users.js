@@ -45,7 +45,7 @@ export class Users extends Emitter {
       client.cache.saveSoon();
       this.changed();
     });
-    client.cache.keep("blocks", this.blocks);
+    this.blocks.keepIn(client.cache);
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
     for (const name of ["ready", "rights.changed"]) client.on(name, () => this.#contactsWanted && this.#loadContacts());

@@ -215,7 +215,7 @@ export class Commands {
 
   async blocks(options = {}) {
     return this._read("block.list", {},
-      checkedOptions(options, "after", "limit"));
+      checkedOptions(options, "after", "limit", "known"));
   }
 
   async setNotify(conv, level, options = {}) {

@@ -149,3 +149,29 @@ it("the list of blocks keeps changes that come while it loads", async () => {
   await settled();
   assert.deepEqual(blocks.users, ["b", "c"]);
 });
+
+it("a reload names the cached list of blocks, unless that has changed", async () => {
+  const asked = [];
+  const open = saved => {
+    const client = fakeClient({
+      async blocks({ known }) {
+        asked.push(known);
+        return known === "1" ? { users: [], digest: "1", unchanged: true } : { users: ["a"], digest: "1" };
+      },
+    });
+    const [blocks, parts] = [new Blocks(client, () => {}), new Map()];
+    blocks.keepIn({ keep: (name, part) => parts.set(name, part) });
+    for (const [name, value] of saved) parts.get(name).restore(value);
+    client.emit("ready");
+    return { client, blocks, save: () => [...parts].map(([name, part]) => [name, part.save()]) };
+  };
+  let saved = [];
+  for (const hasEvent of [false, true, false]) {
+    const { client, blocks, save } = open(saved);
+    await settled();
+    assert.deepEqual(blocks.users, ["a"]);
+    if (hasEvent) client.emit("block", { user: "b", on: true });
+    saved = save();
+  }
+  assert.deepEqual(asked, [undefined, "1", undefined]);
+});

@@ -87,6 +87,11 @@ test("one page has all blocked users, but only 100 by default", async () => {
     await shop.ask("user.put", { user });
     await shop.ask("block.add", { user, as: "bob" });
   }
-  assert.deepEqual(await bob.ask("block.list", { limit: 5000 }), { users: users.sort() });
+  const { digest, ...page } = await bob.ask("block.list", { limit: 5000 });
+  assert.deepEqual(page, { users: users.sort() });
+  const known = { limit: 5000, known: digest };
+  assert.deepEqual(await bob.ask("block.list", known), { users: [], digest, unchanged: true });
+  await bob.ask("block.remove", { user: users[0] });
+  assert.deepEqual((await bob.ask("block.list", known)).users, users.slice(1));
   assert.equal((await bob.ask("block.list", {})).users.length, 100);
 });

@@ -1017,11 +1017,17 @@ class Commands(Sender):
 
     def blocks(
         self,
+        *,
+        known: str | None = None,
     ) -> AsyncIterator[str]:
         """Lists the users that the caller has blocked.
 
-        Paginates automatically, and yields each item."""
+        Paginates automatically, and yields each item.
+
+        `known`: The `digest` of an earlier response. If it is still the same, the response
+        has `unchanged` and no users."""
         return self._rows("block.list", "users", **{
+            **given(known=known),
         })
 
     async def set_notify(

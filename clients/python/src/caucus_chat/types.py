@@ -1875,10 +1875,15 @@ ContactPage = TypedDict("ContactPage", {
 BlockPage = TypedDict("BlockPage", {
     "users": list[str],
     "next": NotRequired[str],
+    "digest": NotRequired[str],
+    "unchanged": NotRequired[Literal[True]],
 })
 """The response to `block.list`.
 
-`next`: The cursor for the next page, to pass as `after`. Omitted on the last page."""
+`next`: The cursor for the next page, to pass as `after`. Omitted on the last page.
+`digest`: Identifies the list, for `known`. Set only if one page holds the whole
+list, and it is not empty.
+`unchanged`: True if `digest` equals `known`. `users` is then empty."""
 
 Profile = TypedDict("Profile", {
     "user": str,
