@@ -186,7 +186,7 @@ class Client(unittest.IsolatedAsyncioTestCase):
             self.assertEqual((await anext(again))["seq"], 7)
         self.assertEqual(self.node.ops("sync")[-1]["since"], {"g": 6})
 
-    async def test_load_all_lists_the_conversations_four_pages_at_a_time(self) -> None:
+    async def test_connecting_lists_all_conversations_four_pages_at_a_time(self) -> None:
         ids = [f"a:{number}" for number in range(1000, 3000)]
         positions: list[int] = []  # of each answered request in its chain of round trips
         errors = [CaucusError("rate_limited", "", retry=True)]
@@ -202,15 +202,11 @@ class Client(unittest.IsolatedAsyncioTestCase):
             positions.append(position)
             page = ids[::20] if "order" in fields else [id_ for id_ in ids if id_ > fields.get("after", "")][:100]
             rows = [{"conv": id_, "head": 1} for id_ in page]
-            return {"conversations": rows, "cursor": "c", **({"next": page[-1]} if len(page) == 100 else {})}
+            return {"conversations": rows, **({"next": page[-1]} if len(page) == 100 else {})}
 
         self.enterContext(mock.patch("caucus_chat.client.Connection.request", side_effect=request))
         self.enterContext(mock.patch("caucus_chat.conversation_list.retry_wait", return_value=0))
         async with CaucusClient(self.url, "new") as client:
-            self.assertEqual(len(positions), 1)
-            self.assertWarns(UserWarning, lambda: client.since)
-        positions.clear()
-        async with CaucusClient(self.url, "new", load_all=True) as client:
             self.assertEqual(sorted(client.since), ids)
         self.assertLessEqual(max(positions), 12)
         self.assertLessEqual(len(positions), 22)

@@ -231,20 +231,6 @@ class Order(unittest.IsolatedAsyncioTestCase):
                 first = await self.resume(Inbox(self.ask_restored, position), kept, kept * SECOND + 1)
                 self.assertIn(first, range(kept - 150, kept + 2))
 
-    async def test_a_restore_does_not_replay_a_conversation_that_was_not_loaded(self) -> None:
-        async def ask(op: str, fields: dict[str, Any]) -> dict[str, Any]:
-            if op == "conv.list":
-                return {"conversations": [{"conv": "g", "head": len(self.log)}]}
-            if fields.get("conv") == "recent":
-                return {"messages": [last], "from_seq": 1, "more": False}
-            return await self.ask_restored(op, fields)
-
-        last = {"seq": 1, "id": str(40 * SECOND)}
-        inbox = Inbox(ask, {})
-        inbox.start_at([{"conv": "recent", "head": 1, "last": last}], "before", has_all=False)
-        with self.assertLogs("caucus_chat"):
-            self.assertEqual(await self.resume(inbox, 30, 50 * SECOND), 31)
-
     async def test_too_many_uncertain_entries_raise_an_error(self) -> None:
         inbox = Inbox(self.ask_restored, json.dumps({"since": {"g": 1500}, "cursor": "c", "id": str(1500 * SECOND)}))
         with self.assertLogs("caucus_chat"), self.assertRaisesRegex(CaucusError, "only timestamps"):

@@ -72,14 +72,6 @@ describe("the Python SDK", () => {
       );
   });
 
-  test("connects with one page of conversations, and delivers only the new events of the others", async t => {
-    const node = await Node.start({ args: ["--user-commands-per-second", "0"] });
-    t.after(() => node.remove());
-    const [ann] = await node.accounts("ann");
-    const args = [join(home, "tests/long_list.py"), node.http, await addKey(node, "shop"), ann.token];
-    assert.match((await promisify(execFile)(python, args, { cwd: directory })).stdout, /all worked/);
-  });
-
   test("loses and repeats no streamed text while its server is killed", async () => {
     const node = await Node.start();
     const [ann, bob] = await node.accounts("ann", "bob");

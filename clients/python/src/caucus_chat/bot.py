@@ -153,7 +153,7 @@ class Bot:
             raise ValueError("the bot needs an API key")
         if not (isinstance(concurrency, int) and concurrency > 0):
             raise ValueError("concurrency must be a positive integer")
-        self.client: CaucusClient = _BotClient(url, key, load_all=True)
+        self.client: CaucusClient = _BotClient(url, key)
         """The client for all other commands. Do not iterate over it, and do not send read receipts."""
         self.client._inbox.replay_max = float("inf")  # repeated events only schedule a conversation
         self._message_handlers: list[_Handler[Any]] = []

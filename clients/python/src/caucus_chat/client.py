@@ -7,7 +7,6 @@ import itertools
 import logging
 import random
 import time
-import warnings
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping
 from typing import Any, Self, cast
 
@@ -100,9 +99,6 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
     `since`, only new events are delivered. `since` may also map each `conv` to the latest `seq` that you have, but
     then the client cannot detect a restore from backup. A conversation that is missing from `since` is replayed from
     the point where the user joined.
-
-    `connect` loads only the 100 most recent conversations, and any other at its first event. With `load_all`, it loads
-    all of them, so that `client.since` is complete.
     """
 
     _reread_s = 5.0  # polling only covers events missed while disconnected
@@ -115,7 +111,6 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         *,
         since: str | Mapping[str, int] | None = None,
         device: str = "",
-        load_all: bool = False,
     ) -> None:
         self.me = ""  # the user's own id, once connected
         self.hello: dict[str, Any] = {}  # the latest `hello` response: `role`, `may_invite`, ...
@@ -131,7 +126,6 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
         self._device = device
         self._connection_state: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
         self._begins_now = since is None
-        self._loads_all = checked_type(load_all, bool, "load_all", "a bool")
         self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
         self._preconditions = Preconditions()
         self._typists = Typists(self._inbox.take)
@@ -144,12 +138,7 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
 
     @property
     def since(self) -> dict[str, int]:
-        """Maps each loaded conversation to the latest `seq` that the application has received.
-
-        To resume from this map, create the client with `load_all`. Otherwise use `position`.
-        """
-        if not self._inbox.has_all:
-            warnings.warn("`since` omits older conversations: use `position`, or pass load_all=True", stacklevel=2)
+        """Maps each conversation to the latest `seq` that the application has received."""
         return self._inbox.since
 
     @property
@@ -452,12 +441,10 @@ class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
             raise CaucusError("no_token", f"the token callback failed: {error!r}", retry=True) from error
 
     async def _begin_now(self, connection: Connection) -> None:
-        """Starts each conversation at its latest seq, so that only new events are delivered."""
+        """Lists all conversations and starts each at its latest seq, so that only new events are delivered."""
         page = await connection.request("conv.list", {"order": "recent", "limit": 100})
         cursor = None if page.get("partial") else page.get("cursor")
         rows = page["conversations"]
-        has_all = not ("next" in page or page.get("partial"))
-        if not has_all and (self._loads_all or not cursor):  # only a cursor marks the start of unlisted conversations
-            rows += await list_all_conversations(connection.request, [row["conv"] for row in rows])
-            has_all = True
-        self._inbox.start_at(rows, cursor, has_all=has_all)
+        if "next" in page or page.get("partial"):
+            rows += await list_all_conversations(connection, [row["conv"] for row in rows])
+        self._inbox.start_at(rows, cursor)

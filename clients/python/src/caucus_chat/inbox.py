@@ -6,10 +6,9 @@ import json
 import logging
 import math
 import random
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 from typing import Any
 
-from .conversation_list import Ask, list_all_conversations
 from .errors import CaucusError
 from .restore import KnownIds
 
@@ -65,20 +64,18 @@ class Inbox:
     `ask(op, fields)` sends a command, waiting for a connection if necessary.
     """
 
-    def __init__(self, ask: Ask, since: str | Mapping[str, int]) -> None:
+    def __init__(
+        self, ask: Callable[[str, dict[str, Any]], Awaitable[dict[str, Any]]], since: str | Mapping[str, int]
+    ) -> None:
         saved = _parse_position(since)
         self.since: dict[str, int] = dict(saved["since"])  # conv -> latest seq returned by `next`
         self._seen = dict(self.since)  # like `since`, but includes the events queued in `_ready`
         self._left: dict[str, int] = {}  # like `_seen`, for conversations that the user has left
-        # A sync cursor up to which `next` has returned all events. The conversations that are missing from `since`
-        # resume there. None if all conversations are loaded.
-        self._base: str | None = saved.get("base")
-        self._cursor = self._base  # the sync cursor; without it, `sync` sends each conversation's seq
+        self._cursor: str | None = None  # the sync cursor; without it, `sync` sends each conversation's seq
         # The saved sync cursor may be ahead of what the application processed, so it is used only to detect that the
         # server was restored from a backup.
         self._saved_cursor: str | None = saved.get("cursor")
-        # The conversations with new events since the sync cursor was issued.
-        self._touched: set[str] = set(self.since) if self._base else set()
+        self._touched: set[str] = set()  # conversations with new events since the sync cursor was issued
         # The (id, seq) of the newest event in each recently active conversation, to detect a server data rollback.
         self._newest: dict[str, tuple[int, int]] = {conv: (int(id_), seq) for conv, id_, seq in saved.get("newest", ())}
         self._known = KnownIds(
@@ -97,11 +94,6 @@ class Inbox:
         self._has_room = asyncio.Event()
 
     @property
-    def has_all(self) -> bool:
-        """Whether a conversation that is not loaded must be one that the user has newly joined."""
-        return self._base is None
-
-    @property
     def position(self) -> str:
         """A checkpoint. A new inbox that gets it as `since` resumes after the last event returned by `next`."""
         return json.dumps(
@@ -111,7 +103,6 @@ class Inbox:
                 "id": str(self._known.newest),
                 "samples": [str(id_) for id_ in self._known.samples],
                 "newest": [(conv, str(id_), seq) for conv, (id_, seq) in self._newest.items()],
-                **({} if self.has_all else {"base": self._base}),
             }
         )
 
@@ -126,12 +117,7 @@ class Inbox:
             self.since[event["conv"]] = event["seq"]
         elif event["ev"] == "conv.removed":
             self.since.pop(event["conv"], None)
-        self._advance_base()
         return event
-
-    def _advance_base(self) -> None:
-        if self._base and self._cursor and self._ready.empty():
-            self._base = self._cursor
 
     def end(self, error: Exception) -> None:
         """Ends the event stream. `next` raises `error` after the queued events."""
@@ -162,12 +148,8 @@ class Inbox:
             self._raw.get_nowait()
         self._raw.put_nowait(None)
 
-    def start_at(self, rows: list[dict[str, Any]], cursor: str | None, *, has_all: bool = True) -> None:
-        """Starts each conversation in these `conv.list` results at its latest seq, skipping its history.
-
-        Unless `has_all`, the user's other conversations start at `cursor`.
-        """
-        self._base = None if has_all else cursor
+    def start_at(self, rows: list[dict[str, Any]], cursor: str | None) -> None:
+        """Starts each conversation in these `conv.list` results at its latest seq, skipping its history."""
         self._cursor = cursor
         for row in rows:
             conv, head = row["conv"], row["head"]
@@ -193,26 +175,24 @@ class Inbox:
             await self._take_append(event)
             return
         if "seq" in event:
-            if not await self._track(conv, event["seq"]):
-                return
+            if conv not in self._seen:
+                await self._begin(conv)
+                self._seen.setdefault(conv, event["seq"] - 1)
             await self._fill(conv, event["seq"] - 1)
             await self._put_entry(event)
             self._touched.add(conv)
             if self._cursor and len(self._touched) > _TOUCHED_MAX:
                 self._plan_sync(_CHECKPOINT_S)
             return
-        if event["ev"] == "conv.removed" and self._may_be_member(conv):
+        if event["ev"] == "conv.removed" and conv in self._seen:
             self._leave(conv)
         await self._put(event)
         if event["ev"] == "conv.added" and conv not in self._seen:
             await self._begin(conv)
 
-    def _may_be_member(self, conv: str) -> bool:
-        return conv in self._seen or not (self.has_all or conv in self._left)
-
     def _leave(self, conv: str) -> None:
         """Stops tracking a conversation. Keeps its seq, to avoid duplicates if the user is in fact still a member."""
-        self._left[conv] = self._seen.pop(conv, 0)
+        self._left[conv] = self._seen.pop(conv)
         if len(self._left) > _LEFT_MAX:
             del self._left[next(iter(self._left))]
 
@@ -228,25 +208,14 @@ class Inbox:
                 raise
             return {}
 
-    async def _track(self, conv: str, seq: int) -> bool:
-        """Loads the conversation of a live event. Returns False if the event is old, or is left to a later `sync`."""
-        if conv not in self._seen and not await self._begin(conv):
-            self._seen[conv] = seq - 1
-        return conv in self._seen
-
-    async def _begin(self, conv: str) -> bool:
-        """Loads a newly seen conversation. Returns False if the user is no longer a member.
+    async def _begin(self, conv: str) -> None:
+        """Loads a newly seen conversation from the point where the user joined.
 
         Its first entries may predate this connection, and `sync` may have run too early to report them.
         """
-        if not (row := await self._ask_as_member("conv.info", {"conv": conv})):
-            return False
-        if self.has_all:
+        if row := await self._ask_as_member("conv.info", {"conv": conv}):
             self._begin_at_joining(conv, row)
             await self._fill(conv, row["head"])
-        else:  # only `sync` can tell where the new entries begin
-            await self._sync()
-        return True
 
     def _begin_at_joining(self, conv: str, row: dict[str, Any]) -> None:
         left_at = self._left.pop(conv, 0)
@@ -313,10 +282,8 @@ class Inbox:
         except CaucusError as error:
             if error.code == "cursor_expired":
                 await self._rewind(survivor)
-            elif error.code != "bad_request" or not self._cursor or self._saved_cursor:
+            elif error.code != "bad_request" or not self._cursor:
                 raise
-            elif not self.has_all:  # the damaged cursor was the position of the other conversations
-                await self._rewind(survivor)
             self._cursor = None
             await self._read_changes()
         self._saved_cursor = None
@@ -375,11 +342,10 @@ class Inbox:
             cursor, after = page.get("cursor"), page.get("next", "")
             if not after:
                 self._cursor = cursor
-                self._advance_base()
                 return
 
     async def _remove(self, conv: str) -> None:
-        if self._may_be_member(conv):
+        if conv in self._seen:
             self._leave(conv)
             await self._put({"ev": "conv.removed", "conv": conv})
 
@@ -390,13 +356,11 @@ class Inbox:
         """
         _log.warning("the server may have been restored, so events can be delivered again")
         await self._wait_for_program(0)  # drain the queue first, or its events would advance `since` again
-        joins = {} if self.has_all else await self._load_others()
         logs = {conv: self._read_backwards(conv, seq) for conv, seq in (self._left | self._seen).items()}
         point = await self._known.rewind(logs, survivor, self.replay_max)
         for seqs in (self._seen, self._left):
-            seqs.update({conv: max(point.seqs[conv], joins.get(conv, 0)) for conv in seqs})
+            seqs.update({conv: point.seqs[conv] for conv in seqs})
         self.since.update(self._seen)
-        self._base = None
         self._lengths.clear()
         self._newest.clear()
         self._is_verified = True
@@ -407,22 +371,6 @@ class Inbox:
                 "the server may have been restored, and only timestamps can identify the new events. If the server's "
                 "clock was correct, resume from the current `client.position`. To skip them, start without `since`",
             )
-
-    async def _load_others(self) -> dict[str, int]:
-        """Starts the remaining conversations at their latest seq. Maps each to the seq after which the user joined."""
-        while True:
-            try:
-                rows = await list_all_conversations(self._ask, list(self._seen))
-                break
-            except CaucusError as error:
-                if not error.retry:
-                    raise
-                await asyncio.sleep(_CHECK_S)
-        rows = [row for row in rows if row["conv"] not in self._seen]
-        for row in rows:
-            self._left.pop(row["conv"], None)
-            self._seen[row["conv"]] = row["head"]
-        return {row["conv"]: max(row.get("joined_after", 0), row.get("start", 0)) for row in rows}
 
     async def _read_backwards(self, conv: str, seq: int) -> AsyncIterator[tuple[int, int]]:
         """Yields the (id, seq) of each event up to `seq`. Forgets the conversation if the user is not a member."""
@@ -462,8 +410,6 @@ class Inbox:
             await self._remove(conv)  # the conversation was deleted and recreated with the same id
         if conv not in self._seen:
             self._begin_at_joining(conv, row)
-            if not self.has_all and "changed" in row:  # not newly joined, so the page begins at the sync cursor
-                self._seen[conv] = max(self._seen[conv], row["from_seq"] - 1)
         elif head < self._seen[conv]:  # the server was restored from an older backup
             _log.warning("%s was restored from a backup: without a saved `position`, events can be missed", conv)
             self._seen[conv] = row["from_seq"] - 1
@@ -508,8 +454,9 @@ class Inbox:
 
     async def _take_append(self, event: dict[str, Any]) -> None:
         conv, seq = event["conv"], event["seq"]
-        if not await self._track(conv, seq):
-            return
+        if conv not in self._seen:
+            await self._begin(conv)
+            self._seen.setdefault(conv, seq - 1)
         await self._fill(conv, seq)
         if event["offset"] > self._lengths.get((conv, seq), -1):
             await self._load_text(conv, seq)
