@@ -500,6 +500,10 @@ private:
       const auto account = store.state().user(erasure.user);
       erasure.by_self
         = account && account->removal && account->removal->mode >= erasure.mode;
+      // The account keeps its first deletion time. A feed event with that old
+      // time could make a search by time skip the events before it.
+      if (account && account->removal)
+        erasure.now_ms = now_ms();
       push_checked(removals, erasure);
     }
     if (removals.empty())
