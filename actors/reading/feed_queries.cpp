@@ -69,12 +69,6 @@ feed_position find_row(storage::state_store& store, shard_id shard,
   auto low = store.bounds_of_feed(shard).begin;
   high = std::max(low, high);
   while (low < high) {
-    // Positions are sparse, so this skips the gap below `high`. It also ends a
-    // search for the present at once.
-    const auto last = store.last_feed_row(shard, low, high);
-    if (!last || !fits(*last))
-      return last ? last->position + 1 : low;
-    high = last->position;
     const auto middle = low + (high - low) / 2;
     const auto found = store.feed(shard, middle, 1);
     if (found.empty() || fits(found.front()))

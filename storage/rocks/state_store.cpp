@@ -540,21 +540,6 @@ std::vector<feed_row> state_store::feed(shard_id shard, feed_position from,
   });
 }
 
-std::optional<feed_row> state_store::last_feed_row(shard_id shard,
-                                                   feed_position begin,
-                                                   feed_position end) {
-  return table_.stable(shard, [&](const data_keys& keys) {
-    std::optional<feed_row> last;
-    scan_numbered(handles_, keys.feed(begin), keys.feed(end), true,
-                  [&](message_seq number, std::string_view value) {
-                    decode_or_end(handles_, value, last.emplace());
-                    last->position = number.value();
-                    return false;
-                  });
-    return last;
-  });
-}
-
 feed_bounds state_store::bounds_of_feed(shard_id shard) {
   return find<data_table::feed_bounds>(shard).value_or(feed_bounds{});
 }

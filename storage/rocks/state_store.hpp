@@ -194,9 +194,6 @@ public:
   /// Rows of a shard's event feed from the position `from` on, in order.
   std::vector<feed_row> feed(shard_id shard, feed_position from,
                              std::size_t limit);
-  /// The last row of a shard's event feed in [begin, end).
-  std::optional<feed_row> last_feed_row(shard_id shard, feed_position begin,
-                                        feed_position end);
   feed_bounds bounds_of_feed(shard_id shard);
   job_queue jobs(shard_id shard);
   std::optional<job_row> job(shard_id shard, std::uint64_t number);

@@ -83,14 +83,6 @@ async function checkBacklogs(t, nodes) {
     );
   }
 
-  await t.test("to find the present", async t => {
-    await laterTimestamp();
-    const after = `@${Date.now()}`;
-    await checkCost(t, nodes, convs.length, async () =>
-      assert.deepEqual((await readEvents(node, key, { after })).body.events, []),
-    );
-  });
-
   await t.test("at a webhook", async t => {
     const receiver = await WebhookReceiver.start();
     t.after(() => receiver.stop());
