@@ -55,6 +55,11 @@ public:
       entries_.pop_front();
   }
 
+  void clear() {
+    const std::lock_guard lock{mutex_};
+    entries_.clear();
+  }
+
 private:
   mutable std::mutex mutex_;
   std::deque<entry> entries_;

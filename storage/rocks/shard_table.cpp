@@ -36,6 +36,7 @@ void shard_table::dropped(shard_id shard) {
   ++drops_[shard.value()];
   ++replacements_;
   set(shard, {});
+  blocks(shard).clear();
   tracker_.note_replacement(shard);
   set_log_seconds(shard, 0);
   std::erase_if(outdated_, [shard](const auto& one) {
@@ -68,6 +69,7 @@ void shard_table::installed(shard_id shard) {
   outdate(shard, states_[shard.value()].generation);
   filter(shard).note_unknown_changes(one.mapped().meta.index);
   memberships(shard).forget_through(one.mapped().meta.index);
+  blocks(shard).clear();
   set(shard, shard_state::at(one.mapped().meta, one.mapped().generation));
   tracker_.note_replacement(shard);
 }
