@@ -149,8 +149,9 @@ expected<conversation*> conversation_registry::find(const std::string& text,
   if (fitting.size() == 1)
     return fitting.front();
   if (fitting.empty())
-    return unexpected{"there is no conversation " + text
-                      + " (use /list to see all, or /dm USER to start one)"};
+    return unexpected{
+      "there is no conversation " + text
+      + " (use /list all to see them, or /dm USER to start one)"};
   std::string numbers;
   for (const auto* one : fitting)
     numbers += ' ' + std::to_string(one->number);
