@@ -2,7 +2,7 @@
 
 /** Re-render interval, which keeps relative times such as "Last seen 5 min ago" and "Today" current. */
 const REDRAW_MS = 30_000;
-/** How often to look for unsent messages of tabs that were closed. */
+/** How often to look for unsent messages and changes of tabs that were closed. */
 const TAKE_OVER_MS = 3000;
 /** The user counts as idle after this long without input. */
 const IDLE_MS = 180_000;
@@ -74,6 +74,7 @@ export function followDevice(store, written, signal, alerts) {
   const timers = [
     setInterval(() => store.emit("change"), REDRAW_MS),
     setInterval(() => client.takeOver(written.leftBehind()), TAKE_OVER_MS),
+    setInterval(() => store.changes.takeOver(), TAKE_OVER_MS),
   ];
   signal.addEventListener("abort", () => timers.forEach(clearInterval));
 }

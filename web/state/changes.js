@@ -6,6 +6,7 @@ import { randomId } from "../client/timers.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { offlineError } from "./writes.js";
+import { LEFT_AFTER_MS } from "./written.js";
 
 /** Beyond this number of queued changes, a new one is refused. */
 const CHANGES_MAX = 100;
@@ -33,8 +34,10 @@ export class Changes {
   #written;
   /** @type {Change[]} */
   #changes = [];
-  /** The keys of the changes that are in flight, or waiting for a retry. */
+  /** The keys of the changes that are in flight. */
   #sending = new Set();
+  /** When the latest retry is due. */
+  #retryAt = 0;
   /** The `cid` of each new change that is not shown as pending yet. */
   #recent = new Set();
 
@@ -71,9 +74,14 @@ export class Changes {
     this.#store.changed();
   }
 
+  /** Sends the changes that other tabs have not sent in time, because those may have been closed. */
+  takeOver() {
+    if (Date.now() > this.#retryAt) this.#sendAll(Date.now() - LEFT_AFTER_MS);
+  }
+
   /**
-   * Queues a change. An edit replaces a pending one. Any other repeated change is ignored, because the state to toggle is
-   * not known yet.
+   * Queues a change. An edit replaces a pending one. Any other repeated change only sends the pending one, because the
+   * state to toggle is not known yet.
    * @param {Target} message
    * @param {Action} action
    */
@@ -81,7 +89,7 @@ export class Changes {
     const key = [conv, seq, action.kind, action.reaction].join(" ");
     const change = { ...action, conv, seq, id, key, cid: randomId(), at: Date.now(), isLocalOnly: true };
     this.#read();
-    if (action.kind !== "edit" && this.#find(key)) return;
+    if (action.kind !== "edit" && this.#find(key)) return this.#send(key);
     if (this.#changes.length >= CHANGES_MAX) return this.#fail(change, offlineError());
     if (this.#store.client.state === "online") {
       this.#recent.add(change.cid);
@@ -123,9 +131,9 @@ export class Changes {
     this.#store.changed();
   }
 
-  #sendAll() {
+  #sendAll(before = Infinity) {
     this.#read();
-    for (const { key } of this.#changes) this.#send(key);
+    for (const { key, at } of this.#changes) if (at < before) this.#send(key);
   }
 
   /** @param {string} key */
@@ -142,8 +150,11 @@ export class Changes {
     this.#sending.delete(key);
     this.reload();
     if (this.#find(key)?.cid !== change.cid) return void this.#send(key); // a newer edit may have replaced it
-    if (error?.retry || needsLogin(error))
-      return void setTimeout(() => this.#sendAll(), Math.max(RETRY_MS, error.retry_after_ms));
+    if (error?.retry || needsLogin(error)) {
+      const waitMs = Math.max(RETRY_MS, error.retry_after_ms);
+      this.#retryAt = Date.now() + waitMs;
+      return void setTimeout(() => this.#sendAll(), waitMs);
+    }
     this.#put(key, null);
     if (error) this.#fail(change, error);
   }

@@ -13,7 +13,7 @@ const DRAFTS_MAX = 100;
 /** Drafts are truncated to this many characters, which is far above the size limit of a message. */
 const DRAFT_MAX = 100_000;
 /** Another tab takes over an unsent message of this age, because the original tab may have been closed. */
-const LEFT_AFTER_MS = 5000;
+export const LEFT_AFTER_MS = 5000;
 
 /** An unsent message is saved again whenever this value changes. */
 const versionOf = ({ refusal, isLocalOnly, isPlaceholder }) => [!refusal, !isLocalOnly, !isPlaceholder].join();

@@ -24,6 +24,7 @@ function openPage(t, { userAgent = "Linux", isTouch = false, isOn = true } = {})
     changed: ignore,
     lookAway: ignore,
     drafts: { upload: ignore },
+    changes: { takeOver: t.mock.fn() },
     get isLooking() {
       return hasFocus && !this.isIdle;
     },
@@ -33,6 +34,7 @@ function openPage(t, { userAgent = "Linux", isTouch = false, isOn = true } = {})
   const client = { setActive, flushMarks: ignore, takeOver: ignore, cache: { flush: ignore } };
   followDevice(Object.assign(store, { client }), { leftBehind: ignore }, new AbortController().signal, { isOn });
   return {
+    store,
     reports,
     emit,
     focus(value) {
@@ -89,4 +91,10 @@ test("an idle user gets no grace period", t => {
   page.pass(3 * MINUTE);
   page.focus(false);
   assert.deepEqual(page.reports, [true, false]);
+});
+
+test("the changes of closed tabs are taken over periodically", t => {
+  const page = openPage(t);
+  page.pass(MINUTE);
+  assert.equal(page.store.changes.takeOver.mock.callCount(), 1);
 });

@@ -56,3 +56,48 @@ it("looking away moves the divider only when a new message arrives", async () =>
   node.tellEntry(group.say("ben", "new"));
   assert.equal(store.dividerOf("c"), 2);
 });
+
+/** Stores a reaction as a tab does that closes before it can send it. */
+function leaveReaction(storage, at) {
+  const change = { conv: "c", seq: 1, kind: "react", reaction: "x", on: true, cid: "left", at, isSaved: true };
+  new Written("anna", storage).keepChange("c 1 react x", { ...change, key: "c 1 react x" });
+}
+
+const countHeard = (node, op) => node.heard.filter(command => command.op === op).length;
+
+it("repeating a change that a closed tab has left sends it", async () => {
+  const { node } = oneGroup(1);
+  const storage = new MemoryStorage();
+  const store = await openTab(node, storage);
+  leaveReaction(storage, Date.now());
+  await store.toggleReaction({ conv: "c", seq: 1 }, "x");
+  assert.deepEqual([countHeard(node, "msg.react"), store.written.changes()], [1, []]);
+});
+
+it("a tab that stays online takes over an old change of another tab", async () => {
+  const { node } = oneGroup(1);
+  const storage = new MemoryStorage();
+  const store = await openTab(node, storage);
+  for (const [age, sent] of [
+    [0, 0],
+    [6000, 1],
+  ]) {
+    leaveReaction(storage, Date.now() - age);
+    store.changes.takeOver();
+    await settled();
+    assert.equal(countHeard(node, "msg.react"), sent);
+  }
+});
+
+it("taking over does not shorten the wait for a retry", async t => {
+  const storage = new MemoryStorage();
+  const store = await openTab(oneGroup(1).node, storage);
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const react = t.mock.method(store.client, "react", () => Promise.reject({ retry: true, retry_after_ms: 60_000 }));
+  leaveReaction(storage, Date.now() - 6000);
+  for (let i = 0; i < 2; ++i) {
+    store.changes.takeOver();
+    await settled();
+  }
+  assert.equal(react.mock.callCount(), 1);
+});
