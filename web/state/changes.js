@@ -183,7 +183,7 @@ export class Changes {
     if (text === undefined) return;
     const draft = store.client.conversations.has(conv) && store.drafts?.get(draftKey);
     // The user may be typing the next message, which must not turn into an edit between two keystrokes.
-    if (!draft || draft.edited || draft.text) return store.unsent.keepText({ conv, cid, text }, error);
+    if (!draft || draft.edited || draft.text) return store.unsent.keepText({ conv, cid, text, draftKey }, error);
     store.drafts.keep(draftKey, { ...draft, edited: { message: { conv, seq, id, body, files }, text } });
     store.emit("draft", draftKey);
   }

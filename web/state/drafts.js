@@ -85,7 +85,7 @@ export class Drafts {
     this.#timer = setTimeout(() => this.upload(), text ? PAUSE_MS : 0);
   }
 
-  /** Deletes the drafts and edits of a conversation that the user cannot open, and returns their texts. */
+  /** Deletes the drafts and edits of a conversation that the user cannot open, and returns [{draftKey, text}]. */
   takeAll({ conv, draft }) {
     const stored = unpack(conv, draft);
     return [...new Set([conv, ...stored.keys(), ...this.#written.draftKeys(`${conv}/`)])].flatMap(key => {
@@ -93,7 +93,7 @@ export class Drafts {
       const text = [local.edited?.text, (isChange(local) ? local : stored.get(key))?.text].filter(Boolean).join("\n");
       this.#written.keepDraft(key, { text: "" });
       this.#onChange(key);
-      return text.trim() ? [text] : [];
+      return text.trim() ? [{ draftKey: key, text }] : [];
     });
   }
 

@@ -54,12 +54,14 @@ export class Unsent {
   }
 
   /**
-   * Keeps a text as a failed message.
-   * @param {{conv: string, cid: string, text: string}} message
+   * Keeps a text as a failed message. If `draftKey` is that of a thread, a retry posts it only there.
+   * @param {{conv: string, cid: string, text: string, draftKey?: string}} message
    * @param {Error} error
    */
-  keepText({ conv, cid, text }, error) {
-    this.#outbox._addFailed({ conv, cid, body: { text }, at: Date.now() }, error);
+  keepText({ conv, cid, text, draftKey }, error) {
+    const thread = Number(draftKey?.split("/")[1]);
+    const place = thread ? { reply_to: thread, thread_only: true, in_thread: true } : {};
+    this.#outbox._addFailed({ conv, cid, body: { text }, at: Date.now(), ...place }, error);
     this.#store.changed();
   }
 
@@ -69,8 +71,8 @@ export class Unsent {
    * @param {Error} error
    */
   keepDrafts(one, error) {
-    for (const text of this.#store.drafts?.takeAll(one) ?? [])
-      this.keepText({ conv: one.conv, cid: randomId(), text }, error);
+    for (const draft of this.#store.drafts?.takeAll(one) ?? [])
+      this.keepText({ conv: one.conv, cid: randomId(), ...draft }, error);
   }
 
   /** A crash or a full storage can leave a placeholder without its files. It must not block its conversation. */

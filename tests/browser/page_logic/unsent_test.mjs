@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { CaucusError } from "../../../clients/javascript/client/errors.js";
 import { MemoryStorage } from "../../../web/browser/storage.js";
 import { Store } from "../../../web/state/store.js";
 import { Written } from "../../../web/state/written.js";
@@ -100,4 +101,29 @@ it("taking over does not shorten the wait for a retry", async t => {
     await settled();
   }
   assert.equal(react.mock.callCount(), 1);
+});
+
+const placesOf = ({ client }) =>
+  client.outbox
+    .all()
+    .map(({ body, reply_to, thread_only, in_thread }) => [body.text, reply_to, thread_only, in_thread]);
+
+it("the text of a rejected edit in a thread stays in that thread", async () => {
+  const store = await openTab(oneGroup(2).node);
+  store.client.edit = () => Promise.reject(new CaucusError("forbidden"));
+  store.written.keepDraft("c/1", { text: "The next reply" });
+  await store.edit({ conv: "c", seq: 2, body: { text: "old" } }, "new", "c/1");
+  assert.deepEqual(placesOf(store), [["new", 1, true, true]]);
+});
+
+it("the draft of a thread stays in that thread after a removal", async () => {
+  const store = await openTab(oneGroup(2).node);
+  store.written.keepDraft("c", { text: "For all" });
+  store.written.keepDraft("c/1", { text: "A reply" });
+  await store.leave("c");
+  await settled();
+  assert.deepEqual(placesOf(store), [
+    ["For all", undefined, undefined, undefined],
+    ["A reply", 1, true, true],
+  ]);
 });
