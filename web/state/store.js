@@ -293,16 +293,30 @@ export class Store extends Users {
     this.#opening.set(conv, title);
     this.goTo(conv);
     try {
-      const entered = await enter();
+      const entered = await this.#whenOnline(enter);
       if (entered.conv !== conv && this.openConv === conv) this.goTo(entered.conv); // a server with other ids
     } catch (error) {
       this.unsent.keepDrafts({ conv }, error);
       this.emit("problem", { text: errorText(error) });
+      if (this.openConv === conv) this.emit("navigate", "#/");
     }
     this.#opening.delete(conv);
     this.unsent.release(conv, conv);
     this.#prepareCurrent();
     this.changed();
+  }
+
+  /** Runs an action, and again after each reconnect as long as it fails for lack of a connection. */
+  async #whenOnline(action) {
+    for (;;)
+      try {
+        return await action();
+      } catch (error) {
+        if (!error.retry || this.client.state === "online") throw error;
+        await new Promise(resolve => {
+          const stop = this.client.on("ready", () => resolve(stop()));
+        });
+      }
   }
 
   /** Whether a conversation is being created or joined. */

@@ -7,16 +7,16 @@ import { CaucusError } from "../../../clients/javascript/client/errors.js";
 import { MemoryStorage } from "../../../web/browser/storage.js";
 import { Store } from "../../../web/state/store.js";
 import { Written } from "../../../web/state/written.js";
-import { connected, oneGroup } from "../support/client.mjs";
+import { connected, LONG_MS, oneGroup } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 async function openTab(node, storage = new MemoryStorage()) {
   const written = new Written("anna", storage);
-  const { client } = await connected(node, { outboxStore: written });
+  const { client, timers } = await connected(node, { outboxStore: written });
   const store = new Store(client, { written });
   store.open("c");
   await settled();
-  return Object.assign(store, { written });
+  return Object.assign(store, { written, timers });
 }
 
 it("a placeholder whose files were lost does not block its conversation", async () => {
@@ -127,3 +127,35 @@ it("the draft of a thread stays in that thread after a removal", async () => {
     ["A reply", 1, true, true],
   ]);
 });
+
+it("a group that is chosen offline is joined after the reconnect, and gets what was written", async () => {
+  const { node } = oneGroup();
+  const store = await openTab(node);
+  node.drop();
+  await settled();
+  store.joinGroup({ conv: "chess", kind: "group", title: "Chess" });
+  await settled();
+  assert.equal(store.openingTitle, "Chess");
+  store.send("Hello");
+  const chess = node.addConversation("chess", 0, { kind: "group" });
+  await store.timers.advance(LONG_MS);
+  const ops = node.heard.map(({ op }) => op).filter(op => ["conv.join", "msg.send"].includes(op));
+  assert.deepEqual([ops, chess.log.at(-1).body.text], [["conv.join", "msg.send"], "Hello"]);
+  assert.equal(store.isOpening("chess"), false);
+});
+
+for (const [shown, left] of [
+  ["chess", ["#/"]],
+  ["c", []],
+])
+  it(`a refused join keeps the typed text, and ${left.length ? "closes the group" : "leaves another conversation open"}`, async () => {
+    const store = await openTab(oneGroup().node);
+    store.client.join = () => Promise.reject(new CaucusError("rate_limited", "", { retry: true }));
+    const joined = store.joinGroup({ conv: "chess", kind: "group", title: "Chess" });
+    store.written.keepDraft("chess", { text: "Hello" });
+    store.open(shown);
+    const hashes = [];
+    store.on("navigate", hash => hashes.push(hash));
+    await joined;
+    assert.deepEqual([hashes, store.unsent.stranded[0].body.text], [left, "Hello"]);
+  });
