@@ -14,10 +14,11 @@ export class Unsent {
     this.#outbox = client.outbox;
     this.#outbox._keepsAbandoned = true;
     for (const name of ["ready", "outbox"]) client.on(name, () => this.#releaseOrphans());
-    // Deferred, because the attachment tray returns its messages to the drafts on the same event.
-    client.on("removed", (/** @type {{conv: string}} */ one) =>
-      queueMicrotask(() => this.keepDrafts(one, CaucusError.noLongerMember())),
-    );
+    client.on("removed", (/** @type {{conv: string}} */ one) => {
+      if (this.#outbox.user !== client.me) return; // another user has logged in, who must not get these drafts
+      // Deferred, because the attachment tray returns its messages to the drafts on the same event.
+      queueMicrotask(() => this.keepDrafts(one, CaucusError.noLongerMember()));
+    });
   }
 
   /**

@@ -159,3 +159,14 @@ for (const [shown, left] of [
     await joined;
     assert.deepEqual([hashes, store.unsent.stranded[0].body.text], [left, "Hello"]);
   });
+
+it("drafts do not pass to another user who logs in on the same client", async () => {
+  const { node } = oneGroup();
+  const store = await openTab(node);
+  store.written.keepDraft("c", { text: "Private" });
+  node.user = "ben";
+  node.conversations.clear();
+  node.drop();
+  await store.timers.advance(LONG_MS);
+  assert.deepEqual([store.client.me, placesOf(store), store.written.draft("c").text], ["ben", [], "Private"]);
+});
