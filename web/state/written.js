@@ -22,6 +22,8 @@ export class Written {
   #storage;
   #unsent;
   #drafts;
+  #reserved;
+  #placeholders;
   #changes;
   /** Idempotency key (`cid`) -> {order, version, isSaved} for this tab's messages. Other stored messages belong to
    * other tabs. */
@@ -36,6 +38,9 @@ export class Written {
     // User ids cannot contain a slash, so the prefixes of two users never overlap.
     this.#unsent = `${keyOf("unsent")}/${user}/`;
     this.#drafts = `${keyOf("draft")}/${user}/`;
+    // Release 1.2.0 takes these keys for drafts of an unknown conversation. It ignores them, but deletes them at logout.
+    this.#reserved = `${this.#drafts}/`;
+    this.#placeholders = `${this.#reserved}placeholder/`;
     this.#changes = `${keyOf("change")}/${user}/`;
   }
 
@@ -48,7 +53,7 @@ export class Written {
   /** Stores a message that is not in the outbox yet. `save` replaces it. After a crash, `leftBehind` returns it. */
   hold(message) {
     const order = this.#own.get(message.cid)?.order ?? this.#nextOrder();
-    this.#write(this.#unsent + message.cid, { ...message, at: Date.now(), order, isHeld: true });
+    this.#writeUnsent({ ...message, at: Date.now(), order, isHeld: true });
     if (this.#read(this.#unsent + message.cid)) this.#held.add(message.cid);
   }
 
@@ -68,7 +73,8 @@ export class Written {
   }
 
   #adopt(isWanted) {
-    const wanted = this.#readAll(this.#unsent)
+    const placeholders = this.#readAll(this.#placeholders).filter(([, { cid }]) => !this.#read(this.#unsent + cid));
+    const wanted = [...this.#readAll(this.#unsent), ...placeholders]
       .map(([, entry]) => entry)
       .filter(entry => !this.#own.has(entry.cid) && isWanted(entry))
       .sort((a, b) => a.order - b.order);
@@ -88,7 +94,7 @@ export class Written {
     });
     for (const cid of gone) {
       this.#own.delete(cid);
-      this.#storage.removeItem(this.#unsent + cid);
+      for (const prefix of [this.#placeholders, this.#unsent]) this.#storage.removeItem(prefix + cid);
     }
   }
 
@@ -103,14 +109,24 @@ export class Written {
     const known = this.#own.get(entry.cid);
     if (known?.version === version || this.reread(entry) === null) return;
     const order = known?.order ?? this.#orderBetween(previous, next);
-    const key = this.#unsent + entry.cid;
-    this.#write(key, { ...entry, order });
-    this.#own.set(entry.cid, { order, version, isSaved: this.#storage.getItem(key) !== null });
+    this.#writeUnsent({ ...entry, order });
+    this.#own.set(entry.cid, { order, version, isSaved: this.#readUnsent(entry.cid) !== null });
+  }
+
+  /** Placeholders are stored apart, because release 1.2.0 would send them as empty messages. */
+  #writeUnsent(entry) {
+    const { cid, isPlaceholder } = entry;
+    this.#write((isPlaceholder ? this.#placeholders : this.#unsent) + cid, entry);
+    if (this.#read(this.#unsent + cid)) this.#storage.removeItem(this.#placeholders + cid);
+  }
+
+  #readUnsent(cid) {
+    return this.#read(this.#unsent + cid) ?? this.#read(this.#placeholders + cid);
   }
 
   /** Reads the storage directly, because a suspended tab receives `storage` events late or never. */
   reread({ cid }) {
-    return this.#own.get(cid)?.isSaved ? this.#read(this.#unsent + cid) : undefined;
+    return this.#own.get(cid)?.isSaved ? this.#readUnsent(cid) : undefined;
   }
 
   get isFull() {
@@ -142,7 +158,13 @@ export class Written {
   }
 
   draftKeys(prefix = "") {
-    return this.#keys(this.#drafts + prefix).map(key => key.slice(this.#drafts.length));
+    return this.#keys(this.#drafts + prefix)
+      .filter(key => this.#isDraft(key))
+      .map(key => key.slice(this.#drafts.length));
+  }
+
+  #isDraft(key) {
+    return key?.startsWith(this.#drafts) && !key.startsWith(this.#reserved);
   }
 
   /** Saves a draft. `mayBeStored` means that the server may have a copy, so an empty draft is kept as a
@@ -166,7 +188,9 @@ export class Written {
 
   /** Deletes all drafts but the newest `kept`. Returns how many are left. */
   #dropDrafts(kept) {
-    const all = this.#readAll(this.#drafts).sort(([, a], [, b]) => b.at - a.at);
+    const all = this.#readAll(this.#drafts)
+      .filter(([key]) => this.#isDraft(key))
+      .sort(([, a], [, b]) => b.at - a.at);
     for (const [key] of all.slice(kept)) this.#storage.removeItem(key);
     return Math.min(all.length, kept);
   }
@@ -194,8 +218,11 @@ export class Written {
     addEventListener(
       "storage",
       ({ key }) => {
-        if (key?.startsWith(this.#unsent) && this.#read(key) === null) onGone(key.slice(this.#unsent.length));
-        if (key?.startsWith(this.#drafts)) onDraft(key.slice(this.#drafts.length));
+        for (const prefix of [this.#unsent, this.#placeholders]) {
+          const cid = key?.startsWith(prefix) && key.slice(prefix.length);
+          if (cid && this.#readUnsent(cid) === null) onGone(cid);
+        }
+        if (this.#isDraft(key)) onDraft(key.slice(this.#drafts.length));
         if (key?.startsWith(this.#changes)) onChanges();
       },
       { signal },

@@ -14,7 +14,7 @@ import { recordText } from "../ui/paged_list.js";
  * @param {any} client
  */
 function rowOf({ conv, cid, at, body, files = [], outcome, isLocalOnly }, client) {
-  const text = [body.text, ...files.map(fileNameOf)].filter(Boolean).join("\n");
+  const text = [body?.text, ...files.map(fileNameOf)].filter(Boolean).join("\n");
   const status = h("span", { class: "hint", role: "status" });
   async function copy() {
     if (await copyText(text)) status.textContent = t("Copied.");

@@ -5,6 +5,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 
 import { Emitter } from "../../../clients/javascript/client/emitter.js";
+import { keyOf } from "../../../web/base_url.js";
 import { Drafts } from "../../../web/state/drafts.js";
 import { Written } from "../../../web/state/written.js";
 import { connected, oneConversation, reconnect } from "../support/client.mjs";
@@ -271,5 +272,44 @@ describe("drafts on the node", () => {
     write("c", "On");
     assert.equal(openTab(null, storage).drafts.get("c").text, "On");
     assert.equal(openTab({ text: "On Sunday" }, storage).drafts.get("c").text, "On Sunday");
+  });
+});
+
+describe("after a rollback to release 1.2.0", () => {
+  const keysOf = storage => Array.from({ length: storage.length }, (_, i) => storage.key(i));
+  const placeholder = { conv: "c", cid: "photo", at: 1, isPlaceholder: true };
+
+  it("a placeholder is not among the unsent messages until it is filled", () => {
+    const storage = new Storage();
+    const written = new Written("anna", storage);
+    written.save([placeholder, entry("later")]);
+    assert.deepEqual(
+      keysOf(storage).filter(key => key.startsWith(keyOf("unsent"))),
+      [`${keyOf("unsent")}/anna/later`],
+    );
+    assert.deepEqual([cids(new Written("anna", storage).load()), written.draftKeys()], [["photo", "later"], []]);
+    written.save([entry("photo"), entry("later")]);
+    assert.deepEqual(keysOf(storage).sort(), [`${keyOf("unsent")}/anna/later`, `${keyOf("unsent")}/anna/photo`]);
+    written.save([{ ...placeholder, cid: "other" }]);
+    written.save([]);
+    assert.equal(storage.length, 0);
+  });
+
+  it("other tabs are told that a placeholder is gone, but not when it is filled", t => {
+    const storage = new Storage();
+    const [written, gone] = [new Written("anna", storage), []];
+    globalThis.addEventListener = (_, listener) => {
+      const remove = storage.removeItem.bind(storage);
+      storage.removeItem = key => {
+        if (storage.getItem(key) === null) return;
+        remove(key);
+        listener({ key });
+      };
+    };
+    t.after(() => delete globalThis.addEventListener);
+    new Written("anna", storage).follow({ onGone: cid => gone.push(cid), onDraft: assert.fail });
+    written.save([placeholder, { ...placeholder, cid: "other" }]);
+    written.save([entry("photo")]);
+    assert.deepEqual(gone, ["other"]);
   });
 });
