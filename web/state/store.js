@@ -372,6 +372,7 @@ export class Store extends Users {
     const { thread_only } = options;
     if (this.isOpening(conv)) this.unsent.reserve(conv, conv, Date.now());
     if (writtenAt) this.unsent.reserve(conv, (options.cid = randomId()), writtenAt);
+    this.unsent.passUploads(conv, options.cid);
     const one = this.client.conversations.get(conv);
     if (!thread_only) one?.clearUnreadMark(); // the server also clears it on a send
     if (!one?.unread && !thread_only) {

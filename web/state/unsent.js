@@ -55,6 +55,17 @@ export class Unsent {
   }
 
   /**
+   * Call this before sending a message. Online, a long upload must not hold up the conversation, so a message without a
+   * reserved position ends the wait. The messages that were waiting still go first.
+   * @param {string} conv
+   * @param {string} [ownCid]
+   */
+  passUploads(conv, ownCid) {
+    if (this.#store.client.state !== "online" || this.#outbox.get(ownCid, conv)) return;
+    for (const { cid } of this.#outbox.pending(conv)) if (!this.#store.isOpening(cid)) this.release(conv, cid);
+  }
+
+  /**
    * Keeps a text as a failed message. If `draftKey` is that of a thread, a retry posts it only there.
    * @param {{conv: string, cid: string, text: string, draftKey?: string}} message
    * @param {Error} error

@@ -170,3 +170,26 @@ it("drafts do not pass to another user who logs in on the same client", async ()
   await store.timers.advance(LONG_MS);
   assert.deepEqual([store.client.me, placesOf(store), store.written.draft("c").text], ["ben", [], "Private"]);
 });
+
+it("a message that is written online does not wait for an upload, and the texts keep their order", async () => {
+  const { node, group } = oneGroup();
+  const store = await openTab(node);
+  const texts = () => group.log.map(({ body }) => body.text);
+  node.drop();
+  await settled();
+  for (const key of ["video", "photo"]) {
+    await store.waitingFiles.keep({ key, sources: [] });
+    store.unsent.reserve("c", key, store.client.nodeTime());
+  }
+  store.send("offline");
+  await store.timers.advance(LONG_MS);
+  store.send("photo", undefined, { cid: "photo" });
+  await settled();
+  assert.deepEqual(texts(), []);
+  store.send("online");
+  await settled();
+  assert.deepEqual(texts(), ["photo", "offline", "online"]);
+  store.send("video", undefined, { cid: "video" });
+  await settled();
+  assert.equal(texts().at(-1), "video");
+});
