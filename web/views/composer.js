@@ -233,8 +233,10 @@ export class Composer {
   /** Opens a conversation, or a thread of it. Each has a draft of its own. */
   open(conv, thread) {
     const draftKey = thread ? `${conv}/${thread}` : conv;
-    this.attachButton.hidden = !knowsUploads(this.#store.client) || !this.#store.mayHere("upload");
-    this.pollButton.hidden = Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
+    const isOpening = !this.#store.current;
+    this.attachButton.hidden = isOpening || !knowsUploads(this.#store.client) || !this.#store.mayHere("upload");
+    this.pollButton.hidden =
+      isOpening || Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
     if (draftKey === this.#draftKey) return this.#drawReply();
     // The first conversation may finish loading while the user is typing a search. Do not steal the focus then.
     const isTypingElsewhere = this.#conv === null && document.activeElement?.matches("input");

@@ -45,11 +45,28 @@ withClub("typed text", ["--directory", "all"], club => {
       await open();
       await page.keyboard.type("one\ntw");
       if (target === chess) await checkScreen(page, "opening");
+      for (const name of ["New poll", "Attach files"]) assert.equal(await button(page, name).isVisible(), false);
       release();
       await page.keyboard.type("o\n");
       await ann.seesExactly(["one", "two"]);
+      await button(page, "New poll").waitFor();
       assert.deepEqual([await textsIn("ann", target), await textsIn("ann", conv)], [["one", "two"], ["Hello"]]);
     }
+  });
+
+  it("reaches a conversation that was chosen offline", async () => {
+    const conv = await club.group("ben", "Train", []);
+    await club.say("ben", conv, "Hello");
+    const ben = await club.visit("ben", `#/c/${conv}`);
+    const network = await Network.of(ben);
+    await ben.sees("Hello");
+    await network.cut();
+    await ben.page.locator(".shell.offline").waitFor();
+    await ben.choose("Saved messages");
+    await ben.write("From the tunnel");
+    await network.restore();
+    await ben.seesExactly(["From the tunnel"]);
+    assert.deepEqual(await textsIn("ben", "d:ben:ben"), ["From the tunnel"]);
   });
 
   it("keeps its order offline, with a file, an edit and a reload", async () => {
