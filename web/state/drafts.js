@@ -51,13 +51,20 @@ export class Drafts {
   #uploading = new Set();
   /** conv -> the server's draft as last seen, to detect changes for `onChange`. */
   #reported = new Map();
+  /** The conversations that `#dropOvertaken` has skipped because they were not loaded yet. */
+  #unchecked = new Set();
 
   /** `onChange(key)` is called when another device has changed a draft. */
   constructor(client, written, onChange) {
     this.#client = client;
     this.#written = written;
     this.#onChange = onChange;
-    client.on("conversation", one => this.#report(one));
+    client.on("conversation", one => {
+      this.#report(one);
+      if (one.unknown || !this.#unchecked.delete(one.conv)) return;
+      this.#dropOvertaken(one.conv);
+      this.upload();
+    });
     client.on("state", () => clearTimeout(this.#timer));
     client.on("ready", () => {
       this.#dropOvertaken();
@@ -142,11 +149,13 @@ export class Drafts {
    * Drops local draft changes whose upload was never acknowledged, for example because the tab closed, if the server's
    * draft has changed since. Uploading them again could overwrite newer edits from another device.
    */
-  #dropOvertaken() {
+  #dropOvertaken(onlyConv) {
     for (const [key, change] of this.#changes()) {
-      const one = this.#client.conversations.get(convIn(key));
-      if (!change.sentOver || one?.unknown !== false) continue;
-      if (change.sentOver !== versionOf(this.#storedPart(key))) {
+      const conv = convIn(key);
+      const one = this.#client.conversations.get(conv);
+      if (!change.sentOver || conv !== (onlyConv ?? conv)) continue;
+      if (one?.unknown !== false) this.#unchecked.add(conv);
+      else if (change.sentOver !== versionOf(this.#storedPart(key))) {
         this.#dropChange(key);
         this.#onChange(key);
       } else if (change.text && change.sentAfter < one.log?.head) this.#dropIfSent(key, change);

@@ -192,7 +192,7 @@ describe("drafts", () => {
 describe("drafts on the node", () => {
   /** Opens a tab while the server holds `draft`. `respond()` completes the oldest in-flight request
    * to save a draft. */
-  function openTab(draft, storage = new Storage(), messages = []) {
+  function openTab(draft, storage = new Storage(), messages = [], { isLoaded = true } = {}) {
     const one = { conv: "c", unknown: false, draft, log: { head: messages.length } };
     const waiting = [];
     const client = Object.assign(new Emitter(), {
@@ -200,7 +200,7 @@ describe("drafts on the node", () => {
       me: "anna",
       knows: () => true,
       history: async () => ({ messages }),
-      conversations: new Map([["c", one]]),
+      conversations: new Map(isLoaded ? [["c", one]] : []),
       setDraft: (_, sent) => new Promise(resolve => waiting.push(() => resolve((one.draft = sent)))),
     });
     const drafts = new Drafts(client, new Written("anna", storage), () => {});
@@ -264,6 +264,22 @@ describe("drafts on the node", () => {
       const { drafts } = openTab(null, storage, [{ from, body: { text: sent } }]);
       await settled();
       assert.equal(drafts.get("c").text, left);
+    }
+  });
+
+  it("of a closed tab are also checked if their conversation loads after the connect", async () => {
+    for (const [stored, left] of [
+      [null, "On"],
+      [{ text: "On Sunday" }, "On Sunday"],
+    ]) {
+      const { storage, write } = openTab(null);
+      write("c", "On");
+      const { client, one, drafts } = openTab(stored, storage, [], { isLoaded: false });
+      client.setDraft = async (_, sent) => (one.draft = sent);
+      client.conversations.set("c", one);
+      client.emit("conversation", one);
+      await settled();
+      assert.deepEqual([drafts.get("c").text, one.draft?.text], [left, left]);
     }
   });
 
