@@ -41,7 +41,7 @@ export class Written {
     // Release 1.2.0 takes these keys for drafts of an unknown conversation. It ignores them, but deletes them at logout.
     this.#reserved = `${this.#drafts}/`;
     this.#placeholders = `${this.#reserved}placeholder/`;
-    this.#changes = `${keyOf("change")}/${user}/`;
+    this.#changes = `${this.#reserved}change/`;
   }
 
   // -- unsent messages; `load`, `save` and `reread` are the SDK's `outboxStore` --
@@ -202,7 +202,7 @@ export class Written {
   }
 
   get #allKeys() {
-    return [this.#unsent, this.#drafts, this.#changes].flatMap(prefix => this.#keys(prefix));
+    return [this.#unsent, this.#drafts].flatMap(prefix => this.#keys(prefix));
   }
 
   /** Deletes the user's drafts and unsent messages at logout. Also blocks further writes, because an edit

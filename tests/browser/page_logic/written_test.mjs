@@ -311,6 +311,15 @@ describe("after a rollback to release 1.2.0", () => {
     assert.equal(storage.length, 0);
   });
 
+  it("logout finds the changes among the drafts, but they do not count as drafts", () => {
+    const storage = new Storage();
+    const written = new Written("anna", storage);
+    written.keepChange("c 1 edit ", { text: "secret", at: 1 });
+    assert.deepEqual([keysOf(storage)[0].startsWith(`${keyOf("draft")}/anna/`), written.draftKeys()], [true, []]);
+    for (let i = 0; i < 101; ++i) written.keepDraft(`c${i}`, { text: "draft" });
+    assert.deepEqual([written.changes().length, written.draftKeys().length], [1, 100]);
+  });
+
   it("other tabs are told that a placeholder is gone, but not when it is filled", t => {
     const storage = new Storage();
     const [written, gone] = [new Written("anna", storage), []];
