@@ -461,7 +461,7 @@ export class CaucusClient<B extends object = Body> {
   loadAllConversations(): Promise<void>;
   /**
    * From now on, also loads older conversations that are favourites, have a draft, or have unread messages that notify
-   * the user. They arrive after `ready`.
+   * the user. After a full sync, they arrive after `ready`. A resumed connection loads them before it.
    */
   loadImportantConversations(): void;
   /** Marks everything in a conversation as read, including its threads. */

@@ -252,7 +252,8 @@ export class CatchUp {
       if (!resumed) await this.#listNewest(round);
       for (let pages = 0; !round.problem && this.#needsNextPage(pages); ++pages) await this.#listNextPage(round);
       if (!this.#lacksImportant || round.problem) return resumed;
-      // That list can be long, so neither going online nor opening a conversation waits for it.
+      // That list can be long, so opening a conversation does not wait for it. After a full sync, neither does going
+      // online.
       this.#hasPostponed = !resumed;
       onSynced();
       if (resumed) await this.#listImportant(round);
