@@ -1,6 +1,9 @@
 // Generates the Python SDK's types and command methods.
 import { joinGiven, nameOf, quote, ref, wrap } from "./contract.mjs";
 
+/** These fields concern a single page, so a method that yields the rows of all pages omits them. */
+const PAGE_FIELDS = ["after", "limit", "known"];
+
 /// These methods send several commands, so the SDK implements them by hand.
 const HAND_WRITTEN = ["getMessages", "pins", "profiles", "importMessages"];
 const SCALARS = { string: "str", integer: "int", number: "float", boolean: "bool", null: "None" };
@@ -95,7 +98,7 @@ function rowsOf(contract, { command, options }) {
 function methodCode(contract, method) {
   const rows = rowsOf(contract, method);
   const [positional, options] = [method.positional, method.options].map(fields =>
-    fields.filter(({ name }) => !rows || !["after", "limit"].includes(name)).map(field => argumentOf(contract, field)),
+    fields.filter(({ name }) => !rows || !PAGE_FIELDS.includes(name)).map(field => argumentOf(contract, field)),
   );
   const all = [...positional, ...options];
   const items = all.map(({ item }) => item);

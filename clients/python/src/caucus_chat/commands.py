@@ -1017,17 +1017,11 @@ class Commands(Sender):
 
     def blocks(
         self,
-        *,
-        known: str | None = None,
     ) -> AsyncIterator[str]:
         """Lists the users that the caller has blocked.
 
-        Paginates automatically, and yields each item.
-
-        `known`: The `digest` of an earlier response. If it is still the same, the response
-        has `unchanged` and no users."""
+        Paginates automatically, and yields each item."""
         return self._rows("block.list", "users", **{
-            **given(known=known),
         })
 
     async def set_notify(
