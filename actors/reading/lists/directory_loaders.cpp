@@ -104,7 +104,9 @@ bool may_involve(list_source source, const conversation_row& conv,
                  const user_id& user) {
   using storage::authors_row;
   ++source.work.rows;
-  if (source.store.member(conv.conv, user)
+  // The result must not reveal where an erased user has written.
+  if (source.memo.erasures(source.shard)(user)
+      || source.store.member(conv.conv, user)
       || conv.head.value() + 1 - conv.first_seq.value()
            > limits::involving_rows_max * authors_row::block_size)
     return true;

@@ -182,8 +182,10 @@ task<erasure_page> serve(api_context at, erasure_list op) {
   erasure_page page{{}, op.after.value()};
   std::size_t scanned = 0;
   do {
-    const auto reply
-      = AWAIT(at.ask_router(read_list{all_users_query{}, page.next}));
+    const auto room = limits::list_page_max - page.erasures.size();
+    const read_list request{all_users_query{}, page.next,
+                            static_cast<std::uint32_t>(room)};
+    const auto reply = AWAIT(at.ask_router(request));
     const auto& found = get<frame::user_page>(reply);
     for (const auto& row : found.users)
       if (row.removal)

@@ -6,9 +6,12 @@ import { readFileSync, rmSync } from "node:fs";
 import { createServer, request } from "node:http";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
+import { call } from "../lib/back_end.mjs";
 import { caucus } from "../lib/caucus.mjs";
 import { Importer } from "../lib/importer.mjs";
 import { tempDir } from "../lib/node.mjs";
+import { removalEnds } from "../lib/removals.mjs";
+import { adminToken } from "../lib/token.mjs";
 import { parallel } from "../lib/wait.mjs";
 
 const dir = tempDir();
@@ -129,6 +132,11 @@ test("a conversation involves a former member who only reacted or voted", async 
   await ask("conv.remove", { conv: "a:member", members: ["user0", "user1", "user3"] });
   await ask("conv.remove", { conv, members: ["user0", "user1", "user2"] });
   assert.deepEqual(await parallel(["user0", "user1", "user3"], 1, listFor), [[conv], [conv], []]);
+
+  // The filter would show where an erased user has written.
+  await ask("user.remove", { user: "user0", messages: "erase" });
+  await removalEnds(server.service, "user0");
+  assert.equal((await ask("group.list", { with_direct: true, involving: "user0" })).groups.length, 100);
 });
 
 test("a user's export is the same if the server rejects the filter for conversations", () =>
@@ -145,6 +153,13 @@ for (const [verb, field] of [
 
 test("admin erasures checks hundreds of accounts in one request", async () => {
   assert.equal((await countTraffic(["admin", "erasures", "--data", server.node.data])).requests, 1);
+});
+
+test("a page of erasures stays within its limit", async () => {
+  // The first 100 accounts include some that stay, so the next 100 would overfill the page.
+  await parallel(users.toSorted().slice(10, 110), 16, user => ask("user.remove", { user, messages: "keep" }));
+  const { body } = await call(server.node, adminToken(server.node), "GET", "admin/erasures");
+  assert.equal(body.erasures.length, 100);
 });
 
 for (const words of [["list-second-factors"], ["invite-all"], ["explain", "a:member", "1"], ["scrub"]])
