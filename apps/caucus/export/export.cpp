@@ -20,8 +20,11 @@ struct export_options {
 
 int export_data(const export_options& options) {
   // An empty `--user "$NAME"` must never export all users.
-  if (!options.all && !valid_user_id(options.user))
+  if (!options.all && options.user.empty())
     throw wrong_options{"pass --user with a user id, or --all"};
+  if (!options.all && !valid_user_id(options.user))
+    throw wrong_options{"--user: `" + options.user
+                        + "` is not a valid user id"};
   const auto summary = write_export(open_http_api(options.service),
                                     options.directory, options.user);
   std::cout << options.directory << ": " << counted_noun(summary.users, "user")
