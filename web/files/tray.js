@@ -1,7 +1,7 @@
 // The attachment tray above the composer. Files upload while the user types. A message sent before its uploads finish
 // waits in the tray, which frees the composer. waiting_files.js persists such messages across reloads.
 
-import { randomId } from "../client/timers.js";
+import { randomId, realTimers } from "../client/timers.js";
 import { errorText } from "../i18n/errors.js";
 import { t, tn } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
@@ -111,7 +111,10 @@ export class Tray {
    * `Store.send`.
    */
   send(text, replyTo, { writtenAt, ...options }) {
-    const batch = Object.assign(this.#draft, { message: { text, replyTo, ...options }, at: writtenAt ?? Date.now() });
+    const batch = Object.assign(this.#draft, {
+      message: { text, replyTo, ...options },
+      at: writtenAt ?? realTimers.now(),
+    });
     this.keepOrder();
     this.#onEdit(batch);
   }

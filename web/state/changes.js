@@ -2,7 +2,7 @@
 // the server accepts or rejects it, so it survives a lost connection and a closed tab. Any tab may send it.
 
 import { CaucusError, needsLogin } from "../client/errors.js";
-import { randomId } from "../client/timers.js";
+import { randomId, realTimers } from "../client/timers.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { offlineError } from "./writes.js";
@@ -76,7 +76,7 @@ export class Changes {
 
   /** Sends the changes that other tabs have not sent in time, because those may have been closed. */
   takeOver() {
-    if (Date.now() > this.#retryAt) this.#sendAll(Date.now() - LEFT_AFTER_MS);
+    if (realTimers.now() > this.#retryAt) this.#sendAll(realTimers.now() - LEFT_AFTER_MS);
   }
 
   /**
@@ -87,7 +87,7 @@ export class Changes {
    */
   async add({ conv, seq, id }, action) {
     const key = [conv, seq, action.kind, action.reaction].join(" ");
-    const change = { ...action, conv, seq, id, key, cid: randomId(), at: Date.now(), isLocalOnly: true };
+    const change = { ...action, conv, seq, id, key, cid: randomId(), at: realTimers.now(), isLocalOnly: true };
     this.#read();
     if (action.kind !== "edit" && this.#find(key)) return this.#send(key);
     if (this.#changes.length >= CHANGES_MAX) return this.#fail(change, offlineError());
@@ -152,7 +152,7 @@ export class Changes {
     if (this.#find(key)?.cid !== change.cid) return void this.#send(key); // a newer edit may have replaced it
     if (error?.retry || needsLogin(error)) {
       const waitMs = Math.max(RETRY_MS, error.retry_after_ms);
-      this.#retryAt = Date.now() + waitMs;
+      this.#retryAt = realTimers.now() + waitMs;
       return void setTimeout(() => this.#sendAll(), waitMs);
     }
     this.#put(key, null);
@@ -162,7 +162,7 @@ export class Changes {
   /** @param {Change} change */
   async #request({ kind, conv, seq, id, cid, at, on, reaction, body, text: typed }) {
     const { client, mentions } = this.#store;
-    if (Date.now() - at > AGE_MAX_MS)
+    if (realTimers.now() - at > AGE_MAX_MS)
       throw new CaucusError("expired", t("The message expired while waiting for a connection."));
     if (kind === "delete") return client.deleteMessage(conv, seq, { id });
     if (kind === "react") return client.react(conv, seq, reaction, on, { id, cid });

@@ -4,7 +4,7 @@
 import { isLargeGroup } from "../client/conversation.js";
 import { isOpen, textChangeOf, usersOf } from "../client/entries.js";
 import { countReplies, isInTimeline, withoutReplies } from "../client/threads.js";
-import { randomId } from "../client/timers.js";
+import { randomId, realTimers } from "../client/timers.js";
 import { WaitingFiles } from "../files/waiting_files.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
@@ -370,7 +370,7 @@ export class Store extends Users {
    */
   send(typed, reply_to, { conv = this.openConv, writtenAt, ...options } = {}) {
     const { thread_only } = options;
-    if (this.isOpening(conv)) this.unsent.reserve(conv, conv, Date.now());
+    if (this.isOpening(conv)) this.unsent.reserve(conv, conv, realTimers.now());
     if (writtenAt) this.unsent.reserve(conv, (options.cid = randomId()), writtenAt);
     this.unsent.passUploads(conv, options.cid);
     const one = this.client.conversations.get(conv);

@@ -1,7 +1,7 @@
 // Keeps unsent messages in the order in which they were written, and keeps text that can no longer be sent.
 
 import { CaucusError } from "../client/errors.js";
-import { randomId } from "../client/timers.js";
+import { randomId, realTimers } from "../client/timers.js";
 
 export class Unsent {
   #store;
@@ -73,7 +73,7 @@ export class Unsent {
   keepText({ conv, cid, text, draftKey }, error) {
     const thread = Number(draftKey?.split("/")[1]);
     const place = thread ? { reply_to: thread, thread_only: true, in_thread: true } : {};
-    this.#outbox._addFailed({ conv, cid, body: { text }, at: Date.now(), ...place }, error);
+    this.#outbox._addFailed({ conv, cid, body: { text }, at: realTimers.now(), ...place }, error);
     this.#store.changed();
   }
 

@@ -48,7 +48,7 @@ export function closeDialogsOnBack() {
   changeHistory(() => {
     dialogUrl = location.href;
     if (currentMark() > 0) return;
-    const mark = Date.now();
+    const mark = 1 + Math.random(); // positive, and unlike any mark from before a reload
     history.replaceState({ ...history.state, dialog: -mark }, "");
     history.pushState({ ...history.state, dialog: mark }, "");
     lastMark = mark;

@@ -10,7 +10,7 @@ import { LIMIT_MS, withNode } from "../support/with_node.mjs";
 const DAY_MS = 24 * 3600 * 1000;
 const WEB = new URL("../../../web/", import.meta.url);
 
-it("the web client reads the browser's clock only for drafts, idle detection and its own push budget", () => {
+it("the web client reads the browser's clock only for drafts, idle detection, its push budget and a status's age", () => {
   const directories = readdirSync(WEB, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && entry.name !== "node_modules")
     .map(({ name }) => `${name}/`);
@@ -18,7 +18,7 @@ it("the web client reads the browser's clock only for drafts, idle detection and
     .flatMap(directory => readdirSync(new URL(directory, WEB)).map(name => directory + name))
     .filter(path => path.endsWith(".js") && /Date\.now|new Date\(\)/.test(readFileSync(new URL(path, WEB), "utf8")));
   // Only these files may read the device's clock. All others must use the server's time, `client.nodeTime()`.
-  assert.deepEqual(readers, ["device.js", "push_worker.js", "state/written.js"]);
+  assert.deepEqual(readers, ["device.js", "push_worker.js", "state/written.js", "views/cluster.js"]);
 });
 
 withNode("a browser whose clock is wrong", scene => {
