@@ -43,6 +43,7 @@ inbox::inbox(memberships rows, log_index list_position)
 
 std::vector<conv_id> inbox::first_ids(std::size_t limit) const {
   std::vector<conv_id> ids;
+  ids.reserve(std::min(limit, size()));
   for (const auto& one : std::span{entries_}.first(std::min(limit, size())))
     ids.push_back(one.row.conv);
   return ids;

@@ -7,6 +7,9 @@
 #include "storage/rocks/state_store.hpp"
 #include "support/bytes.hpp"
 
+#include <array>
+#include <tuple>
+
 namespace caucus::search {
 
 namespace {
@@ -27,11 +30,21 @@ std::string position_of_message(const conv_id& conv, candidate message) {
 }
 
 /// Returns a unique sort key just before those of all messages in the segment.
-std::string position_of_segment(const conv_id& conv,
-                                const segment_info& segment) {
-  return position_of_message(conv,
+std::string position_of_segment(const listed_segment& segment) {
+  return position_of_message(*segment.conv,
                              {segment.newest_ms, next_seq(segment.seqs.last)})
          + '\0';
+}
+
+/// Compares like `position_of_segment`, without building the keys.
+bool comes_after(const listed_segment& one, const listed_segment& other) {
+  const auto time_of = [](const listed_segment& segment) {
+    return static_cast<std::uint64_t>(segment.newest_ms);
+  };
+  if (one.newest_ms != other.newest_ms)
+    return time_of(one) < time_of(other);
+  return std::tie(*one.conv, other.seqs.last)
+         > std::tie(*other.conv, one.seqs.last);
 }
 
 /// Converts an index lookup into a rate-limit cost, measured in database rows
@@ -44,13 +57,15 @@ std::size_t rows_for(const lookup& found, std::size_t terms) {
 
 class page_finder {
 public:
-  page_finder(storage::state_store& store, node_index& index,
-              const request& asked, const match_sink& sink)
-    : store_(store), index_(index), asked_(asked), sink_(sink) {}
+  page_finder(storage::state_store& store, node_index& index, request asked,
+              const match_sink& sink)
+    : store_(store), index_(index), asked_(std::move(asked)), sink_(sink) {}
 
   outcome run() {
-    queue_ranges();
-    while (!queue_.empty() && queue_.begin()->first <= asked_.after) {
+    list_ranges();
+    const auto cursor_time = asked_.after.substr(0, sizeof(unix_ms));
+    while (has_next(limits::search_units_max, &cursor_time)
+           && queue_.begin()->first <= asked_.after) {
       if (result_.work.units() > limits::search_units_max)
         return {.is_complete = false, .work = result_.work};
       take_next();
@@ -58,7 +73,7 @@ public:
     // Start the work budget only after skipping to the cursor, so that every
     // page of results makes progress.
     const auto units_max = result_.work.units() + limits::search_page_units;
-    while (!queue_.empty()) {
+    while (has_next(units_max)) {
       const bool must_end = result_.work.units() > units_max;
       const auto position = must_end ? queue_.begin()->first : std::string{};
       if (!take_next(must_end) || (must_end && result_.stopped_at == position))
@@ -77,30 +92,56 @@ private:
     std::vector<candidate> candidates{};
   };
 
-  void queue_ranges() {
-    std::map<shard_id, std::vector<conv_id>> by_shard;
-    for (const auto& conv : asked_.convs)
+  void list_ranges() {
+    for (auto& conv : asked_.convs)
       // In a search of one conversation, its id may come from the client. Check
       // membership before using the index, so that nothing leaks to a
       // non-member.
-      if (asked_.convs.size() > 1 || find_readable(conv))
-        by_shard[shard_of(conv)].push_back(conv);
+      if (!is_single_ || find_readable(conv))
+        convs_.at(shard_of(conv).value()).push_back(std::move(conv));
     auto budget = limits::search_catch_up_messages;
-    for (const auto& [shard, convs] : by_shard) {
-      auto found = index_.list_segments(shard, convs, budget);
+    ranges_.reserve(asked_.convs.size());
+    for (const auto& convs : convs_) {
+      if (convs.empty())
+        continue;
+      const auto found = index_.list_segments(shard_of(convs.front()), convs,
+                                              budget, asked_.wanted.terms());
       result_.is_complete &= found.is_complete;
       result_.work.rows += convs.size() + found.segments.size() / 4;
-      for (auto& [conv, each] : found.segments)
+      for (const auto& each : found.segments)
         if (each.newest_ms >= asked_.wanted.filter().since_ms
             && (asked_.after.empty()
-                || position_of_message(conv, {each.oldest_ms})
-                     > asked_.after)) {
-          auto position = position_of_segment(conv, each);
-          queue_.emplace(std::move(position),
-                         source{std::move(conv), each.seqs});
-        }
+                || position_of_message(*each.conv, {each.oldest_ms})
+                     > asked_.after))
+          ranges_.push_back(each);
     }
+    std::ranges::sort(ranges_, comes_after);
     result_.work.messages += limits::search_catch_up_messages - budget;
+  }
+
+  /// Brings the first source to the front of the queue. Returns false if none
+  /// is left. Within the budget, and before `end_time`, it skips the ranges
+  /// that cannot match. It charges them as `take_next` would at the same point,
+  /// so that neither the cost nor the cursor reveals the words of hidden
+  /// messages.
+  bool has_next(std::size_t units_max, const std::string* end_time = nullptr) {
+    for (; !ranges_.empty(); ranges_.pop_back()) {
+      const auto& range = ranges_.back();
+      const auto time = position_of_time(range.newest_ms);
+      const auto order
+        = queue_.empty() ? 1
+                         : queue_.begin()->first.compare(0, time.size(), time);
+      if (order < 0)
+        break;
+      if (order > 0 && !range.may_match && !is_single_
+          && result_.work.units() <= units_max
+          && (end_time == nullptr || time < *end_time))
+        result_.work.rows += rows_for({}, asked_.wanted.terms().size());
+      else
+        queue_.emplace(position_of_segment(range),
+                       source{*range.conv, range.seqs});
+    }
+    return !queue_.empty();
   }
 
   /// Looks up the next range of messages in the index, or verifies the next
@@ -112,7 +153,7 @@ private:
     auto& [id, seqs, candidates] = next.mapped();
     const bool is_range = candidates.empty();
     // Hidden ranges could otherwise prolong the page without limit.
-    if ((must_end || asked_.convs.size() == 1) && is_hidden(id, seqs))
+    if ((must_end || is_single_) && is_hidden(id, seqs))
       return true;
     if (is_range)
       candidates = look_up(id, seqs);
@@ -190,8 +231,11 @@ private:
 
   storage::state_store& store_;
   node_index& index_;
-  const request& asked_;
+  request asked_; // `list_ranges` moves its conversations to `convs_`
   const match_sink& sink_;
+  const bool is_single_ = asked_.convs.size() == 1;
+  std::array<std::vector<conv_id>, limits::shard_count> convs_; // by shard
+  std::vector<listed_segment> ranges_;  // not queued yet; the first is last
   std::map<std::string, source> queue_; // keyed by each source's next position
   std::map<conv_id, std::optional<conversation_row>> readable_;
   outcome result_;
@@ -205,7 +249,7 @@ outcome find_messages(storage::state_store& store, node_index& index,
     return {};
   if (const auto until_ms = asked.wanted.filter().until_ms; until_ms != 0)
     asked.after = std::max(asked.after, position_of_time(until_ms - 1));
-  return page_finder{store, index, asked, sink}.run();
+  return page_finder{store, index, std::move(asked), sink}.run();
 }
 
 } // namespace caucus::search

@@ -5,7 +5,6 @@
 #include "storage/format/checksum.hpp"
 
 #include <algorithm>
-#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -142,20 +141,36 @@ std::vector<segment_info> index_file::segments_of(const conv_id& conv,
   return segments;
 }
 
-std::vector<segment_info> index_file::list_segments(const conv_id& conv) {
-  if (const auto cached = cache_.find(conv); cached != cache_.end())
-    return std::ranges::to<std::vector>(
-      cached->second | std::views::transform(&cached_segment::info));
-  auto segments = segments_of(conv);
+bool index_file::cached_segment::may_match(
+  std::span<const std::string> terms) const {
+  return !filter || std::ranges::all_of(terms, [this](const std::string& term) {
+    return filter->may_match(term);
+  });
+}
+
+void index_file::list_segments(const conv_id& conv,
+                               std::span<const std::string> terms,
+                               std::vector<listed_segment>& into) {
+  const auto add = [&](const segment_info& info, bool may_match) {
+    into.push_back(
+      {&conv, info.seqs, info.oldest_ms, info.newest_ms, may_match});
+  };
+  if (const auto cached = cache_.find(conv); cached != cache_.end()) {
+    for (const auto& segment : cached->second)
+      add(segment.info, segment.may_match(terms));
+    return;
+  }
+  const auto segments = segments_of(conv);
+  for (const auto& segment : segments)
+    add(segment, true);
   if (segments.size() > limits::index_cached_segments_max || !status())
-    return segments;
+    return;
   if (cache_.size() >= limits::index_cached_conversations_max)
     cache_.clear();
   auto& cached = cache_[conv];
   cached.reserve(segments.size());
   for (const auto& segment : segments)
     cached.push_back({segment});
-  return segments;
 }
 
 index_file::cached_segment* index_file::find_cached(const conv_id& conv,
@@ -186,11 +201,9 @@ lookup index_file::find(const conv_id& conv, seq_range seqs,
                         const std::vector<std::string>& terms) {
   lookup found;
   if (auto* cached = find_cached(conv, seqs)) {
-    if (!cached->terms)
-      cached->terms = make_term_filter(read_block(cached->info.first_block));
-    if (!std::ranges::all_of(terms, [cached](const std::string& term) {
-          return cached->terms->may_match(term);
-        }))
+    if (!cached->filter)
+      cached->filter = make_term_filter(read_block(cached->info.first_block));
+    if (!cached->may_match(terms))
       return {.is_complete = status().has_value()};
   }
   // Segments may have been merged or split since the caller listed them.

@@ -33,6 +33,15 @@ struct segment_info {
   bool has_unlisted_deletions = false;
 };
 
+/// What a search needs of a segment before it looks that segment up.
+struct listed_segment {
+  const conv_id* conv = nullptr;
+  seq_range seqs{};
+  unix_ms oldest_ms = 0;
+  unix_ms newest_ms = 0;
+  bool may_match = true; // false if a lookup would find no candidates
+};
+
 struct lookup {
   std::vector<candidate> candidates{}; // sorted by time, then by seq
   std::size_t bytes = 0;               // size of the blocks read
@@ -60,9 +69,10 @@ public:
   [[nodiscard]] std::vector<segment_info>
   segments_of(const conv_id& conv, message_seq after = {},
               std::size_t limit = INT64_MAX);
-  /// Returns all segments for a search, and caches those of a small
-  /// conversation. `find` can then rule out most terms without a query.
-  [[nodiscard]] std::vector<segment_info> list_segments(const conv_id& conv);
+  /// Appends all segments for a search, which point to `conv`. Caches those of
+  /// a small conversation, so that later searches can rule them out at once.
+  void list_segments(const conv_id& conv, std::span<const std::string> terms,
+                     std::vector<listed_segment>& into);
   /// Returns the messages that were edited or deleted after they were indexed.
   [[nodiscard]] std::vector<message_seq> edits_in(const conv_id& conv,
                                                   const segment_info& segment);
@@ -117,7 +127,9 @@ public:
 private:
   struct cached_segment {
     segment_info info;
-    std::optional<term_filter> terms{}; // set by the first lookup
+    std::optional<term_filter> filter{}; // set by the first lookup
+
+    [[nodiscard]] bool may_match(std::span<const std::string> terms) const;
   };
 
   /// Returns null unless `seqs` is a cached segment that may have a filter.

@@ -112,16 +112,17 @@ bool node_index::step() {
 
 segment_list node_index::list_segments(shard_id shard,
                                        std::span<const conv_id> convs,
-                                       std::size_t& budget) {
+                                       std::size_t& budget,
+                                       std::span<const std::string> terms) {
   const locked_slot locked{*this, shard};
   locked.take_changes();
   std::size_t nothing = 0;
   const bool is_current
     = locked->index.catch_up(convs, locked.may_write() ? budget : nothing);
   segment_list found;
+  found.segments.reserve(convs.size());
   for (const auto& conv : convs)
-    for (const auto& each : locked.file().list_segments(conv))
-      found.segments.emplace_back(conv, each);
+    locked.file().list_segments(conv, terms, found.segments);
   found.is_complete = is_current && locked.file().status();
   return found;
 }

@@ -31,7 +31,7 @@ struct index_options {
 };
 
 struct segment_list {
-  std::vector<std::pair<conv_id, segment_info>> segments{};
+  std::vector<listed_segment> segments{}; // they point into `convs`
   bool is_complete = false;
 };
 
@@ -58,9 +58,9 @@ public:
 
   /// Indexes the new messages of these conversations, as far as `budget` allows
   /// (see `conversation_index`), and returns their segments.
-  [[nodiscard]] segment_list list_segments(shard_id shard,
-                                           std::span<const conv_id> convs,
-                                           std::size_t& budget);
+  [[nodiscard]] segment_list
+  list_segments(shard_id shard, std::span<const conv_id> convs,
+                std::size_t& budget, std::span<const std::string> terms = {});
   /// See `index_file::find`.
   [[nodiscard]] lookup find(const conv_id& conv, seq_range seqs,
                             const std::vector<std::string>& terms);

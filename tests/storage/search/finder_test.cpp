@@ -674,6 +674,34 @@ TEST_CASE_FIXTURE(rig, "a small conversation's cache follows its changes") {
   }
 }
 
+TEST_CASE_FIXTURE(rig,
+                  "the cache changes neither a search's cost nor its pages") {
+  fill_shard(60);
+  std::minstd_rand random{std::random_device{}()};
+  for (const auto& conv : convs) // equal times are common
+    say(random() % 3 == 0 ? "tea" : "coffee", 1 + random() % 2, conv,
+        static_cast<unix_ms>(1 + random() % 20));
+  run_round();
+  const auto read_page = [this](const std::string& after) {
+    std::size_t count = 0;
+    const auto page = search::find_messages(
+      db->state(), *index, {{"tea", {}}, ann, convs, after},
+      [&count](const frame::matched_message&, const std::string&) {
+        return ++count <= 3;
+      });
+    return std::pair{page.stopped_at, page.work.rows};
+  };
+  std::string after;
+  do {
+    restart();
+    run_round();
+    const auto cold = read_page(after);
+    (void)find("absent");
+    REQUIRE(read_page(after) == cold);
+    after = cold.first;
+  } while (!after.empty());
+}
+
 TEST_CASE_FIXTURE(rig, "a repeated search skips a small conversation's index") {
   say("tea and coffee");
   run_round();
