@@ -1,7 +1,9 @@
 // Measures one task: its traffic on the link, and the resources of the node and of the client.
 import { readFileSync } from "node:fs";
 import { readThreads, totalOf } from "../../tests/process/lib/costs/usage.mjs";
-import { Late, rest, within } from "../../tests/process/lib/wait.mjs";
+import { Late, rest, until, within } from "../../tests/process/lib/wait.mjs";
+import { isIndexed } from "../node_usage.mjs";
+import { isSmokeTest } from "../smoke.mjs";
 import { floorOf, gapOf } from "./floor.mjs";
 
 /** @typedef {import("./dataset.mjs").Dataset} Dataset */
@@ -64,12 +66,13 @@ async function readCounters({ node }) {
 /**
  * Waits until the node uses little CPU time, so that background work counts for the task that caused it.
  * @param {Dataset} data
+ * @param {number} [periods] how many periods of 2 ms in a row must be quiet
  */
-async function settle({ node }) {
-  for (let tries = 0, previous = cpuMsOf([node.pid]); tries < 500; ++tries) {
+async function settle({ node }, periods = 1) {
+  for (let tries = 0, quiet = 0, previous = cpuMsOf([node.pid]); tries < 1000 && quiet < periods; ++tries) {
     await rest(2);
     const now = cpuMsOf([node.pid]);
-    if (now - previous < 0.3) return;
+    quiet = now - previous < 0.3 ? quiet + 1 : 0;
     previous = now;
   }
 }
@@ -99,7 +102,9 @@ export async function measure(data, trial, maxMs) {
   const { link } = data;
   const node = [data.node.pid];
   await link.idle(idleMs);
-  await settle(data);
+  // The work of earlier tasks uses no CPU time while it waits for the disk, or for the indexer's next round.
+  if (!isSmokeTest) await until("the search index", () => isIndexed(data.node));
+  await settle(data, isSmokeTest ? 1 : 10);
   const before = await readCounters(data);
   const start = { nodeCpuMs: cpuMsOf(node), clientCpuMs: cpuMsOf(pids) + exitedCpuMs(), nodeMemory: memoryOf(node) };
   const peak = { node: start.nodeMemory, client: 0 };

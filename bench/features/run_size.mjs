@@ -38,7 +38,8 @@ async function bestAttempt(task) {
   for (let repeats = 0; repeats < 2 && best.gap > expected && best.ms < 300; ++repeats) {
     await rest(150);
     const next = await attempt(task);
-    const isConfirmed = Math.abs(next.gap / best.gap - 1) < 0.2;
+    // If another interface has been faster, two similar results can both include background work.
+    const isConfirmed = !knownGaps.has(task.name) && Math.abs(next.gap / best.gap - 1) < 0.2;
     if (next.gap < best.gap) best = next;
     if (isConfirmed) break;
   }
