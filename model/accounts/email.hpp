@@ -7,6 +7,7 @@
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
+#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -19,8 +20,15 @@ enum class confirmed_by : std::uint8_t {
   nobody = 0, // an admin, a backend or an import set the address
   provider = 1,
   user = 2,
-  last = user,
+  /// The user has entered the address, but its confirmation link could not be
+  /// sent. Anyone can enter any address, so it receives no other email.
+  pending = 3,
+  last = pending,
 };
+
+constexpr auto added_values(confirmed_by) {
+  return std::array{added_value{confirmed_by::pending, 6}};
+}
 
 struct account_email {
   static constexpr version_number added_in = 5;
@@ -33,11 +41,13 @@ struct account_email {
   std::string language{}; // a BCP 47 tag; empty: English
 
   [[nodiscard]] bool is_confirmed() const noexcept {
-    return !address.empty() && confirmation != confirmed_by::nobody;
+    return !address.empty() && confirmation != confirmed_by::nobody
+           && confirmation != confirmed_by::pending;
   }
 
   [[nodiscard]] bool receives_digests() const noexcept {
-    return !address.empty() && wants_digests;
+    return !address.empty() && wants_digests
+           && confirmation != confirmed_by::pending;
   }
 
   bool operator==(const account_email&) const = default;

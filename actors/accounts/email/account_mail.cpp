@@ -161,7 +161,18 @@ account_task account_mail::set_address(sender who, net::email_request request) {
           .confirmation(
             address, user,
             auth::make_email_code(steps_.tokens(), address, claims));
-    AWAIT(send({mail, user}, "confirmation"));
+    const auto sent = AWAIT_RESULT(send({mail, user}, "confirmation"));
+    // Keep a first address, so that the user can ask for the link again. After
+    // a timeout the link may still arrive, and storing the address would end
+    // it.
+    if (!sent && code_of(sent) != errc::timeout
+        && who.credentials.email.value_or(account_email{}).address.empty()
+        && steps_.services().settings.cluster_version() >= version_1_3) {
+      change.confirmation = confirmed_by::pending;
+      AWAIT(store(change));
+    }
+    if (!sent)
+      co_return sent.error();
     change.address.reset();
   }
   co_return AWAIT(store_and_warn(change, who.credentials));

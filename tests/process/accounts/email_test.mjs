@@ -73,6 +73,22 @@ test("a server that rejects or is down gives its reason, and a health warning un
   await until("the end of the warning", async () => !(await isWarned()), { pause: 200 });
 });
 
+test("a first address is kept as unconfirmed if its link cannot be sent", async () => {
+  const [first] = await node.accounts("early");
+  const other = await withAddress("settled");
+  await smtp.down();
+  for (const account of [first, other])
+    assert.notEqual((await as(account, "email", { address: "new@example.com" })).status, 200);
+  await smtp.up();
+  const read = async account => {
+    const { email, email_confirmed } = (await as(account, "email")).body;
+    return [email, Boolean(email_confirmed)];
+  };
+  assert.deepEqual(await read(first), ["new@example.com", false]);
+  assert.deepEqual(await read(other), ["settled@example.com", true]);
+  await confirmAddress(first, "new@example.com");
+});
+
 test("nothing is sent to a server whose certificate is not trusted", async t => {
   const wary = await Node.start({ args: smtp.nodeOptions.args });
   t.after(() => wary.remove());
