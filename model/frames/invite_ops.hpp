@@ -157,7 +157,8 @@ struct invite_accept {
     d.error(errc::too_many_members, "The group is full.");
   }
 
-  void named_rights(auto& need) const { need.own(right::start); }
+  /// The handler checks `start` further, because guests do not need it.
+  void named_rights(auto& need) const { need.not_denied(right::start); }
   static constexpr bool is_compound = true;
 
   [[nodiscard]] static quota_cost cost() {

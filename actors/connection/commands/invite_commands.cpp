@@ -178,6 +178,13 @@ reply_task run_in_connection(command_context context,
 
 reply_task run_in_connection(command_context context,
                              frame::invite_accept request) {
+  // A guest cannot join groups by themselves, but a link is an invitation.
+  if (!own_rights(context.by.rights).has(right::start)) {
+    const auto account = AWAIT(read_account(context, context.by.user));
+    if (!account.is_guest
+        || context.client.node().settings.get().denied_rights.has(right::start))
+      co_return error_with(errc::forbidden, describe_missing(right::start));
+  }
   if (!valid_invite_code(request.code))
     co_return error_with(errc::forbidden, unknown_invite_text);
   auto found = AWAIT(look_up_invite(context, request.code));

@@ -217,3 +217,16 @@ test("invite codes are not logged", () => {
   assert.match(other.said, /by=root role=admin op=invite.revoke conv=\S+ user=host0/);
   for (const code of codes) assert(!(node.said + other.said).includes(code));
 });
+
+test("a guest accepts a link, but another restricted user does not", async () => {
+  const owner = await member("host");
+  const conv = await group(owner);
+  const code = await link(owner, { conv });
+  const guest = await member("visitor", { restricted: true, guest: true });
+  for (let i = 0; i < 2; ++i) assert.deepEqual(await guest.ask("invite.accept", { code }), { conv });
+  for (const [user, fields] of [
+    ["customer", { restricted: true }],
+    ["barred", { restricted: true, guest: true, rights: { start: false } }],
+  ])
+    await assert.rejects((await member(user, fields)).ask("invite.accept", { code }), /forbidden.*`start`/);
+});
