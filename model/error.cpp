@@ -78,6 +78,7 @@ constexpr std::array<entry, errc_max + 1> entries{{
   {"muted", false, "An admin has timed you out in this group."},
   {"bad_new_otp", false,
    "`new_otp` is not a valid code for `secret`. Check your device's clock."},
+  {"slow_mode", false, "Slow mode is on. Wait before you send again."},
 }};
 
 const entry& entry_of(errc code) noexcept {

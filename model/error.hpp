@@ -60,13 +60,14 @@ enum class errc : std::uint8_t {
   login_too_old = 41, // a `reason` of `forbidden`
   muted = 42,         // a `reason` of `forbidden`: the member is timed out
   bad_new_otp = 43,   // a `reason` of `bad_otp`
-  last = bad_new_otp,
+  slow_mode = 44,     // a `reason` of `forbidden`
+  last = slow_mode,
 };
 
 constexpr auto added_values(errc) {
-  return std::array{added_value{errc::login_too_old, 4},
-                    added_value{errc::muted, 4},
-                    added_value{errc::bad_new_otp, 4}};
+  return std::array{
+    added_value{errc::login_too_old, 4}, added_value{errc::muted, 4},
+    added_value{errc::bad_new_otp, 4}, added_value{errc::slow_mode, 6}};
 }
 
 /// Maps a detailed code, which clients see in an error's `reason` field, to its
@@ -77,6 +78,7 @@ constexpr auto added_values(errc) {
     case errc::removal_pending:
     case errc::account_removed: return errc::bad_token;
     case errc::login_too_old:
+    case errc::slow_mode:
     case errc::muted: return errc::forbidden;
     case errc::bad_new_otp: return errc::bad_otp;
     default: return code;

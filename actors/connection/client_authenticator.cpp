@@ -364,6 +364,7 @@ client_authenticator::make_hello_response(const pending_hello& hello) {
   welcome.may_invite &= rights.has(right::invite);
   auto server = client_.node().settings.welcome.get();
   welcome.server_name = std::move(server.server_name);
+  welcome.call_url = std::move(server.call_url);
   if (rights.has(right::find))
     welcome.default_groups = std::move(server.default_groups);
   return welcome;

@@ -1,6 +1,7 @@
 // Tracks a client's commands in flight and writes their responses.
 #include "actors/connection/client_commands.hpp"
 
+#include "actors/connection/ended_statuses.hpp"
 #include "actors/connection/operator_privacy.hpp"
 #include "actors/runtime/actor_clock.hpp"
 #include "actors/services/audit_steps.hpp"
@@ -160,6 +161,8 @@ void client_commands::respond(command_ref ref, const frame::reply& reply) {
     = client_.is_operator ? std::nullopt : hide_operator_accounts(reply);
   if (!shown && ref.is_borrowed_operator)
     shown = hide_preferences(reply);
+  if (!shown)
+    shown = hide_ended_statuses(reply, client_.node().now());
   // Encode a paginated result even if the client asked for no response, because
   // its rate-limit cost depends on the encoded size.
   auto text = ref.rid || ref.is_page

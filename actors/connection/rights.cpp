@@ -144,6 +144,8 @@ void write_patch(const audit_fields& put, const policy_patch& patch) {
     put("read_only", to_string(*patch.read_only));
   if (patch.history)
     put("history", to_string(*patch.history));
+  if (patch.slow_mode_s)
+    put("slow_mode_s", std::to_string(*patch.slow_mode_s));
   if (patch.check)
     put("check", std::string_view{patch.check->empty() ? "removed" : "set"});
 }

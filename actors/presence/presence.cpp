@@ -140,7 +140,9 @@ private:
         [this, to](const std::vector<user_row>& found) mutable {
           if (found.empty())
             return to.deliver(caf::make_error(errc::user_not_found));
-          const auto profile = frame::profile_of(found.front());
+          auto profile = frame::profile_of(found.front());
+          if (has_ended(profile.custom, services_->now()))
+            profile.custom.reset();
           const auto units = presence_units(found.front().conversations.all);
           profile_replies_.emplace_back(to, frame::with_units(profile, units));
           profile_ = std::make_unique<delivery>(profile_frame(profile));

@@ -26,8 +26,9 @@ std::string format_audit_event(const audit_event& event) {
 }
 
 std::string format_audit_outcome(errc outcome) {
-  // `outcome=` is an error code, and clients see these two as reasons.
-  if (outcome == errc::muted || outcome == errc::bad_new_otp)
+  // `outcome=` is an error code, and clients see these as reasons.
+  if (outcome == errc::muted || outcome == errc::slow_mode
+      || outcome == errc::bad_new_otp)
     outcome = without_reason(outcome);
   return outcome == errc::none ? "ok" : to_string(outcome);
 }

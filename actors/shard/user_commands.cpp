@@ -225,10 +225,12 @@ task<frame::reply> user_commands::on(caller call, frame::notifications_get) {
   const auto& row = get<frame::user_reply>(reply).row;
   const auto groups
     = services_->settings.default_level_of(row).value_or(default_level{});
-  co_return frame::notification_state{
-    row.notifications.value_or(notification_settings{}),
-    paused_until(row, services_->now()) != 0, groups.level,
-    groups.is_team_only};
+  auto settings = row.notifications.value_or(notification_settings{});
+  if (settings.pause_end_ms <= services_->now())
+    settings.pause_end_ms = 0;
+  co_return frame::notification_state{std::move(settings),
+                                      paused_until(row, services_->now()) != 0,
+                                      groups.level, groups.is_team_only};
 }
 
 task<frame::reply> user_commands::on(caller call,
@@ -236,9 +238,13 @@ task<frame::reply> user_commands::on(caller call,
   const auto& quiet = request.settings.quiet;
   if (quiet && !is_time_zone(quiet->time_zone))
     co_return error_with(errc::bad_request, "`time_zone` is unknown");
+  if (const auto end = request.pause_end_ms.value_or(0);
+      end != 0 && end <= services_->now())
+    co_return error_with(errc::bad_request, "`paused_until` is in the past");
   set_notifications change{call.user, request.settings, request.group_level};
   change.keeps_quiet = request.keeps_quiet;
   change.keeps_hides_text = request.keeps_hides_text;
+  change.pause_end_ms = request.pause_end_ms;
   std::size_t units = 0;
   if (request.group_level) {
     if (services_->settings.cluster_version() < version_1_3)
@@ -319,8 +325,11 @@ task<frame::reply> user_commands::on(caller call, frame::block_list request) {
 /// Publishes the profile even if it is unchanged, because an earlier attempt
 /// may have failed between the commit and the event.
 task<frame::reply> user_commands::on(caller call, frame::profile_set request) {
-  AWAIT(commit(call, set_profile{call.user, request.name, request.about,
-                                 services_->now(), request.avatar}));
+  if (has_ended(request.custom, services_->now()))
+    co_return error_with(errc::bad_request, "`until` is in the past");
+  AWAIT(commit(call,
+               set_profile{call.user, request.name, request.about,
+                           services_->now(), request.avatar, request.custom}));
   const auto profile
     = AWAIT_RESULT(publish_profile(self_, services_.get(), call.user));
   if (!profile)

@@ -358,6 +358,9 @@ export interface ConvUpdatedEvent {
   /** The name of the conversation's moderation webhook. An empty string removes the webhook
    * from the conversation. */
   check?: string;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
   avatar?: string;
@@ -539,6 +542,9 @@ export interface ConvAddedEvent {
   /** The name of the conversation's moderation webhook. An empty string removes the webhook
    * from the conversation. */
   check?: string;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
   /** If true, any user who knows the group's id may join. */
   open?: boolean;
   /** True if the group was created with `public`. See `conv.put`. */
@@ -584,10 +590,10 @@ export interface GoawayEvent {
 /** A machine-readable error code. */
 export type ErrorCode = "bad_request" | "unknown_op" | "hello_required" | "already_hello" | "bad_token" | "token_expired" | "bad_credentials" | "user_exists" | "user_not_found" | "conv_not_found" | "not_member" | "conflict" | "too_large" | "rate_limited" | "too_many_in_flight" | "timeout" | "unavailable" | "internal" | "shutting_down" | "too_many_members" | "forbidden" | "node_not_found" | "message_not_found" | "quota_exceeded" | "cursor_expired" | "upgrade_pending" | "refused" | "gap" | "closed" | "otp_required" | "bad_otp" | "second_factor_required";
 
-/** A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
- * `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown
- * values. */
-export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old" | "muted" | "bad_new_otp";
+/** A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode` accompany
+ * `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`.
+ * Ignore unknown values. */
+export type TokenReason = "password_reset" | "removal_pending" | "account_removed" | "login_too_old" | "muted" | "bad_new_otp" | "slow_mode";
 
 /** A command without a request id (`rid`) was rejected. */
 export interface ErrorEvent {
@@ -596,9 +602,9 @@ export interface ErrorEvent {
   cursor?: string;
   /** A machine-readable error code. */
   code: ErrorCode;
-  /** A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
-   * `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown
-   * values. */
+  /** A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode` accompany
+   * `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`.
+   * Ignore unknown values. */
   reason?: TokenReason;
   /** A human-readable message. The wording may change, so use `code` and `reason` to handle
    * errors. */
@@ -799,6 +805,16 @@ export interface BlockEvent {
   on: boolean;
 }
 
+/** A status that other users see next to the name. In `profile.set`, an object without `text`
+ * and `emoji` removes the status. */
+export interface CustomStatus {
+  text?: string;
+  emoji?: string;
+  /** When the status ends, in Unix milliseconds. No event announces that, so hide the status at
+   * this time. */
+  until?: number;
+}
+
 /** A user's profile changed. */
 export interface ProfileEvent {
   ev: "profile";
@@ -821,6 +837,9 @@ export interface ProfileEvent {
   bot?: true;
   /** True for a guest. Display a label next to the name. */
   guest?: true;
+  /** A status that other users see next to the name. In `profile.set`, an object without `text`
+   * and `emoji` removes the status. */
+  custom_status?: CustomStatus;
 }
 
 /** A conversation's old messages and events were deleted by the retention policy. */
@@ -1004,6 +1023,9 @@ export interface Hello {
   keep_messages_s?: number;
   /** A display name. */
   server_name?: string;
+  /** The setting `call-url`. To start a meeting, replace `{room}` with an unguessable name, and
+   * send the link in a message. */
+  call_url?: string;
   /** The groups that new users join automatically. Present only if the user has the `find`
    * permission. */
   default_groups?: string[];
@@ -1227,6 +1249,9 @@ export interface SyncRow<B = Body> {
   /** The name of the conversation's moderation webhook. An empty string removes the webhook
    * from the conversation. */
   check?: string;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
   /** True if the conversation has pinned messages. */
@@ -1304,8 +1329,11 @@ export interface NotificationSettings {
   group_level?: NotifyLevel;
   /** If true, `group_level` does not apply to groups with `by_backend`. */
   team_only?: true;
-  /** True if notifications are currently paused by quiet hours or the `busy` status. */
+  /** True if notifications are currently paused by `paused_until`, quiet hours or the `busy`
+   * status. */
   paused?: true;
+  /** When the user's current pause ends, in Unix milliseconds. */
+  paused_until?: number;
 }
 
 /** Changes the caller's notification settings. */
@@ -1316,6 +1344,8 @@ export interface NotificationsSetFields {
   hide_text?: boolean;
   /** The default notification level for groups. */
   group_level?: NotifyLevel;
+  /** Pauses notifications until this time, in Unix milliseconds. 0 ends the pause. */
+  paused_until?: number;
   /** If true, turns quiet hours off. */
   clear_quiet_hours?: boolean;
 }
@@ -1843,6 +1873,9 @@ export interface ConvUpdateFields {
   read_only?: ReadOnly;
   /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
   members?: string[];
   /** A member's role in a group. */
   role?: MemberRole;
@@ -1929,6 +1962,9 @@ export interface ConversationRow<B = Body> {
   /** The name of the conversation's moderation webhook. An empty string removes the webhook
    * from the conversation. */
   check?: string;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
   /** The caller's current permissions in this conversation. Returned only by `conv.info`. */
   rights?: Right[];
   /** True if the conversation has pinned messages. */
@@ -2222,7 +2258,7 @@ export interface MarkThreadFields {
   thread?: number;
 }
 
-/** Updates the caller's display name, bio or avatar. */
+/** Updates the caller's display name, bio, avatar or status. */
 export interface ProfileSetFields {
   name?: string;
   /** A one-line bio in the user's profile. */
@@ -2230,6 +2266,9 @@ export interface ProfileSetFields {
   /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
    * the avatar. */
   avatar?: string;
+  /** A status that other users see next to the name. In `profile.set`, an object without `text`
+   * and `emoji` removes the status. */
+  custom_status?: CustomStatus;
 }
 
 /** A user's public profile. */
@@ -2251,6 +2290,9 @@ export interface Profile {
   bot?: true;
   /** True for a guest. Display a label next to the name. */
   guest?: true;
+  /** A status that other users see next to the name. In `profile.set`, an object without `text`
+   * and `emoji` removes the status. */
+  custom_status?: CustomStatus;
 }
 
 /** Retrieves the profiles of the given users. */
@@ -3091,6 +3133,9 @@ export interface ConvPutFields {
   read_only?: ReadOnly;
   /** Whether new members can read messages sent before they joined. */
   history?: HistoryMode;
+  /** The seconds that a member must wait between two messages. It does not apply to group
+   * admins, services or incoming webhooks. 0 turns slow mode off. */
+  slow_mode_s?: number;
 }
 
 /** Deletes a conversation and all its messages. */
@@ -4747,6 +4792,8 @@ export interface Methods<B = Body> {
     hide_text?: boolean;
     /** The default notification level for groups. */
     group_level?: NotifyLevel;
+    /** Pauses notifications until this time, in Unix milliseconds. 0 ends the pause. */
+    paused_until?: number;
     /** If true, turns quiet hours off. */
     clear_quiet_hours?: boolean;
   }): Promise<Empty>;
@@ -5168,6 +5215,9 @@ export interface Methods<B = Body> {
     read_only?: ReadOnly;
     /** Whether new members can read messages sent before they joined. */
     history?: HistoryMode;
+    /** The seconds that a member must wait between two messages. It does not apply to group
+     * admins, services or incoming webhooks. 0 turns slow mode off. */
+    slow_mode_s?: number;
   }): Promise<Entered>;
   /** Assigns a role to group members.
    *
@@ -5325,7 +5375,7 @@ export interface Methods<B = Body> {
     /** The seq of the thread's root message. Defaults to all threads. */
     thread?: number;
   }): Promise<Empty>;
-  /** Updates the caller's display name, bio or avatar.
+  /** Updates the caller's display name, bio, avatar or status.
    *
    * Fails with `message_not_found`: `avatar` is not one of the caller's uploads.
    * Fails with `conflict`: The `avatar` upload is incomplete or already in use. */
@@ -5336,6 +5386,9 @@ export interface Methods<B = Body> {
     /** The file id of an avatar image. In a command or in `conv.updated`, an empty string removes
      * the avatar. */
     avatar?: string;
+    /** A status that other users see next to the name. In `profile.set`, an object without `text`
+     * and `emoji` removes the status. */
+    custom_status?: CustomStatus;
   }): Promise<Profile>;
   /** Retrieves the profiles of the given users. */
   profiles(users: string[]): Promise<ProfileList>;
@@ -5689,6 +5742,9 @@ export interface Methods<B = Body> {
     read_only?: ReadOnly;
     /** Whether new members can read messages sent before they joined. */
     history?: HistoryMode;
+    /** The seconds that a member must wait between two messages. It does not apply to group
+     * admins, services or incoming webhooks. 0 turns slow mode off. */
+    slow_mode_s?: number;
   }): Promise<ConvCreated>;
   /** Deletes a conversation and all its messages.
    * @param conv A conversation id. Clients must treat it as opaque. */

@@ -1538,7 +1538,7 @@ operations:
     action: receive
     channel:
       $ref: "#/channels/client"
-    summary: Updates the caller's display name, bio or avatar.
+    summary: Updates the caller's display name, bio, avatar or status.
     description: |-
       - `message_not_found`: `avatar` is not one of the caller's uploads.
       - `conflict`: The `avatar` upload is incomplete or already in use.
@@ -3918,6 +3918,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -4708,6 +4710,8 @@ components:
           $ref: "#/components/schemas/ReadOnly"
         history:
           $ref: "#/components/schemas/HistoryMode"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
     ConvPutReply:
       type: object
       required:
@@ -4827,6 +4831,8 @@ components:
           $ref: "#/components/schemas/ReadOnly"
         history:
           $ref: "#/components/schemas/HistoryMode"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         members:
           type: array
           minItems: 1
@@ -4857,6 +4863,8 @@ components:
                     - read_only
                 - required:
                     - history
+                - required:
+                    - slow_mode_s
         - if:
             required:
               - role
@@ -4934,6 +4942,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -5098,6 +5108,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         rights:
           type: array
           items:
@@ -5160,6 +5172,22 @@ components:
       maxLength: 2048
       pattern: ^[^\u0000-\u001f\u007f]*$
       description: A position in the event feed. Only events delivered through the feed have a cursor.
+    CustomStatus:
+      type: object
+      description: A status that other users see next to the name. In `profile.set`, an object without `text` and `emoji` removes the status.
+      properties:
+        text:
+          type: string
+          maxLength: 100
+        emoji:
+          type: string
+          maxLength: 48
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        until:
+          type: integer
+          minimum: 1704067200000
+          maximum: 4398046511104
+          description: When the status ends, in Unix milliseconds. No event announces that, so hide the status at this time.
     Data:
       type: object
       additionalProperties: true
@@ -5961,6 +5989,9 @@ components:
           $ref: "#/components/schemas/KeepMessages"
         server_name:
           $ref: "#/components/schemas/Name"
+        call_url:
+          type: string
+          description: The setting `call-url`. To start a meeting, replace `{room}` with an unguessable name, and send the link in a message.
         default_groups:
           type: array
           items:
@@ -8743,7 +8774,12 @@ components:
         paused:
           type: boolean
           const: true
-          description: True if notifications are currently paused by quiet hours or the `busy` status.
+          description: True if notifications are currently paused by `paused_until`, quiet hours or the `busy` status.
+        paused_until:
+          type: integer
+          minimum: 1704067200000
+          maximum: 4398046511104
+          description: When the user's current pause ends, in Unix milliseconds.
     NotificationsChangedEvent:
       type: object
       description: The user's default notification level for groups changed.
@@ -8806,6 +8842,15 @@ components:
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
           description: The default notification level for groups.
+        paused_until:
+          type: integer
+          minimum: 0
+          maximum: 4398046511104
+          description: Pauses notifications until this time, in Unix milliseconds. 0 ends the pause.
+          allOf:
+            - anyOf:
+                - const: 0
+                - minimum: 1704067200000
         clear_quiet_hours:
           type: boolean
           default: false
@@ -9157,6 +9202,8 @@ components:
           type: boolean
           const: true
           description: True for a guest. Display a label next to the name.
+        custom_status:
+          $ref: "#/components/schemas/CustomStatus"
     ProfileEvent:
       type: object
       description: A user's profile changed.
@@ -9195,6 +9242,8 @@ components:
           type: boolean
           const: true
           description: True for a guest. Display a label next to the name.
+        custom_status:
+          $ref: "#/components/schemas/CustomStatus"
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -9253,7 +9302,7 @@ components:
           type: boolean
     ProfileSetCommand:
       type: object
-      description: Updates the caller's display name, bio or avatar.
+      description: Updates the caller's display name, bio, avatar or status.
       properties:
         op:
           type: string
@@ -9270,6 +9319,8 @@ components:
           $ref: "#/components/schemas/About"
         avatar:
           $ref: "#/components/schemas/Avatar"
+        custom_status:
+          $ref: "#/components/schemas/CustomStatus"
       required:
         - op
     ProfileSetReply:
@@ -10004,6 +10055,11 @@ components:
           $ref: "#/components/schemas/Rid"
         ok:
           $ref: "#/components/schemas/Empty"
+    SlowMode:
+      type: integer
+      minimum: 0
+      maximum: 21600
+      description: The seconds that a member must wait between two messages. It does not apply to group admins, services or incoming webhooks. 0 turns slow mode off.
     Status:
       type: string
       enum:
@@ -10242,6 +10298,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         rights:
           type: array
           items:
@@ -10542,7 +10600,8 @@ components:
         - login_too_old
         - muted
         - bad_new_otp
-      description: A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
+        - slow_mode
+      description: A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
     TokenRenewCommand:
       type: object
       description: Replaces the connection's access token.

@@ -5751,6 +5751,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         open:
           type: boolean
           description: If true, any user who knows the group's id may join.
@@ -6396,6 +6398,8 @@ components:
           $ref: "#/components/schemas/ReadOnly"
         history:
           $ref: "#/components/schemas/HistoryMode"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
     ConvRemoveCommand:
       type: object
       description: Removes members from a group.
@@ -6485,6 +6489,8 @@ components:
           $ref: "#/components/schemas/ReadOnly"
         history:
           $ref: "#/components/schemas/HistoryMode"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         members:
           type:
             - array
@@ -6546,6 +6552,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -6653,6 +6661,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         rights:
           type: array
           items:
@@ -6713,6 +6723,23 @@ components:
       maxLength: 2048
       pattern: ^[^\u0000-\u001f\u007f]*$
       description: A position in the event feed. Only events delivered through the feed have a cursor.
+    CustomStatus:
+      type: object
+      description: A status that other users see next to the name. In `profile.set`, an object without `text` and `emoji` removes the status.
+      properties:
+        text:
+          type: string
+          maxLength: 100
+        emoji:
+          type: string
+          maxLength: 48
+          pattern: ^[^\u0000-\u001f\u007f]*$
+        until:
+          type: integer
+          minimum: 1704067200000
+          maximum: 4398046511104
+          description: When the status ends, in Unix milliseconds. No event announces that, so hide the status at this time.
+          format: int64
     Data:
       type: object
       additionalProperties: true
@@ -7142,6 +7169,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         avatar:
           $ref: "#/components/schemas/Avatar"
         data:
@@ -9971,6 +10000,12 @@ components:
         group_level:
           $ref: "#/components/schemas/NotifyLevel"
           description: The default notification level for groups.
+        paused_until:
+          type: integer
+          minimum: 0
+          maximum: 4398046511104
+          description: Pauses notifications until this time, in Unix milliseconds. 0 ends the pause.
+          format: int64
         clear_quiet_hours:
           type: boolean
           default: false
@@ -10245,6 +10280,8 @@ components:
         guest:
           type: boolean
           description: True for a guest. Display a label next to the name.
+        custom_status:
+          $ref: "#/components/schemas/CustomStatus"
     ProfileGetCommand:
       type: object
       description: Retrieves the profiles of the given users.
@@ -10268,7 +10305,7 @@ components:
             $ref: "#/components/schemas/UserId"
     ProfileSetCommand:
       type: object
-      description: Updates the caller's display name, bio or avatar.
+      description: Updates the caller's display name, bio, avatar or status.
       properties:
         op:
           type: string
@@ -10285,6 +10322,8 @@ components:
           $ref: "#/components/schemas/About"
         avatar:
           $ref: "#/components/schemas/Avatar"
+        custom_status:
+          $ref: "#/components/schemas/CustomStatus"
       required:
         - op
     Purge:
@@ -10478,6 +10517,8 @@ components:
           $ref: "#/components/schemas/ReadOnly"
         history:
           $ref: "#/components/schemas/HistoryMode"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
     PutSettingRequest:
       type: object
       required:
@@ -11417,6 +11458,12 @@ components:
       properties:
         label:
           type: string
+    SlowMode:
+      type: integer
+      minimum: 0
+      maximum: 21600
+      description: The seconds that a member must wait between two messages. It does not apply to group admins, services or incoming webhooks. 0 turns slow mode off.
+      format: int64
     SsoLinkChange:
       type: object
       description: The result of linking or unlinking an account.
@@ -11703,6 +11750,8 @@ components:
           $ref: "#/components/schemas/HistoryMode"
         check:
           $ref: "#/components/schemas/CheckName"
+        slow_mode_s:
+          $ref: "#/components/schemas/SlowMode"
         rights:
           type: array
           items:
@@ -11898,7 +11947,8 @@ components:
         - login_too_old
         - muted
         - bad_new_otp
-      description: A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
+        - slow_mode
+      description: A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode` accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore unknown values.
     Topic:
       type: string
       maxLength: 250

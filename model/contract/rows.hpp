@@ -123,6 +123,7 @@ void describe(auto& d, const conv_policy& policy) {
   d.optional("read_only", policy.read_only, api::read_only);
   d.optional("history", policy.history, api::history);
   d.optional("check", policy.check, api::check);
+  d.optional("slow_mode_s", policy.slow_mode_s, api::slow_mode);
 }
 
 void describe(auto& d, const notify_rule& rule) {

@@ -187,6 +187,13 @@ inline constexpr auto keep_messages
 inline constexpr auto read_only
   = by_type.named("ReadOnly", "Which members the conversation is read-only "
                               "for. Services can always write.");
+inline constexpr auto slow_mode
+  = number(0, limits::slow_mode_s_max)
+      .named(
+        "SlowMode",
+        "The seconds that a member must wait between two messages. It does "
+        "not apply to group admins, services or incoming webhooks. 0 turns "
+        "slow mode off.");
 inline constexpr auto history = by_type.named(
   "HistoryMode",
   "Whether new members can read messages sent before they joined.");
@@ -266,16 +273,18 @@ inline constexpr auto watched = list(1, limits::watches_max, errc::too_large);
 
 inline constexpr auto token_reason
   = one_of({errc::password_reset, errc::removal_pending, errc::account_removed,
-            errc::login_too_old, errc::muted, errc::bad_new_otp})
+            errc::login_too_old, errc::muted, errc::bad_new_otp,
+            errc::slow_mode})
       .named("TokenReason",
-             "A machine-readable error subcode. `login_too_old` and `muted` "
-             "accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and "
+             "A machine-readable error subcode. `login_too_old`, `muted` and "
+             "`slow_mode` accompany `forbidden`, `bad_new_otp` accompanies "
+             "`bad_otp`, and "
              "the others accompany `bad_token`. Ignore unknown values.");
 inline constexpr auto error_code
   = all_but({errc::none, errc::not_leader, errc::node_taken, errc::node_removed,
              errc::overloaded, errc::incompatible, errc::password_reset,
              errc::removal_pending, errc::account_removed, errc::login_too_old,
-             errc::muted, errc::bad_new_otp})
+             errc::muted, errc::bad_new_otp, errc::slow_mode})
       .named("ErrorCode", "A machine-readable error code.");
 
 } // namespace caucus::api

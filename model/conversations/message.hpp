@@ -3,6 +3,7 @@
 // (support/codec.hpp).
 #pragma once
 
+#include "model/accounts/custom_status.hpp"
 #include "model/accounts/email.hpp"
 #include "model/accounts/key_grant.hpp"
 #include "model/accounts/password_reset.hpp"
@@ -391,6 +392,7 @@ struct user_row {
   bool is_guest = false;
   /// Not stored, but filled in together with `has_two_factor`.
   std::optional<account_email> email{};
+  std::optional<custom_status> custom{};
 
   static constexpr std::tuple added_fields{
     added_field{&user_row::notifications, 3},
@@ -400,7 +402,8 @@ struct user_row {
     added_field{&user_row::is_bot, 4},
     added_field{&user_row::is_jwt_only, 4},
     added_field{&user_row::is_guest, 5},
-    added_field{&user_row::email, 5}};
+    added_field{&user_row::email, 5},
+    added_field{&user_row::custom, 6}};
 
   [[nodiscard]] notify_level group_level() const noexcept {
     return groups ? groups->level : notify_level::all;

@@ -341,6 +341,7 @@ struct conv_put {
     d.optional("check", patch.check, api::check);
     d.optional("read_only", patch.read_only, api::read_only);
     d.optional("history", patch.history, api::history);
+    d.optional("slow_mode_s", patch.slow_mode_s, api::slow_mode);
     if (patch != policy_patch{})
       policy = patch;
     d.error(errc::user_not_found, "A user in `members` does not exist.");

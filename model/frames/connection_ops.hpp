@@ -209,11 +209,13 @@ struct notifications_set {
   // The client has omitted these parts of `settings`.
   bool keeps_quiet = false;
   bool keeps_hides_text = false;
+  std::optional<unix_ms> pause_end_ms{};
 
   static constexpr std::tuple added_fields{
     added_field{&notifications_set::group_level, 4},
     added_field{&notifications_set::keeps_quiet, 6},
-    added_field{&notifications_set::keeps_hides_text, 6}};
+    added_field{&notifications_set::keeps_hides_text, 6},
+    added_field{&notifications_set::pause_end_ms, 6}};
 
   static constexpr declaration declared{.name = "notifications.set",
                                         .where = runs_at::own_user,
@@ -233,6 +235,9 @@ struct notifications_set {
     d.include(settings);
     d.optional("group_level", group_level, api::level,
                "The default notification level for groups.");
+    d.optional("paused_until", pause_end_ms, api::until.or_zero(),
+               "Pauses notifications until this time, in Unix milliseconds. 0 "
+               "ends the pause.");
     bool clears_quiet = false;
     d.optional("clear_quiet_hours", clears_quiet,
                "If true, turns quiet hours off.");

@@ -280,10 +280,11 @@ struct conv_update {
     policy_patch patch;
     d.optional("read_only", patch.read_only, api::read_only);
     d.optional("history", patch.history, api::history);
+    d.optional("slow_mode_s", patch.slow_mode_s, api::slow_mode);
     if (patch != policy_patch{})
       policy = patch;
     d.either({"role"}, {"title", "topic", "open", "data", "keep_messages_s",
-                        "avatar", "read_only", "history"});
+                        "avatar", "read_only", "history", "slow_mode_s"});
     d.error(errc::message_not_found,
             "`avatar` is not one of the caller's uploads.");
     d.error(errc::conflict,

@@ -6,6 +6,21 @@
 #include "model/frames/declaration.hpp"
 #include "support/type_list.hpp"
 
+namespace caucus {
+
+void describe(auto& d, std::derived_from<custom_status> auto& status) {
+  d.object("CustomStatus",
+           "A status that other users see next to the name. In `profile.set`, "
+           "an object without `text` and `emoji` removes the status.");
+  d.optional("text", status.text, api::line(0, limits::status_characters_max));
+  d.optional("emoji", status.emoji, api::label(0, limits::reaction_bytes_max));
+  d.optional("until", status.until_ms, api::until,
+             "When the status ends, in Unix milliseconds. No event announces "
+             "that, so hide the status at this time.");
+}
+
+} // namespace caucus
+
 namespace caucus::frame {
 
 struct profile_set {
@@ -14,6 +29,10 @@ struct profile_set {
   std::optional<std::string> name{};
   std::optional<std::string> about{};
   std::optional<file_id> avatar{}; // an empty id removes the avatar
+  std::optional<custom_status> custom{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&profile_set::custom, 6}};
 
   static constexpr declaration declared{.name = "profile.set",
                                         .where = runs_at::own_user,
@@ -26,11 +45,12 @@ struct profile_set {
   using response = struct profile;
 
   void describe(auto& d) {
-    d.about("Updates the caller's display name, bio or avatar.");
+    d.about("Updates the caller's display name, bio, avatar or status.");
     d.method("setProfile()");
     d.optional("name", name, api::line(1, limits::name_characters_max));
     d.optional("about", about, api::about);
     d.optional("avatar", avatar, api::avatar);
+    d.optional("custom_status", custom);
     d.error(errc::message_not_found,
             "`avatar` is not one of the caller's uploads.");
     d.error(errc::conflict,
@@ -40,16 +60,21 @@ struct profile_set {
   void named_rights(auto& need) const {
     need.own(right::profile);
     need.not_denied(right::send,
-                    name || !about.value_or("").empty()
-                      || avatar.value_or(file_id{}) != file_id{},
-                    "when setting a name or a non-empty bio or avatar");
+                    sets_text() || avatar.value_or(file_id{}) != file_id{},
+                    "when setting a name or a non-empty bio, avatar or status");
   }
 
-  /// Setting a name or a bio (`about`) counts against the write quota, because
-  /// it adds a record to the event feed. Clearing the bio does not count.
-  /// Broadcasting the change is charged afterwards (`presence_units`).
+  [[nodiscard]] bool sets_text() const {
+    return name || !about.value_or("").empty()
+           || (custom && !custom->is_empty());
+  }
+
+  /// Setting a name, a bio (`about`) or a status counts against the write
+  /// quota, because it adds a record to the event feed. Clearing the bio does
+  /// not count. Broadcasting the change is charged afterwards
+  /// (`presence_units`).
   [[nodiscard]] quota_cost cost() const {
-    return {10, name || !about.value_or("").empty() ? 2 * row_bytes : 0};
+    return {10, sets_text() ? 2 * row_bytes : 0};
   }
 };
 
@@ -192,9 +217,11 @@ struct profile {
   bool disabled = false;
   bool is_bot = false;
   bool is_guest = false;
+  std::optional<custom_status> custom{};
 
   static constexpr std::tuple added_fields{added_field{&profile::is_bot, 4},
-                                           added_field{&profile::is_guest, 5}};
+                                           added_field{&profile::is_guest, 5},
+                                           added_field{&profile::custom, 6}};
 
   void describe(auto& d) const {
     d.object("Profile", "A user's public profile.");
@@ -212,6 +239,7 @@ struct profile {
       "True for a bot with a member key. Display a label next to the name.");
     d.optional("guest", is_guest,
                "True for a guest. Display a label next to the name.");
+    d.optional("custom_status", custom);
   }
 };
 
@@ -219,7 +247,8 @@ struct profile {
   return {row.user,   row.name,
           row.about,  row.removal.has_value(),
           row.avatar, row.disabled && !row.removal,
-          row.is_bot, row.is_guest};
+          row.is_bot, row.is_guest,
+          row.custom};
 }
 
 /// The part of a profile that clients display next to a message.

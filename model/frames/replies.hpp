@@ -81,12 +81,14 @@ struct hello_ok {
   notify_level group_level{};
   std::uint32_t reconnect_spread_ms = 0;
   bool is_team_only = false;
+  std::string call_url{};
 
   static constexpr std::tuple added_fields{
     added_field{&hello_ok::cluster_version, 4},
     added_field{&hello_ok::group_level, 4},
     added_field{&hello_ok::reconnect_spread_ms, 5},
-    added_field{&hello_ok::is_team_only, 5}};
+    added_field{&hello_ok::is_team_only, 5},
+    added_field{&hello_ok::call_url, 6}};
 
   void describe(auto& d) const {
     d.object("Hello", "The response to `hello`.");
@@ -110,6 +112,9 @@ struct hello_ok {
     d.optional("rights", rights, "The user's current permissions.");
     d.optional("keep_messages_s", keep_messages_s, api::keep_messages);
     d.optional("server_name", server_name, api::display_name);
+    d.optional("call_url", call_url,
+               "The setting `call-url`. To start a meeting, replace `{room}` "
+               "with an unguessable name, and send the link in a message.");
     d.optional("default_groups", default_groups,
                "The groups that new users join automatically. Present only if "
                "the user has the `find` permission.");
@@ -500,8 +505,10 @@ struct notification_state {
       "The user's default notification level for groups. Omitted if `all`.");
     d.optional("team_only", is_team_only, api::team_only);
     d.optional("paused", is_paused,
-               "True if notifications are currently paused by quiet hours or "
-               "the `busy` status.");
+               "True if notifications are currently paused by `paused_until`, "
+               "quiet hours or the `busy` status.");
+    d.optional("paused_until", settings.pause_end_ms, api::until,
+               "When the user's current pause ends, in Unix milliseconds.");
   }
 };
 

@@ -19,6 +19,8 @@ inline constexpr std::size_t conversation_pending_max = 4096;
 /// A user who left a chat group that is read-only for them may rejoin it only
 /// once in this many hours. Further attempts return `forbidden`.
 inline constexpr changed_limit read_only_return_hours{0, 3, 24};
+/// The longest interval of slow mode. A longer one returns `bad_request`.
+inline constexpr std::uint32_t slow_mode_s_max = 6 * 3600;
 /// An idle conversation is evicted from memory after this time.
 inline constinit auto conversation_idle_timeout = 60s;
 /// How long an idempotency key (`cid`) deduplicates retries. Measured by a

@@ -13,6 +13,9 @@ namespace caucus::limits {
 /// instead.
 inline constexpr std::size_t name_characters_max = 64;
 inline constexpr std::size_t about_characters_max = 200;
+inline constexpr std::size_t status_characters_max = 100;
+/// Maximum size of the setting `call-url`.
+inline constexpr std::size_t call_url_bytes_max = 256;
 /// Maximum code points in a group topic. Exceeding the limit returns
 /// `bad_request`.
 inline constexpr std::size_t topic_characters_max = 250;

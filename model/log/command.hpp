@@ -984,7 +984,11 @@ struct set_profile {
   std::optional<std::string> name{};
   std::optional<std::string> about{};
   unix_ms now_ms = 0;
-  std::optional<file_id> avatar{}; // an empty id removes the avatar
+  std::optional<file_id> avatar{};       // an empty id removes the avatar
+  std::optional<custom_status> custom{}; // an empty one removes the status
+
+  static constexpr std::tuple added_fields{
+    added_field{&set_profile::custom, 6}};
 };
 
 /// Starts the background job that indexes users and groups for search, unless

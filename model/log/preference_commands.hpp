@@ -45,13 +45,15 @@ struct set_notifications {
   // These parts of `settings` are ignored.
   bool keeps_quiet = false;
   bool keeps_hides_text = false;
+  std::optional<unix_ms> pause_end_ms{}; // replaces the one in `settings`
 
   static constexpr std::tuple added_fields{
     added_field{&set_notifications::group_level, 4},
     added_field{&set_notifications::now_ms, 4},
     added_field{&set_notifications::server_level, 5},
     added_field{&set_notifications::keeps_quiet, 6},
-    added_field{&set_notifications::keeps_hides_text, 6}};
+    added_field{&set_notifications::keeps_hides_text, 6},
+    added_field{&set_notifications::pause_end_ms, 6}};
 };
 
 /// Sets a member's notification level. After `until_ms`, the last permanent

@@ -1,4 +1,4 @@
-// Evaluates quiet hours and "Do not disturb".
+// Evaluates pauses, quiet hours and "Do not disturb".
 #include "model/notifications/notification_settings.hpp"
 
 #include "model/conversations/message.hpp"
@@ -27,16 +27,23 @@ unix_ms paused_until(const user_row& user, unix_ms now) {
   using namespace std::chrono;
   if (user.chosen == presence_status::busy)
     return paused_for_ever;
-  if (!user.notifications || !user.notifications->quiet)
+  if (!user.notifications)
     return 0;
-  const sys_seconds begin{floor<minutes>(milliseconds{now})};
+  const auto pause_end_ms = user.notifications->pause_end_ms > now
+                              ? user.notifications->pause_end_ms
+                              : 0;
+  if (!user.notifications->quiet)
+    return pause_end_ms;
+  // A pause can end during quiet hours.
+  const sys_seconds begin{
+    floor<minutes>(milliseconds{std::max(now, pause_end_ms)})};
   // Advance in steps, because daylight saving time can start or end on any half
   // hour.
   auto end = begin;
   for (minutes left;
        (left = quiet_time_left(*user.notifications->quiet, end)) > 0min;)
     end += std::min<seconds>(left, 30min - end.time_since_epoch() % 30min);
-  return end == begin ? 0 : in_ms(end.time_since_epoch());
+  return end == begin ? pause_end_ms : in_ms(end.time_since_epoch());
 }
 
 bool hides_text(const user_row& user) {

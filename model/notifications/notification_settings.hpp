@@ -7,6 +7,7 @@
 #include "model/contract/schema.hpp"
 #include "model/limits/preferences.hpp"
 #include "model/time.hpp"
+#include "support/version_marks.hpp"
 
 #include <limits>
 #include <optional>
@@ -29,6 +30,10 @@ struct quiet_hours {
 struct notification_settings {
   std::optional<quiet_hours> quiet{};
   bool hides_text = false;
+  unix_ms pause_end_ms = 0; // may be in the past
+
+  static constexpr std::tuple added_fields{
+    added_field{&notification_settings::pause_end_ms, 6}};
 
   bool operator==(const notification_settings&) const = default;
 };

@@ -22,6 +22,7 @@ std::optional<conv_policy> patched(const std::optional<conv_policy>& policy,
   result.read_only = patch->read_only.value_or(result.read_only);
   result.history = patch->history.value_or(result.history);
   result.check = patch->check.value_or(result.check);
+  result.slow_mode_s = patch->slow_mode_s.value_or(result.slow_mode_s);
   if (result == conv_policy{})
     return std::nullopt;
   return result;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/rights/right.hpp"
+#include "support/version_marks.hpp"
 
 namespace caucus {
 
@@ -29,6 +30,11 @@ struct conv_policy {
   read_only_mode read_only = read_only_mode::off;
   history_mode history = history_mode::shared;
   std::string check{}; // the name of the moderation webhook, if any
+  /// The least time between the messages of a member who is not an admin.
+  std::uint32_t slow_mode_s = 0;
+
+  static constexpr std::tuple added_fields{
+    added_field{&conv_policy::slow_mode_s, 6}};
 
   bool operator==(const conv_policy&) const = default;
 };
@@ -39,6 +45,10 @@ struct policy_patch {
   std::optional<read_only_mode> read_only{};
   std::optional<history_mode> history{};
   std::optional<std::string> check{};
+  std::optional<std::uint32_t> slow_mode_s{};
+
+  static constexpr std::tuple added_fields{
+    added_field{&policy_patch::slow_mode_s, 6}};
 
   bool operator==(const policy_patch&) const = default;
 };

@@ -58,11 +58,12 @@ struct server_settings {
   }
 };
 
-/// Onboarding settings. Kept separate from `server_settings`, which is copied
-/// for every command.
+/// Settings for `hello` and new users. Kept separate from `server_settings`,
+/// which is copied for every command.
 struct welcome_settings {
   std::string server_name{}; // empty: none
   std::vector<conv_id> default_groups{};
+  std::string call_url{}; // empty: none
 };
 
 /// An SMTP login with the OAuth 2.0 client credentials grant.

@@ -246,6 +246,7 @@ unsigned http_status_of(errc code) noexcept {
     case errc::second_factor_required:
     case errc::login_too_old:
     case errc::muted:
+    case errc::slow_mode:
     case errc::not_member:
     case errc::refused:
     case errc::forbidden: return 403;

@@ -83,7 +83,12 @@ export function asyncapi(contract, document) {
     addMessage(`event.${event.name}`, event.schema, undefined, documentationOf(event)),
   );
   // Emit cross-field constraints only in AsyncAPI, because they confuse OpenAPI code generators.
-  for (const [name, { "x-rules": allOf, ...schema }] of Object.entries(schemas)) schemas[name] = { ...schema, allOf };
+  const withRules = ({ "x-rules": allOf, ...schema }) => ({ ...schema, allOf });
+  for (const [name, schema] of Object.entries(schemas)) {
+    schemas[name] = withRules(schema);
+    for (const [field, type] of Object.entries(schema.properties ?? {}))
+      if (type["x-rules"]) schemas[name].properties = { ...schemas[name].properties, [field]: withRules(type) };
+  }
   return withSchemas(document, schemas, ref("Command"), ref("Event"));
 }
 

@@ -35,11 +35,17 @@ struct directory_commands : state_machine {
       return verdict;
     row.name = command.name.value_or(row.name);
     row.about = command.about.value_or(row.about);
+    if (command.custom)
+      row.custom = command.custom;
+    if (row.custom
+        && (row.custom->is_empty() || has_ended(row.custom, command.now_ms)))
+      row.custom.reset();
     if (row == before)
       return {};
     view_.put(keys_.user(user), row);
     index_user(user, row);
-    if (!before.about.empty() && row.about != before.about)
+    if ((!before.about.empty() && row.about != before.about)
+        || (before.custom && row.custom != before.custom))
       note_removed_text(command.now_ms);
     note_event(feed_kind::user_changed, user.value(), {}, command.now_ms);
     return {.fresh = true, .feed_only = true};

@@ -157,6 +157,9 @@ struct message_commands : state_machine {
       return std::move(*rejection);
     if (command.checked && command.checked->is_rejected)
       return {.error = errc::refused};
+    if (const auto wait_s = find_slow_mode_wait(command, at); wait_s > 0)
+      return rejected(errc::slow_mode, "Slow mode is on. You can send again in "
+                                         + std::to_string(wait_s) + " s.");
     auto original = find_original(conv->row, command.reply_to);
     if (command.reply_to != message_seq{}
         && (!original || at.hides(original->seq)
@@ -176,6 +179,24 @@ struct message_commands : state_machine {
                          command.ts, command.nonce});
     return charge_target(
       store_message(command, *conv, sender, std::move(original), now));
+  }
+
+  /// Returns the seconds until the sender may send again. Deleting a message or
+  /// rejoining does not shorten the wait (see `member_row::last_sent`).
+  std::int64_t find_slow_mode_wait(const append_message& command,
+                                   const context& at) {
+    const std::int64_t interval_s = policy_of(at.conv->row).slow_mode_s;
+    if (interval_s == 0 || command.privileged || !command.hook.empty()
+        || at.self == nullptr || at.self->row.role != member_role::member)
+      return 0;
+    const auto seq = at.self->row.last_sent;
+    conv_entry last;
+    if (!view_.read(keys_.message(command.conv, seq), last)
+        && !view_.read(keys_.change(command.conv, seq), last))
+      return 0;
+    const auto passed_ms
+      = snowflake::time_of(command.id) - snowflake::time_of(last.id);
+    return interval_s - std::max<unix_ms>(passed_ms, 0) / 1000;
   }
 
   /// Whether the request that a pipelined message follows has been applied.

@@ -27,6 +27,8 @@ struct preference_commands : state_machine {
       settings.quiet = command.settings.quiet;
     if (!command.keeps_hides_text)
       settings.hides_text = command.settings.hides_text;
+    settings.pause_end_ms
+      = command.pause_end_ms.value_or(settings.pause_end_ms);
     row.notifications = std::move(settings);
     if (command.group_level && !row.groups && version_ >= version_1_2)
       row.groups = default_level{command.server_level};

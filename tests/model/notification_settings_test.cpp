@@ -20,6 +20,18 @@ user_row sleeper(const quiet_hours& hours) {
 
 } // namespace
 
+TEST_CASE("a pause lasts until its end, or until that of the quiet hours") {
+  auto user = sleeper({22 * 60, 7 * 60, "UTC"});
+  const auto noon = utc(May / 1, 12h);
+  auto& end = user.notifications->pause_end_ms = noon + 1234;
+  CHECK(paused_until(user, noon) == end);
+  CHECK(paused_until(user, end) == 0);
+  end = utc(May / 1, 23h);
+  CHECK(paused_until(user, noon) == utc(May / 2, 7h));
+  user.notifications->quiet.reset();
+  CHECK(paused_until(user, noon) == end);
+}
+
 TEST_CASE("quiet hours follow the clock of their zone, across midnight") {
   const auto user = sleeper({22 * 60, 7 * 60, "Asia/Calcutta"});
   const auto begin = utc(May / 1, 16h + 30min);

@@ -141,7 +141,10 @@ struct page_filler {
     constexpr std::size_t other_fields_bytes = 512;
     constexpr auto characters
       = limits::name_characters_max + limits::about_characters_max;
-    static_assert(characters * escaped_character_bytes + other_fields_bytes
+    // A status has no control characters, so nothing in it takes six bytes.
+    constexpr auto status_bytes = 4 * limits::status_characters_max;
+    static_assert(characters * escaped_character_bytes + status_bytes
+                    + other_fields_bytes
                   <= limits::page_bytes_max / limits::list_page_max);
     return true;
   }
@@ -276,11 +279,13 @@ std::vector<shard_id> shards_to_ask(const read_list& request) {
 }
 
 read_list narrow_to_shards(read_list request, std::vector<shard_id> shards) {
+  std::array<bool, limits::shard_count> is_kept{};
+  for (const auto shard : shards)
+    is_kept.at(shard.value()) = true;
   visit(
-    [&shards](auto& query) {
-      [[maybe_unused]] const auto is_elsewhere = [&shards](const auto& id) {
-        return std::ranges::find(shards, shard_of(id)) == shards.end();
-      };
+    [&is_kept](auto& query) {
+      [[maybe_unused]] const auto is_elsewhere
+        = [&is_kept](const auto& id) { return !is_kept[shard_of(id).value()]; };
       if constexpr (requires { query.convs; })
         std::erase_if(query.convs, is_elsewhere);
       if constexpr (requires { query.users; })

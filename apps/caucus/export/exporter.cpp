@@ -261,7 +261,8 @@ private:
     auto info = node_response{"{}"};
     if (user_.empty())
       info = call_node(node_, make_info_read(conv));
-    row.copy(info.ok(), {"read_only", "history", "right_overrides", "check"});
+    row.copy(info.ok(), {"read_only", "history", "right_overrides", "check",
+                         "slow_mode_s"});
     if (is_direct(conv_id{conv})) {
       const auto participants = participants_of(conv_id{conv});
       if (has_content)
@@ -422,9 +423,12 @@ private:
 
   void add_profile(json_object& row, json_view account) {
     const auto user = account["user"].text();
-    read_all_rows(
-      node_, make_op("profile.get").set("users", std::vector{user}), "profiles",
-      [&](json_view profile) { add_picture(row, profile, "avatar", user); });
+    read_all_rows(node_, make_op("profile.get").set("users", std::vector{user}),
+                  "profiles", [&](json_view profile) {
+                    add_picture(row, profile, "avatar", user);
+                    if (!user_.empty())
+                      row.copy(profile, {"custom_status"});
+                  });
     // An import could not add contacts on behalf of a disabled user.
     if (user_.empty() && account["disabled"].is_true())
       return;

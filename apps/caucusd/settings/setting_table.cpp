@@ -270,6 +270,25 @@ std::string read_server_name(const setting_input& input,
   return name;
 }
 
+void read_call_url(const setting_input& input, parsed_settings& into) {
+  constexpr std::string_view room = "{room}";
+  const auto& text = input.text;
+  const auto at = text.find(room);
+  const auto url = parse_url(
+    at == text.npos ? "" : std::string{text}.replace(at, room.size(), "room"));
+  // The room must not be part of the host, where a client could not check it.
+  if (!url || !url->is_http() || url->has_credentials || text.rfind(room) != at
+      || text.find('/', url->scheme.size() + 3) > at
+      || text.size() > limits::call_url_bytes_max
+      || std::ranges::any_of(
+        text, [](char next) { return next <= ' ' || next > '~'; }))
+    throw bad_setting{fmt::format(
+      "must be an HTTP or HTTPS URL of at most {} ASCII characters, with {} "
+      "once after the host, such as https://meet.example.org/{}",
+      limits::call_url_bytes_max, room, room)};
+  into.welcome.call_url = text;
+}
+
 std::string read_default_groups(const setting_input& input,
                                 parsed_settings& into) {
   const auto ids = split_list(input.text);
@@ -645,6 +664,13 @@ const std::vector<setting> setting_table = {
    .type
    = switch_type(&server_settings::has_mobile_push_text, setting_form::word),
    .added_in = 4},
+  {.name = "call-url",
+   .section = section::messages,
+   .label = tr("Meeting link"),
+   .description = tr("URL of a room at your video meeting provider. Users get "
+                     "a button that posts it, with a random room name"),
+   .type = optional_type(read_call_url, "URL"),
+   .added_in = 6},
   {"max-file", section::messages, tr("Maximum file size"),
    tr("Maximum size of an uploaded file"),
    size_type(&server_settings::max_file, tr("No uploads"))},

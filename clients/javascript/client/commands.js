@@ -28,7 +28,7 @@ export class Commands {
 
   async setNotifications(options = {}) {
     return this._write("notifications.set", {},
-      checkedOptions(options, "quiet_hours", "hide_text", "group_level", "clear_quiet_hours"));
+      checkedOptions(options, "quiet_hours", "hide_text", "group_level", "paused_until", "clear_quiet_hours"));
   }
 
   async registerPush(options = {}) {
@@ -149,7 +149,7 @@ export class Commands {
 
   async update(conv, options = {}) {
     return this._write("conv.update", { conv },
-      checkedOptions(options, "title", "topic", "open", "data", "keep_messages_s", "avatar", "read_only", "history"));
+      checkedOptions(options, "title", "topic", "open", "data", "keep_messages_s", "avatar", "read_only", "history", "slow_mode_s"));
   }
 
   async setRole(conv, members, role) {
@@ -242,7 +242,7 @@ export class Commands {
 
   async setProfile(options = {}) {
     return this._write("profile.set", {},
-      checkedOptions(options, "name", "about", "avatar"));
+      checkedOptions(options, "name", "about", "avatar", "custom_status"));
   }
 
   async profiles(users) {
@@ -388,7 +388,7 @@ export class Commands {
 
   async putConversation(conv, options = {}) {
     return this._write("conv.put", { conv },
-      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "group_dm", "team", "unless_deleted", "rights", "check", "read_only", "history"));
+      checkedOptions(options, "members", "data", "public", "restore", "title", "topic", "open", "group_dm", "team", "unless_deleted", "rights", "check", "read_only", "history", "slow_mode_s"));
   }
 
   async deleteConversation(conv) {

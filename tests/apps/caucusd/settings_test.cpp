@@ -67,6 +67,18 @@ TEST_CASE("each setting reads its default, and refuses nonsense") {
   }
 }
 
+TEST_CASE("call-url has one room, after the host") {
+  for (const auto* url :
+       {"https://meet.example/{room}", "http://[::1]:8/?r={room}#a"})
+    CHECK(canonical("call-url", {url}) == url);
+  for (const auto* bad :
+       {"https://meet.example/", "https://{room}.example/",
+        "https://a.example/{room}/{room}", "javascript://a.example/{room}",
+        "https://ann:pw@a.example/{room}", "https://a.example/a b/{room}",
+        "meet.example/{room}"})
+    CHECK_THROWS_AS(canonical("call-url", {bad}), bad_setting);
+}
+
 TEST_CASE("each setting accepts the choices and limits that its form offers") {
   for (const auto& declared : all_settings()) {
     CAPTURE(declared.name);

@@ -272,3 +272,32 @@ test("no read and no event shows a new member what came before", async () => {
   const { first_seq, unread } = await eve.ask("conv.info", { conv });
   assert.deepEqual([first_seq, unread], [joined, 1]);
 });
+
+test("slow mode delays a member's next message in every form, but no retry and no admin", async () => {
+  const slowed = { code: "forbidden", reason: "slow_mode", message: /in (3600|35\d\d) s/ };
+  for (const history of ["shared", "joined"]) {
+    const conv = await createGroup();
+    assert.equal(await bob.rejection("conv.update", { conv, slow_mode_s: 3600 }), "forbidden");
+    assert.equal(await ann.rejection("conv.update", { conv, slow_mode_s: 21601 }), "bad_request");
+    await ann.ask("conv.update", { conv, slow_mode_s: 3600, history });
+    assert.equal((await bob.ask("conv.info", { conv })).slow_mode_s, 3600);
+    const first = { conv, cid: "first", body: { text: "Hi" } };
+    const { seq } = await bob.ask("msg.send", first);
+    assert.equal((await bob.ask("msg.send", first)).seq, seq);
+    for (const form of [{}, { reply_to: seq, thread_only: true }, { stream: true }])
+      await assert.rejects(bob.send(conv, "Again", form), slowed);
+    await assert.rejects(shop.send(conv, "Again", { as: "bob" }), slowed);
+    for (const sender of [ann, ann, shop, shop]) await sender.send(conv, "Calm down");
+
+    await bob.ask("msg.delete", { conv, seq });
+    await assert.rejects(bob.send(conv, "Again"), slowed);
+    await bob.ask("conv.leave", { conv });
+    await bob.ask("conv.join", { conv });
+    await assert.rejects(bob.send(conv, "Again"), slowed);
+    await eve.ask("conv.join", { conv });
+    await eve.send(conv, "I am new");
+
+    await ann.ask("conv.update", { conv, slow_mode_s: 1 });
+    await until("the end of the wait", async () => (await outcomeOf(bob.send(conv, "Again"))) === "ok", { pause: 200 });
+  }
+});

@@ -205,3 +205,36 @@ test("pushes follow levels and blocks", async () => {
   for (const { seq, from } of receiver.taken("blocker"))
     assert(seq >= mention.seq && from !== "troll", `${seq} from ${from}`);
 });
+
+test("a status reaches other users until it ends", async () => {
+  const readStatuses = async () => [
+    (await bob.ask("profile.get", { users: ["ann"] })).profiles[0].custom_status,
+    (await bob.ask("user.search", { text: "ann" })).profiles[0].custom_status,
+  ];
+  const lasting = { text: "<b>At lunch</b>", emoji: "🍜" };
+  assert.deepEqual((await ann.ask("profile.set", { custom_status: lasting })).custom_status, lasting);
+  await ann.ask("profile.set", { about: "Cook" });
+  assert.deepEqual(await readStatuses(), [lasting, lasting]);
+  for (const wrong of [{ text: "x".repeat(101) }, { text: "a\nb" }, { text: "Late", until: Date.now() - 1000 }])
+    assert.equal(await ann.rejection("profile.set", { custom_status: wrong }), "bad_request");
+  assert.equal((await ann.ask("profile.set", { custom_status: {} })).custom_status, undefined);
+
+  const until = Date.now() + 2500;
+  await ann.ask("profile.set", { custom_status: { text: "Back soon", until } });
+  await waitUntil("the status to end", async () => (await readStatuses()).every(status => !status), { pause: 100 });
+  assert(Date.now() >= until);
+});
+
+test("a pause of notifications has an end, and outlasts other changes", async () => {
+  const read = async () => {
+    const { paused, paused_until } = await troll.ask("notifications.get");
+    return [paused, paused_until];
+  };
+  const paused_until = Date.now() + 3_600_000;
+  await troll.ask("notifications.set", { paused_until });
+  await troll.ask("notifications.set", { hide_text: true });
+  assert.deepEqual(await read(), [true, paused_until]);
+  assert.equal(await troll.rejection("notifications.set", { paused_until: Date.now() - 1000 }), "bad_request");
+  await troll.ask("notifications.set", { paused_until: 0 });
+  assert.deepEqual(await read(), [undefined, undefined]);
+});

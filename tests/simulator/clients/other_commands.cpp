@@ -94,6 +94,12 @@ const std::vector<generator> other_commands{
      t.all.backend.call(t.op,
                         {{"conv", t.all.scratch}, {"keep_messages_s", 10}});
    }},
+  {{"conv.update"},
+   1,
+   [](turn& t) {
+     t.all.backend.call(t.op, {{"conv", t.all.scratch},
+                               {"slow_mode_s", t.random.percent(30) ? 2 : 0}});
+   }},
   {{"user.put"},
    3,
    [](turn& t) {
@@ -121,6 +127,13 @@ const std::vector<generator> other_commands{
    3,
    [](turn& t) {
      t.run({{"name", t.all.make_name("Name")}});
+   }},
+  {{"profile.set"},
+   1,
+   [](turn& t) {
+     const json status{{"text", t.all.make_name("Away")},
+                       {"until", t.all.cluster.unix_time_ms() + 3000}};
+     t.run({{"custom_status", status}});
    }},
   {{"profile.get"},
    2,

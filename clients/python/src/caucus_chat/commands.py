@@ -61,6 +61,7 @@ class Commands(Sender):
         quiet_hours: types.QuietHours | None = None,
         hide_text: bool | None = None,
         group_level: types.NotifyLevel | None = None,
+        paused_until: int | None = None,
         clear_quiet_hours: bool | None = None,
     ) -> types.Empty:
         """Changes the caller's notification settings.
@@ -70,11 +71,14 @@ class Commands(Sender):
         `quiet_hours`: A daily period during which notifications are deferred.
         `hide_text`: If true, notifications omit the message text.
         `group_level`: The default notification level for groups.
+        `paused_until`: Pauses notifications until this time, in Unix milliseconds. 0 ends
+        the pause.
         `clear_quiet_hours`: If true, turns quiet hours off."""
         return cast(types.Empty, await self._persist("notifications.set", **{
             **given(quiet_hours=quiet_hours),
             **given(hide_text=hide_text),
             **given(group_level=group_level),
+            **given(paused_until=paused_until),
             **given(clear_quiet_hours=clear_quiet_hours),
         }))
 
@@ -749,6 +753,7 @@ class Commands(Sender):
         avatar: str | None = None,
         read_only: types.ReadOnly | None = None,
         history: types.HistoryMode | None = None,
+        slow_mode_s: int | None = None,
     ) -> types.Entered:
         """Updates a group.
 
@@ -774,7 +779,9 @@ class Commands(Sender):
         empty string removes the avatar.
         `read_only`: Which members the conversation is read-only for. Services can always
         write.
-        `history`: Whether new members can read messages sent before they joined."""
+        `history`: Whether new members can read messages sent before they joined.
+        `slow_mode_s`: The seconds that a member must wait between two messages. It does not
+        apply to group admins, services or incoming webhooks. 0 turns slow mode off."""
         return cast(types.Entered, await self._persist("conv.update", **{
             "conv": conv,
             **given(title=title),
@@ -785,6 +792,7 @@ class Commands(Sender):
             **given(avatar=avatar),
             **given(read_only=read_only),
             **given(history=history),
+            **given(slow_mode_s=slow_mode_s),
         }))
 
     async def set_role(
@@ -1113,19 +1121,23 @@ class Commands(Sender):
         name: str | None = None,
         about: str | None = None,
         avatar: str | None = None,
+        custom_status: types.CustomStatus | None = None,
     ) -> types.Profile:
-        """Updates the caller's display name, bio or avatar.
+        """Updates the caller's display name, bio, avatar or status.
 
         Fails with `message_not_found`: `avatar` is not one of the caller's uploads.
         Fails with `conflict`: The `avatar` upload is incomplete or already in use.
 
         `about`: A one-line bio in the user's profile.
         `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
-        empty string removes the avatar."""
+        empty string removes the avatar.
+        `custom_status`: A status that other users see next to the name. In `profile.set`,
+        an object without `text` and `emoji` removes the status."""
         return cast(types.Profile, await self._persist("profile.set", **{
             **given(name=name),
             **given(about=about),
             **given(avatar=avatar),
+            **given(custom_status=custom_status),
         }))
 
     async def search_users(
@@ -1718,6 +1730,7 @@ class Commands(Sender):
         check: str | None = None,
         read_only: types.ReadOnly | None = None,
         history: types.HistoryMode | None = None,
+        slow_mode_s: int | None = None,
     ) -> types.ConvCreated:
         """Creates a group with the given id, or updates the specified fields of an existing
         group.
@@ -1753,7 +1766,9 @@ class Commands(Sender):
         the webhook from the conversation.
         `read_only`: Which members the conversation is read-only for. Services can always
         write.
-        `history`: Whether new members can read messages sent before they joined."""
+        `history`: Whether new members can read messages sent before they joined.
+        `slow_mode_s`: The seconds that a member must wait between two messages. It does not
+        apply to group admins, services or incoming webhooks. 0 turns slow mode off."""
         return cast(types.ConvCreated, await self._persist("conv.put", **{
             "conv": conv,
             **given(members=None if members is None else checked_list(members, "members")),
@@ -1770,6 +1785,7 @@ class Commands(Sender):
             **given(check=check),
             **given(read_only=read_only),
             **given(history=history),
+            **given(slow_mode_s=slow_mode_s),
         }))
 
     async def delete_conversation(

@@ -383,6 +383,7 @@ ConvUpdatedEvent = TypedDict("ConvUpdatedEvent", {
     "read_only": NotRequired[ReadOnly],
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
+    "slow_mode_s": NotRequired[int],
     "avatar": NotRequired[str],
     "data": NotRequired[Data],
 })
@@ -411,6 +412,8 @@ write.
 `history`: Whether new members can read messages sent before they joined.
 `check`: The name of the conversation's moderation webhook. An empty string removes
 the webhook from the conversation.
+`slow_mode_s`: The seconds that a member must wait between two messages. It does not
+apply to group admins, services or incoming webhooks. 0 turns slow mode off.
 `avatar`: The file id of an avatar image. In a command or in `conv.updated`, an
 empty string removes the avatar.
 `data`: Custom application data: a JSON object of at most 4 KiB."""
@@ -595,6 +598,7 @@ ConvAddedEvent = TypedDict("ConvAddedEvent", {
     "read_only": NotRequired[ReadOnly],
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
+    "slow_mode_s": NotRequired[int],
     "open": NotRequired[bool],
     "public": NotRequired[Literal[True]],
     "group_dm": NotRequired[Literal[True]],
@@ -623,6 +627,8 @@ write.
 `history`: Whether new members can read messages sent before they joined.
 `check`: The name of the conversation's moderation webhook. An empty string removes
 the webhook from the conversation.
+`slow_mode_s`: The seconds that a member must wait between two messages. It does not
+apply to group admins, services or incoming webhooks. 0 turns slow mode off.
 `open`: If true, any user who knows the group's id may join.
 `public`: True if the group was created with `public`. See `conv.put`.
 `group_dm`: True for a group direct message: a private group that is named by its
@@ -666,10 +672,10 @@ a cursor."""
 ErrorCode = Literal["bad_request", "unknown_op", "hello_required", "already_hello", "bad_token", "token_expired", "bad_credentials", "user_exists", "user_not_found", "conv_not_found", "not_member", "conflict", "too_large", "rate_limited", "too_many_in_flight", "timeout", "unavailable", "internal", "shutting_down", "too_many_members", "forbidden", "node_not_found", "message_not_found", "quota_exceeded", "cursor_expired", "upgrade_pending", "refused", "gap", "closed", "otp_required", "bad_otp", "second_factor_required"]
 """A machine-readable error code."""
 
-TokenReason = Literal["password_reset", "removal_pending", "account_removed", "login_too_old", "muted", "bad_new_otp"]
-"""A machine-readable error subcode. `login_too_old` and `muted` accompany `forbidden`,
-`bad_new_otp` accompanies `bad_otp`, and the others accompany `bad_token`. Ignore
-unknown values."""
+TokenReason = Literal["password_reset", "removal_pending", "account_removed", "login_too_old", "muted", "bad_new_otp", "slow_mode"]
+"""A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode` accompany
+`forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany
+`bad_token`. Ignore unknown values."""
 
 ErrorEvent = TypedDict("ErrorEvent", {
     "ev": Literal["error"],
@@ -687,8 +693,8 @@ ErrorEvent = TypedDict("ErrorEvent", {
 `cursor`: A position in the event feed. Only events delivered through the feed have
 a cursor.
 `code`: A machine-readable error code.
-`reason`: A machine-readable error subcode. `login_too_old` and `muted` accompany
-`forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany
+`reason`: A machine-readable error subcode. `login_too_old`, `muted` and `slow_mode`
+accompany `forbidden`, `bad_new_otp` accompanies `bad_otp`, and the others accompany
 `bad_token`. Ignore unknown values.
 `text`: A human-readable message. The wording may change, so use `code` and `reason`
 to handle errors.
@@ -903,6 +909,17 @@ BlockEvent = TypedDict("BlockEvent", {
 a cursor.
 `user`: A case-sensitive user id. `.` and `..` are not allowed."""
 
+CustomStatus = TypedDict("CustomStatus", {
+    "text": NotRequired[str],
+    "emoji": NotRequired[str],
+    "until": NotRequired[int],
+})
+"""A status that other users see next to the name. In `profile.set`, an object without
+`text` and `emoji` removes the status.
+
+`until`: When the status ends, in Unix milliseconds. No event announces that, so
+hide the status at this time."""
+
 ProfileEvent = TypedDict("ProfileEvent", {
     "ev": Literal["profile"],
     "cursor": NotRequired[str],
@@ -914,6 +931,7 @@ ProfileEvent = TypedDict("ProfileEvent", {
     "disabled": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "guest": NotRequired[Literal[True]],
+    "custom_status": NotRequired[CustomStatus],
 })
 """A user's profile changed.
 
@@ -927,7 +945,9 @@ empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
 `disabled`: True if the account is disabled and cannot log in.
 `bot`: True for a bot with a member key. Display a label next to the name.
-`guest`: True for a guest. Display a label next to the name."""
+`guest`: True for a guest. Display a label next to the name.
+`custom_status`: A status that other users see next to the name. In `profile.set`,
+an object without `text` and `emoji` removes the status."""
 
 ConvExpiredEvent = TypedDict("ConvExpiredEvent", {
     "ev": Literal["conv.expired"],
@@ -1214,6 +1234,7 @@ Hello = TypedDict("Hello", {
     "rights": NotRequired[list[Right]],
     "keep_messages_s": NotRequired[int],
     "server_name": NotRequired[str],
+    "call_url": NotRequired[str],
     "default_groups": NotRequired[list[str]],
     "group_level": NotRequired[NotifyLevel],
     "team_only": NotRequired[Literal[True]],
@@ -1245,6 +1266,8 @@ A `service` is a backend, and may also act on behalf of other users.
 `keep_messages_s`: The message retention period in seconds. Older messages are
 deleted. In `conv.update`, 0 removes the group's own retention period.
 `server_name`: A display name.
+`call_url`: The setting `call-url`. To start a meeting, replace `{room}` with an
+unguessable name, and send the link in a message.
 `default_groups`: The groups that new users join automatically. Present only if the
 user has the `find` permission.
 `group_level`: The user's default notification level for groups. Omitted if `all`.
@@ -1408,6 +1431,7 @@ SyncRow = TypedDict("SyncRow", {
     "read_only": NotRequired[ReadOnly],
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
+    "slow_mode_s": NotRequired[int],
     "rights": NotRequired[list[Right]],
     "has_pins": NotRequired[Literal[True]],
     "avatar": NotRequired[str],
@@ -1472,6 +1496,8 @@ write.
 `history`: Whether new members can read messages sent before they joined.
 `check`: The name of the conversation's moderation webhook. An empty string removes
 the webhook from the conversation.
+`slow_mode_s`: The seconds that a member must wait between two messages. It does not
+apply to group admins, services or incoming webhooks. 0 turns slow mode off.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
 `has_pins`: True if the conversation has pinned messages.
@@ -1518,6 +1544,7 @@ NotificationSettings = TypedDict("NotificationSettings", {
     "group_level": NotRequired[NotifyLevel],
     "team_only": NotRequired[Literal[True]],
     "paused": NotRequired[Literal[True]],
+    "paused_until": NotRequired[int],
 })
 """The response to `notifications.get`.
 
@@ -1525,8 +1552,9 @@ NotificationSettings = TypedDict("NotificationSettings", {
 `hide_text`: If true, notifications omit the message text.
 `group_level`: The user's default notification level for groups. Omitted if `all`.
 `team_only`: If true, `group_level` does not apply to groups with `by_backend`.
-`paused`: True if notifications are currently paused by quiet hours or the `busy`
-status."""
+`paused`: True if notifications are currently paused by `paused_until`, quiet hours
+or the `busy` status.
+`paused_until`: When the user's current pause ends, in Unix milliseconds."""
 
 PushDevice = TypedDict("PushDevice", {
     "device": str,
@@ -1718,6 +1746,7 @@ ConversationRow = TypedDict("ConversationRow", {
     "read_only": NotRequired[ReadOnly],
     "history": NotRequired[HistoryMode],
     "check": NotRequired[str],
+    "slow_mode_s": NotRequired[int],
     "rights": NotRequired[list[Right]],
     "has_pins": NotRequired[Literal[True]],
     "avatar": NotRequired[str],
@@ -1773,6 +1802,8 @@ write.
 `history`: Whether new members can read messages sent before they joined.
 `check`: The name of the conversation's moderation webhook. An empty string removes
 the webhook from the conversation.
+`slow_mode_s`: The seconds that a member must wait between two messages. It does not
+apply to group admins, services or incoming webhooks. 0 turns slow mode off.
 `rights`: The caller's current permissions in this conversation. Returned only by
 `conv.info`.
 `has_pins`: True if the conversation has pinned messages.
@@ -1894,6 +1925,7 @@ Profile = TypedDict("Profile", {
     "disabled": NotRequired[Literal[True]],
     "bot": NotRequired[Literal[True]],
     "guest": NotRequired[Literal[True]],
+    "custom_status": NotRequired[CustomStatus],
 })
 """A user's public profile.
 
@@ -1905,7 +1937,9 @@ empty string removes the avatar.
 `removed`: True if the account was deleted. Display the user as a former member.
 `disabled`: True if the account is disabled and cannot log in.
 `bot`: True for a bot with a member key. Display a label next to the name.
-`guest`: True for a guest. Display a label next to the name."""
+`guest`: True for a guest. Display a label next to the name.
+`custom_status`: A status that other users see next to the name. In `profile.set`,
+an object without `text` and `emoji` removes the status."""
 
 ProfileList = TypedDict("ProfileList", {
     "profiles": list[Profile],
