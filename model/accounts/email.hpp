@@ -7,7 +7,6 @@
 #include "model/time.hpp"
 #include "support/version_marks.hpp"
 
-#include <array>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -20,15 +19,8 @@ enum class confirmed_by : std::uint8_t {
   nobody = 0, // an admin, a backend or an import set the address
   provider = 1,
   user = 2,
-  /// The user has entered the address, but its confirmation link could not be
-  /// sent. Anyone can enter any address, so it receives no other email.
-  pending = 3,
-  last = pending,
+  last = user,
 };
-
-constexpr auto added_values(confirmed_by) {
-  return std::array{added_value{confirmed_by::pending, 6}};
-}
 
 struct account_email {
   static constexpr version_number added_in = 5;
@@ -41,13 +33,11 @@ struct account_email {
   std::string language{}; // a BCP 47 tag; empty: English
 
   [[nodiscard]] bool is_confirmed() const noexcept {
-    return !address.empty() && confirmation != confirmed_by::nobody
-           && confirmation != confirmed_by::pending;
+    return !address.empty() && confirmation != confirmed_by::nobody;
   }
 
   [[nodiscard]] bool receives_digests() const noexcept {
-    return !address.empty() && wants_digests
-           && confirmation != confirmed_by::pending;
+    return !address.empty() && wants_digests;
   }
 
   bool operator==(const account_email&) const = default;

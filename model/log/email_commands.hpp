@@ -25,9 +25,12 @@ struct set_email {
   /// Set if the user opened a confirmation link, which this command uses up.
   /// Fails with `forbidden` if that link has ended.
   std::optional<unix_ms> link_stamp{};
+  /// Only stores `address` as `credentials_row::pending_email`.
+  bool is_pending = false;
 
   static constexpr std::tuple added_fields{
-    added_field{&set_email::link_stamp, 6}};
+    added_field{&set_email::link_stamp, 6},
+    added_field{&set_email::is_pending, 6}};
 };
 
 /// Records that the user was sent an activation link, so that a bulk invitation

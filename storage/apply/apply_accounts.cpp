@@ -53,6 +53,7 @@ struct account_rows {
 
   void forget_email() {
     credentials.email.reset();
+    credentials.pending_email.clear();
     erase_grants(row.grants, grant_kind::email);
     if (credentials.reset && credentials.reset->is_self_service)
       drop_reset_link(); // it went to that address
@@ -568,8 +569,12 @@ struct account_commands : state_machine {
     account_rows account;
     if (!load(command.user, account) || account.row.removal)
       return {.error = errc::user_not_found};
+    if (command.is_pending)
+      return keep_pending_email(command, account.credentials);
     auto& email = account.credentials.email;
     const auto before = email;
+    const bool drops_pending
+      = command.address && !account.credentials.pending_email.empty();
     if (command.link_stamp
         && !account.credentials.allows_link(*command.link_stamp))
       return {.error = errc::forbidden};
@@ -588,13 +593,27 @@ struct account_commands : state_machine {
       email->language = command.language;
     if (command.link_stamp)
       account.end_links(command.now_ms);
-    else if (email == before)
+    else if (email == before && !drops_pending)
       return {};
+    if (drops_pending)
+      note_removed_text(command.now_ms);
     note_email_change(before, account, command.now_ms);
     const auto outbox_rows = store(command.user, account);
     return {.fresh = true,
             .outbox_rows = outbox_rows,
             .units = outbox_rows * account.row.conversations.all};
+  }
+
+  apply_result keep_pending_email(const set_email& command,
+                                  credentials_row& credentials) {
+    const auto address = command.address.value_or("");
+    if (!credentials.email.value_or(account_email{}).address.empty()
+        || credentials.pending_email == address)
+      return {};
+    if (!std::exchange(credentials.pending_email, address).empty())
+      note_removed_text(command.now_ms);
+    view_.put(keys_.credentials(command.user), credentials);
+    return {.fresh = true};
   }
 
   apply_result on(const note_invitation& command) {

@@ -504,12 +504,9 @@ struct conversation_commands : state_machine {
         member.joined_after = row.head;
       if (policy_of(row).history == history_mode::joined)
         member.first_seq = next;
-      // For the receipts of earlier messages, and for slow mode.
-      if (version_ >= version_1_3
-          && (policy_of(row).history == history_mode::shared
-              || policy_of(row).slow_mode_s != 0)
-          && view_.exists(keys_.mute(row.conv, user)))
-        member.last_sent = row.head;
+      else if (version_ >= version_1_3
+               && view_.exists(keys_.mute(row.conv, user)))
+        member.last_sent = row.head; // for the receipts of earlier messages
       member.muted_until_ms = note_arrival(row, command, user);
       if (is_abandoned(row)) {
         member.role = member_role::owner;

@@ -60,6 +60,8 @@ net::account_response
 account_mail::describe(const storage::credentials_row& credentials) {
   auto response = account_success(credentials.user);
   response.email = credentials.email.value_or(account_email{});
+  if (response.email.address.empty() && !credentials.pending_email.empty())
+    response.email = {.address = credentials.pending_email};
   return response;
 }
 
@@ -162,14 +164,10 @@ account_task account_mail::set_address(sender who, net::email_request request) {
             address, user,
             auth::make_email_code(steps_.tokens(), address, claims));
     const auto sent = AWAIT_RESULT(send({mail, user}, "confirmation"));
-    // Keep a first address, so that the user can ask for the link again. After
-    // a timeout the link may still arrive, and storing the address would end
-    // it.
-    if (!sent && code_of(sent) != errc::timeout
-        && who.credentials.email.value_or(account_email{}).address.empty()
-        && steps_.services().settings.cluster_version() >= version_1_3) {
-      change.confirmation = confirmed_by::pending;
-      AWAIT(store(change));
+    // Keep a first address, so that the user can ask for the link again.
+    if (!sent && steps_.services().settings.cluster_version() >= version_1_3) {
+      change.is_pending = true;
+      AWAIT_RESULT(store(change)); // the email's error matters more
     }
     if (!sent)
       co_return sent.error();

@@ -77,8 +77,8 @@ test("a first address is kept as unconfirmed if its link cannot be sent", async 
   const [first] = await node.accounts("early");
   const other = await withAddress("settled");
   await smtp.down();
-  for (const account of [first, other])
-    assert.notEqual((await as(account, "email", { address: "new@example.com" })).status, 200);
+  for (const address of ["typo@example.com", "new@example.com"])
+    for (const account of [first, other]) assert.notEqual((await as(account, "email", { address })).status, 200);
   await smtp.up();
   const read = async account => {
     const { email, email_confirmed } = (await as(account, "email")).body;
@@ -86,6 +86,7 @@ test("a first address is kept as unconfirmed if its link cannot be sent", async 
   };
   assert.deepEqual(await read(first), ["new@example.com", false]);
   assert.deepEqual(await read(other), ["settled@example.com", true]);
+  assert.equal((await shop("GET", "users/early")).email, undefined, "neither exported nor invited");
   await confirmAddress(first, "new@example.com");
 });
 
