@@ -163,6 +163,8 @@ struct member_row {
   /// being queued. Queued notifications are recorded in a `pushed_row` instead.
   /// May be stale in cached copies of this struct.
   message_seq pushed{};
+  /// The time of the member's latest message in slow mode, or 0.
+  unix_ms slow_sent_ms = 0;
 
   static constexpr std::tuple added_fields{
     added_field{&member_row::changed_at, 3},
@@ -174,7 +176,8 @@ struct member_row {
     added_field{&member_row::silenced, 3},
     added_field{&member_row::has_notification, 3},
     added_field{&member_row::joined_after, 3},
-    added_field{&member_row::pushed, 4}};
+    added_field{&member_row::pushed, 4},
+    added_field{&member_row::slow_sent_ms, 6}};
 
   bool operator==(const member_row&) const = default;
 };

@@ -15,7 +15,7 @@ namespace caucus {
 [[nodiscard]] inline bool may_permit(const policy_patch& patch) {
   return may_permit(patch.rights) || patch.history == history_mode::shared
          || patch.read_only.value_or(read_only_mode::all) != read_only_mode::all
-         || patch.check.has_value();
+         || patch.check.has_value() || patch.slow_mode_s.has_value();
 }
 
 } // namespace caucus

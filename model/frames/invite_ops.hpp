@@ -150,7 +150,9 @@ struct invite_accept {
   using response = struct invite_accepted;
 
   void describe(auto& d) {
-    d.about("Accepts an invite link and joins its group.");
+    d.about("Accepts an invite link and joins its group.",
+            "A guest may accept it despite lacking `start`, unless that "
+            "permission is denied.");
     d.method("acceptInvite(code)");
     d.required("code", code, api::text(1, limits::cid_bytes_max));
     d.error(errc::forbidden, "The link does not exist or is no longer active.");

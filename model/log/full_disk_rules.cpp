@@ -160,7 +160,8 @@ struct full_disk_rules {
   }
   bool operator()(const start_directory&) const { return false; }
   bool operator()(const set_profile& command) const {
-    return !command.name && command.about.value_or("").empty();
+    return !command.name && command.about.value_or("").empty()
+           && (!command.custom || command.custom->is_empty());
   }
   bool operator()(const mute_member& command) const {
     return command.until_ms != 0;

@@ -507,7 +507,9 @@ struct conversation_commands : state_machine {
       else if (version_ >= version_1_3
                && view_.exists(keys_.mute(row.conv, user)))
         member.last_sent = row.head; // for the receipts of earlier messages
-      member.muted_until_ms = note_arrival(row, command, user);
+      const auto former = note_arrival(row, command, user);
+      member.muted_until_ms = former.until_ms;
+      member.slow_sent_ms = former.slow_sent_ms;
       if (is_abandoned(row)) {
         member.role = member_role::owner;
         ++row.owner_count;
@@ -653,25 +655,27 @@ struct conversation_commands : state_machine {
     if (member != nullptr
         && member->row.muted_until_ms > time_of_entry(command))
       former.until_ms = member->row.muted_until_ms;
+    if (member != nullptr)
+      former.slow_sent_ms = member->row.slow_sent_ms;
     if (has_sanctions() && by_admin && user != command.from)
       former.was_removed = true;
     if (has_sanctions() || former.until_ms != 0)
       view_.put(key, former);
   }
 
-  /// Lifts any ban on a new member. Returns the end of their moderation
-  /// timeout, or 0.
-  unix_ms note_arrival(const conversation_row& group,
-                       const add_group_members& command, const user_id& user) {
+  /// Lifts any ban on a new member. Returns what remains of an earlier
+  /// membership.
+  mute_row note_arrival(const conversation_row& group,
+                        const add_group_members& command, const user_id& user) {
     const auto key = keys_.mute(group.conv, user);
     mute_row former;
     if (!view_.read(key, former))
-      return 0;
+      return {};
     if (has_sanctions() && is_silenced(group, command, user))
       view_.put(key, mute_row{.returned_ms = time_of_entry(command)});
     else
       view_.erase(key);
-    return former.until_ms;
+    return former;
   }
 
   // -- roles and titles ------------------------------------------------------

@@ -181,22 +181,16 @@ struct message_commands : state_machine {
       store_message(command, *conv, sender, std::move(original), now));
   }
 
-  /// Returns the seconds until the sender may send again. Deleting a message or
-  /// rejoining does not shorten the wait (see `member_row::last_sent`).
-  std::int64_t find_slow_mode_wait(const append_message& command,
-                                   const context& at) {
-    const std::int64_t interval_s = policy_of(at.conv->row).slow_mode_s;
-    if (interval_s == 0 || command.privileged || !command.hook.empty()
-        || at.self == nullptr || at.self->row.role != member_role::member)
-      return 0;
-    const auto seq = at.self->row.last_sent;
-    conv_entry last;
-    if (!view_.read(keys_.message(command.conv, seq), last)
-        && !view_.read(keys_.change(command.conv, seq), last))
+  /// Returns the seconds until the sender may send again.
+  static std::int64_t find_slow_mode_wait(const append_message& command,
+                                          const context& at) {
+    if (command.privileged || !command.hook.empty() || at.self == nullptr
+        || at.self->row.role != member_role::member)
       return 0;
     const auto passed_ms
-      = snowflake::time_of(command.id) - snowflake::time_of(last.id);
-    return interval_s - std::max<unix_ms>(passed_ms, 0) / 1000;
+      = snowflake::time_of(command.id) - at.self->row.slow_sent_ms;
+    return policy_of(at.conv->row).slow_mode_s
+           - std::max<unix_ms>(passed_ms, 0) / 1000;
   }
 
   /// Whether the request that a pipelined message follows has been applied.
@@ -275,6 +269,9 @@ struct message_commands : state_machine {
                .seq = entry.seq,
                .at_ms = snowflake::display_time(command.id, command.ts),
                .log_seconds = now});
+    if (sender != nullptr && command.hook.empty()
+        && policy_of(conv.row).slow_mode_s != 0)
+      sender->row.slow_sent_ms = snowflake::time_of(command.id);
     if (sender != nullptr)
       mark_own(conv.row, *sender, entry, changes);
     note_mentions(conv.row, entry);

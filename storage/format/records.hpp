@@ -76,6 +76,10 @@ struct credentials_row {
   /// lower than this value. It grows whenever the account's links end.
   unix_ms links_since_ms = 0;
   std::optional<emailed_activation> emailed_link{}; // the latest one
+  /// An address that the user has entered while the account had none, and whose
+  /// confirmation link could not be sent. Only the user sees it, and it gets no
+  /// other email, because anyone can enter any address.
+  std::string pending_email{};
 
   static constexpr std::tuple added_fields{
     added_field{&credentials_row::rehash_mark, 3},
@@ -86,7 +90,8 @@ struct credentials_row {
     added_field{&credentials_row::jwt_subject, 5},
     added_field{&credentials_row::email, 5},
     added_field{&credentials_row::links_since_ms, 6},
-    added_field{&credentials_row::emailed_link, 6}};
+    added_field{&credentials_row::emailed_link, 6},
+    added_field{&credentials_row::pending_email, 6}};
 
   /// The stamp for a new link. It does not depend on the clock of the node that
   /// issues the link. Only `caucus admin invite`, which works offline, stamps
@@ -431,10 +436,12 @@ struct mute_row {
   unix_ms until_ms = 0; // end of the timeout; members use `member_row` instead
   bool was_removed = false; // banned until an admin adds or unbans the user
   unix_ms returned_ms = 0;  // when the user last rejoined with read-only access
+  unix_ms slow_sent_ms = 0; // kept from `member_row`, for a return
 
   static constexpr std::tuple added_fields{
     added_field{&mute_row::was_removed, 3},
-    added_field{&mute_row::returned_ms, 3}};
+    added_field{&mute_row::returned_ms, 3},
+    added_field{&mute_row::slow_sent_ms, 6}};
 };
 
 /// Marks a group that has its own retention period (`keep_messages_s`).

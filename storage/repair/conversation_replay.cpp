@@ -320,7 +320,7 @@ bool conversation_replay::may_be_wrongly_silenced(const command_fields& fields,
   if (error == errc::muted)
     return doubts_.lacks_member(fields.from);
   if (error == errc::slow_mode)
-    return doubts_.lacks_settings() || doubts_.lacks_member(fields.from);
+    return doubts_.guesses_policy() || doubts_.lacks_member(fields.from);
   return error == errc::forbidden && is_read_only_for(row, member_role::member)
          && (doubts_.guesses_policy() || doubts_.lacks_member(fields.from));
 }

@@ -180,6 +180,8 @@ reply_task run_in_connection(command_context context,
                              frame::invite_accept request) {
   // A guest cannot join groups by themselves, but a link is an invitation.
   if (!own_rights(context.by.rights).has(right::start)) {
+    if (context.by.has_old_login) // an admin, who has every permission
+      co_return error_with(errc::login_too_old);
     const auto account = AWAIT(read_account(context, context.by.user));
     if (!account.is_guest
         || context.client.node().settings.get().denied_rights.has(right::start))

@@ -58,8 +58,10 @@ task<digest_plan> digests::plan(user_id user) {
   if (!find_recipient(user) || row.is_active || paused_ms == paused_for_ever)
     co_return digest_plan{};
   const auto state = *deps_.state->digest_of(user);
+  // The user can end a long pause early, so check again in the meantime.
+  const auto interval = in_ms(limits::digest_interval);
   if (const auto earliest
-      = std::max(paused_ms, state.sent_ms + in_ms(limits::digest_interval));
+      = std::max(std::min(paused_ms, now + interval), state.sent_ms + interval);
       earliest > now)
     co_return digest_plan{.next_ms = earliest};
   alert_filter filter{

@@ -294,8 +294,8 @@ test("slow mode delays a member's next message in every form, but no retry and n
     await bob.ask("conv.leave", { conv });
     await bob.ask("conv.join", { conv });
     await assert.rejects(bob.send(conv, "Again"), slowed);
-    await eve.ask("conv.join", { conv });
-    await eve.send(conv, "I am new");
+    for (const op of ["conv.join", "conv.leave", "conv.join"]) await eve.ask(op, { conv });
+    await eve.send(conv, "My first message");
 
     await ann.ask("conv.update", { conv, slow_mode_s: 1 });
     await until("the end of the wait", async () => (await outcomeOf(bob.send(conv, "Again"))) === "ok", { pause: 200 });
