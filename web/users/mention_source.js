@@ -2,7 +2,7 @@
 
 import { t, tn } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
-import { begunAt } from "../ui/mentions.js";
+import { begunAt, MENTION_SCOPES } from "../ui/mentions.js";
 import { userLabel } from "./label.js";
 import { UserSearch } from "./search.js";
 
@@ -24,6 +24,17 @@ function scopeOptions(begun) {
  */
 export function mentionSource(store, findConv, onChange) {
   const search = new UserSearch(store, onChange);
+  const directory = new UserSearch(store, onChange);
+
+  /** The directory is searched only if no member matches, so that mentioning a member costs no request. */
+  function nonMemberOptions(begun) {
+    if (!begun || MENTION_SCOPES.has(begun) || !search.coversMembers || !store.may("find")) return [];
+    return directory.find(begun, { listsOlder: false }).map(user => ({
+      text: `@${user}`,
+      label: [...userLabel(user, store), h("span", { class: "role non-member" }, t("Not a member"))],
+    }));
+  }
+
   return (text, caret) => {
     const conv = findConv();
     const mention = conv && begunAt(text, caret);
@@ -32,6 +43,7 @@ export function mentionSource(store, findConv, onChange) {
       .find(mention.begun, { conv })
       .map(user => ({ text: `@${user}`, label: userLabel(user, store) }));
     if (store.mentions.mayMentionAll(conv)) options.push(...scopeOptions(mention.begun));
+    if (options.length === 0) options.push(...nonMemberOptions(mention.begun));
     return {
       start: mention.start,
       options,

@@ -36,6 +36,12 @@ export class UserSearch {
     return this.#query?.response?.more === false && this.#store.client.hello.directory === "all";
   }
 
+  /** Whether the last `find` for a conversation has searched all of its members. */
+  get coversMembers() {
+    const { conv, response } = this.#query;
+    return this.#store.membersOf(conv) !== undefined && (!this.#store.hasMoreMembers(conv) || response !== undefined);
+  }
+
   /**
    * Returns the matching user ids known so far, best match first. `conv` restricts the search to its members, and
    * `skip(id)` excludes users. `asAuthors` includes the current user and disabled accounts. `listsOlder` allows
