@@ -7,6 +7,7 @@ import { readEmoji } from "../../../web/bundler/emoji_table.js";
 import { codeAt, searchEmoji } from "../../../web/emoji/search.js";
 import { takeCodes } from "../../../web/emoji/table.js";
 import { parseText, plainText, summaryOf } from "../../../web/ui/markdown.js";
+import { withGroupLinks } from "../../../web/ui/markdown/group_links.js";
 
 takeCodes(readEmoji());
 
@@ -236,4 +237,13 @@ test("times, smileys and code are not emoji shortcodes", () => {
   assert.deepEqual(codeAt("a :Smi b", 6), { start: 2, code: "smi", isClosed: false });
   for (const text of ["10:30", ":D", ":-D", "std::cat", "`a :cat", "```\n:cat:"])
     assert.equal(codeAt(text, text.length), null, text);
+});
+
+test("only the channel references of imported messages become links", () => {
+  const text = "#tea, **(#2027-plans)** #日本 ~off-topic #12 #G1 #abC a#b ~5 `#code` [#x](https://e.org) ~bob/x";
+  const linksIn = ({ text, onClick, children = [] }) => (onClick ? text : children.flatMap(linksIn));
+  const find = message => withGroupLinks(parseText(text), message, () => {}).flatMap(linksIn);
+  assert.deepEqual(find({ imported: true, cid: "slack-1.2" }), ["#tea", "#2027-plans", "#日本"]);
+  assert.deepEqual(find({ imported: true, cid: "mm-1" }), ["~off-topic"]);
+  assert.deepEqual([...find({ imported: true, cid: "a1" }), ...find({ cid: "slack-1.2" })], []);
 });

@@ -1,0 +1,34 @@
+// Finds the channel references in imported messages: Slack's `#general` and Mattermost's `~town-square`.
+
+/** As for other links, the rest stay plain text. */
+const LINKS_MAX = 50;
+/** Channel names have no capital letters, and "#123" is usually a ticket. */
+const REFERENCE = /(?<=^|[\s("'“])([#~](?=[\d_-]{0,79}[\p{Ll}\p{Lo}])[\p{Ll}\p{Lo}\p{M}\d_-]{1,80})(?![\p{L}\d_/-])/u;
+/** By the prefix of a message's `cid`. The importer uses `import` for a part of a split message from either source. */
+const SIGNS = new Map(Object.entries({ slack: "#", mm: "~", import: "#~" }));
+
+/** @typedef {{text?: string, user?: string, tag?: string, children?: Node[], onClick?: () => void}} Node */
+
+/**
+ * Gives each reference outside code and links a node of its own, whose `onClick` calls `open`.
+ * @param {Node[]} nodes the parsed text of the message
+ * @param {{imported?: boolean, cid?: string}} message
+ * @param {(reference: string) => void} open
+ * @returns {Node[]}
+ */
+export function withGroupLinks(nodes, { imported, cid = "" }, open) {
+  const signs = imported && SIGNS.get(cid.split("-")[0]);
+  if (!signs) return nodes;
+  let count = 0;
+  /** @type {(node: Node) => Node | Node[]} */
+  const link = node => {
+    if (node.user || ["a", "code", "pre"].includes(node.tag ?? "")) return node;
+    if (node.text === undefined) return { ...node, children: node.children?.flatMap(link) };
+    return node.text
+      .split(REFERENCE)
+      .map((text, i) =>
+        i % 2 && signs.includes(text[0]) && ++count <= LINKS_MAX ? { text, onClick: () => open(text) } : { text },
+      );
+  };
+  return nodes.flatMap(link);
+}
