@@ -17,6 +17,7 @@ function typeInComposer({ key, ctrlKey, metaKey, target }) {
 
 /** Listens until `signal` aborts. `list` is the ConversationList. The other options are for the Switcher. */
 export function followKeys(store, { list, ...handlers }, signal) {
+  store.showSwitcher = text => new Switcher(store, handlers).open(text);
   const actionOf = ({ key, code, ctrlKey, metaKey, altKey, shiftKey, target }) => {
     const hasCtrl = (ctrlKey || metaKey) && !altKey;
     if (hasCtrl && !shiftKey && letterOf({ key, code }) === "K") return () => new Switcher(store, handlers).open();

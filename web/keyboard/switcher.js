@@ -57,7 +57,8 @@ export class Switcher {
     this.#messages = new MessageSearch(store, () => this.#draw());
   }
 
-  open() {
+  open(text = "") {
+    this.#input.value = text;
     this.#store.loadAllConversations();
     this.#dialog = showDialog(
       t("Go to"),

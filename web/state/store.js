@@ -46,8 +46,8 @@ export class Store extends Users {
   reading = new Reading(this);
   /** Runs an action that may need a recent login. app.js replaces it, but an embedded chat cannot reauthenticate. */
   withRecentLogin = action => action();
-  /** Opens the group that a reference such as `#general` names. Null in a chat that shows only one conversation. */
-  showGroup = null;
+  /** Opens the quick switcher with a text. Null in a chat that shows only one conversation. */
+  showSwitcher = null;
   #written;
   #dividers = new Map();
   #loading = new Set();

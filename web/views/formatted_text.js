@@ -52,7 +52,8 @@ function codeBlock(children, language) {
 }
 
 function build(node, buildMention) {
-  const { text, user, tag, href } = node;
+  const { text, user, tag, href, onClick } = node;
+  if (onClick) return h("button", { type: "button", class: "mention group-link", dir: "auto", onClick }, text);
   if (!tag)
     return MENTION_SCOPES.has(user)
       ? h("bdi", { class: "mention mine all" }, text)
@@ -83,8 +84,11 @@ function build(node, buildMention) {
   }
 }
 
-/** Renders a message's text. `buildMention(id, typed)` returns the element for a mention. */
-export function formattedText(message, buildMention) {
+/**
+ * Renders a message's text. `buildMention(id, typed)` returns the element for a mention. `addLinks` may
+ * change the parsed nodes.
+ */
+export function formattedText(message, buildMention, addLinks = nodes => nodes) {
   if (message.once) return approvalPieces(message);
-  return parseMessage(message).flatMap(node => build(node, buildMention));
+  return addLinks(parseMessage(message)).flatMap(node => build(node, buildMention));
 }

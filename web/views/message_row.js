@@ -8,6 +8,7 @@ import { filesOf } from "../files/message_files.js";
 import { errorText } from "../i18n/errors.js";
 import { numberText, t } from "../i18n/i18n.js";
 import { linkPreviewOf } from "../link_previews/loader.js";
+import { groupLinkerOf } from "../mentions/group_linker.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
@@ -27,7 +28,7 @@ const tickKinds = () => ({
 const endings = () => ({ cancelled: t("(stopped)"), failed: t("(interrupted)") });
 
 function words(message, store) {
-  return formattedText(message, user =>
+  const buildMention = user =>
     h(
       "bdi",
       {
@@ -36,8 +37,8 @@ function words(message, store) {
         onClick: () => store.showUser(user),
       },
       `@${store.profiles.nameOf(user)}`,
-    ),
-  );
+    );
+  return formattedText(message, buildMention, groupLinkerOf(message, store));
 }
 
 function folded(message, store) {
@@ -372,6 +373,7 @@ function messageRow(row, context) {
     version:
       versionOf(row, ticks) +
       !buttons +
+      !groupLinkerOf(message, context.store) +
       delay +
       changes.map(({ cid, isLocalOnly }) => [cid, isLocalOnly]) +
       usersVersionOf(message, context.store) +

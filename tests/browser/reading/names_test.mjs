@@ -3,7 +3,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
-import { withClub } from "../support/club.mjs";
+import { addKey } from "../../process/lib/back_end.mjs";
+import { button, withClub } from "../support/club.mjs";
+import { command } from "../support/over_http.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 withClub("names in messages", [], club => {
@@ -22,5 +24,21 @@ withClub("names in messages", [], club => {
     await checkScreen(page, "non_member_suggestion");
     await ann.begin("\n\n");
     await page.getByText("not notified: Olga Berg").waitFor();
+  });
+
+  it("an imported #channel opens its group, or offers to join it", async () => {
+    const conv = await club.group("ben", "general", ["ann"]);
+    await club.group("ben", "tea-time", ["ann"]);
+    await club.group("ben", "chess", [], true);
+    const messages = [{ from: "ben", cid: "slack-1.2", ts: 1e12, body: { text: "See #tea-time and #chess." } }];
+    await command(club.base, { token: await addKey(club.node, "importer") }, "msg.import", { conv, messages });
+    const { page } = await club.visit("ann", `#/c/${conv}`);
+    await button(page, "#chess").waitFor();
+    await checkScreen(page, "channel_links");
+    await button(page, "#chess").click();
+    await page.getByRole("option", { name: /chess.*Join/ }).waitFor();
+    await page.keyboard.press("Escape");
+    await button(page, "#tea-time").click();
+    await page.locator(".chat-title", { hasText: "tea-time" }).waitFor();
   });
 });

@@ -1,5 +1,7 @@
 // Finds the channel references in imported messages: Slack's `#general` and Mattermost's `~town-square`.
 
+import { foldName } from "../names.js";
+
 /** As for other links, the rest stay plain text. */
 const LINKS_MAX = 50;
 /** Channel names have no capital letters, and "#123" is usually a ticket. */
@@ -32,3 +34,21 @@ export function withGroupLinks(nodes, { imported, cid = "" }, open) {
   };
   return nodes.flatMap(link);
 }
+
+/**
+ * Opens the user's group that `#name` or `~name` refers to. If there are several or none, searches for the name.
+ * @param {any} store
+ * @param {string} reference
+ */
+function openGroup(store, reference) {
+  const slugOf = (/** @type {string} */ text) => foldName(text).replace(/[^\p{L}\d]+/gu, "-");
+  const name = reference.slice(1);
+  const found = store.sorted().filter((/** @type {{title: string}} */ { title }) => slugOf(title) === slugOf(name));
+  if (found.length === 1) store.goTo(found[0].conv);
+  // Mattermost's `~town-square` has the title "Town Square".
+  else store.showSwitcher(reference.startsWith("~") ? name.split("-")[0] : name);
+}
+
+/** @type {(message: {imported?: boolean, cid?: string}, store: any) => (nodes: Node[]) => Node[]} */
+export const linkerOf = (message, store) => nodes =>
+  withGroupLinks(nodes, message, reference => openGroup(store, reference));
