@@ -10,6 +10,7 @@ import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { actingRole } from "../moderation/remove_member.js";
 import { Reading } from "../reading/reading.js";
+import { reportLateReplies } from "../threads/late_replies.js";
 import { convOf, hashOf, seqOf, THREADS_HASH, threadOf } from "../ui/names.js";
 import { Changes } from "./changes.js";
 import { Drafts } from "./drafts.js";
@@ -74,6 +75,7 @@ export class Store extends Users {
     this.mentions = new MentionResolver(this);
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
     guardWrites(client);
+    reportLateReplies(this);
     this.unsent = new Unsent(this);
     this.changes = new Changes(this, written);
     this.pins = new Pins(client, () => this.changed());
@@ -183,8 +185,13 @@ export class Store extends Users {
   /** Counts the unread messages in the main timeline and in followed threads. A reply can be in both. */
   countUnread(one) {
     const replies = this.unreadRepliesOf(one);
-    const inBoth = replies.filter(reply => reply.seq >= one.firstUnread && isInTimeline(one, reply));
-    return Math.max(0, one.unread - inBoth.length) + countReplies(replies);
+    const { unread, firstUnread, mentioned, log } = one;
+    const later = replies.filter(({ seq }) => seq >= firstUnread);
+    // The server does not say which replies are in the timeline too. For those that are not loaded, there are two signs:
+    // `mentioned` lists no thread-only reply, and there cannot be more unread items than seqs.
+    const inBoth = later.filter(reply => isInTimeline(one, reply) || mentioned.some(({ seq }) => seq === reply.seq));
+    const excess = Math.min(later.length, unread + later.length - (log.head + 1 - firstUnread));
+    return Math.max(0, unread - Math.max(inBoth.length, excess)) + countReplies(replies);
   }
 
   levelOf(one) {

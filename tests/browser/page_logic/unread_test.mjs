@@ -1,0 +1,40 @@
+// Tests the web client's unread counts and cached data, with a fake node.
+
+import assert from "node:assert/strict";
+import { it } from "node:test";
+
+import { Store } from "../../../web/state/store.js";
+import { connected, oneGroup } from "../support/client.mjs";
+import { settled } from "../support/fake_timers.mjs";
+
+async function storeOf(node, options) {
+  const { client, timers } = await connected(node, options);
+  return { store: new Store(client), client, timers, one: client.conversations.get("c") };
+}
+
+it("a reply that was also sent to the conversation counts once before it is loaded", async () => {
+  const reply = { seq: 2, from: "ben" };
+  for (const [row, expected] of [
+    [{ unread: 3 }, 3],
+    [{ unread: 2 }, 3], // the reply is thread-only
+    [{ unread: 2, mentioned: [reply] }, 2], // another message is thread-only
+  ]) {
+    const { store, one } = await storeOf(oneGroup(3).node);
+    one.absorb({ head: 3, read: 0, unread_replies: [{ thread: 1, ...reply }], ...row });
+    assert.equal(one.log.at(2), undefined);
+    assert.equal(store.countUnread(one), expected);
+  }
+});
+
+it("a follower beyond a thread's first 100 is notified of the first unread reply, once", async () => {
+  const { node, group } = oneGroup(1);
+  const { store, one } = await storeOf(node);
+  const causes = [];
+  store.on("messages", ({ messages }) => causes.push(...messages.map(message => one.attentionOf(message, 0))));
+  const participants = Array.from({ length: 100 }, (_, i) => `u${i}`);
+  node.tellEntry(group.put("ben", { cid: "r", body: { text: "Yes" }, thread: 1, thread_only: true, participants }));
+  const unread_replies = [{ thread: 1, seq: 2, from: "ben" }];
+  for (const _ of [1, 2]) node.tell({ ev: "conv.preferences", conv: "c", head: 2, read: 0, unread: 1, unread_replies });
+  await settled();
+  assert.deepEqual(causes, [null, "thread"]);
+});
