@@ -49,6 +49,10 @@ export class Users extends Emitter {
     this.links = new FileLinks(client, () => this.changed());
     codesLoaded.then(() => this.changed());
     for (const name of ["ready", "rights.changed"]) client.on(name, () => this.#contactsWanted && this.#loadContacts());
+    // An import moves the members' read positions without sending receipts.
+    client.on("messages", ({ conversation, messages }) => {
+      if (messages.some(({ imported }) => imported)) this.#users.members.invalidate(conversation.conv);
+    });
     for (const name of ["rights", "entries"]) client.on(name, () => this.changed());
   }
 
@@ -208,7 +212,9 @@ export class Users extends Emitter {
   /** Invalidates the member data that may have changed while the client was not subscribed to this group. */
   #onGroupWatched({ conv, isNew, unchangedMs }) {
     const needsWatch = user => user !== this.me && !this.#isFriend(user);
-    if (isNew) this.#users.profiles.invalidateGroup(conv, unchangedMs, needsWatch);
+    // A subscription is renewed after a reconnect, and then the changes of direct-message peers were missed too.
+    const isMember = user => this.membersOf(conv)?.has(user);
+    this.#users.profiles.invalidateGroup(conv, unchangedMs, isNew ? needsWatch : isMember);
     this.#users.presence.invalidate([...(this.membersOf(conv)?.keys() ?? [])].filter(needsWatch));
     // A member list that was complete before the group became large may now lack members.
     if (isNew && !this.hasMoreMembers(conv)) this.refreshLargeGroup(conv);

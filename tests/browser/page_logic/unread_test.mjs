@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { Store } from "../../../web/state/store.js";
-import { connected, oneGroup } from "../support/client.mjs";
+import { connected, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 async function storeOf(node, options) {
@@ -37,4 +37,38 @@ it("a follower beyond a thread's first 100 is notified of the first unread reply
   for (const _ of [1, 2]) node.tell({ ev: "conv.preferences", conv: "c", head: 2, read: 0, unread: 1, unread_replies });
   await settled();
   assert.deepEqual(causes, [null, "thread"]);
+});
+
+it("a reconnect reloads the open group's names only if one has changed", async () => {
+  const { node } = oneGroup(1);
+  const { store, timers } = await storeOf(node);
+  let [name, unchangedMs] = ["Ben", 1e9];
+  node.intercept = ({ op, rid }, socket) => {
+    const ok = {
+      "presence.watch": { profiles_unchanged_ms: unchangedMs },
+      "profile.get": { profiles: [{ user: "ben", name }] },
+    }[op];
+    if (ok) queueMicrotask(() => socket.say({ re: rid, ok }));
+    return ok;
+  };
+  store.on("change", () => store.profiles.nameOf("ben"));
+  store.open("c");
+  await timers.advance(1000);
+  const requests = node.count("profile.get");
+  await reconnect(node, timers);
+  assert.equal(node.count("profile.get"), requests);
+  [name, unchangedMs] = ["Benjamin", 0];
+  await reconnect(node, timers);
+  assert.equal(store.profiles.nameOf("ben"), "Benjamin");
+});
+
+it("an imported message reloads the receipts of the open group", async () => {
+  const { node, group } = oneGroup(1);
+  const { store } = await storeOf(node);
+  store.open("c");
+  await settled();
+  const requests = node.count("conv.members");
+  node.tellEntry(group.put("ben", { cid: "slack-1", body: { text: "Old" }, imported: true }));
+  await settled();
+  assert.equal(node.count("conv.members"), requests + 1);
 });
