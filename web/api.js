@@ -7,8 +7,8 @@ import { fetchJson, post, withSignal } from "./client/http.js";
 import * as sso from "./client/sso.js";
 import { keyOf } from "./base_url.js";
 import { deviceStorage } from "./browser/storage.js";
-import { errorText } from "./i18n/errors.js";
-import { isEnglish, t } from "./i18n/i18n.js";
+import { errorText, explainErrors, reworded } from "./i18n/errors.js";
+import { t } from "./i18n/i18n.js";
 import { nodes } from "./nodes.js";
 
 const SESSION_KEY = keyOf("session");
@@ -34,8 +34,6 @@ function textOf(error) {
       return t("The server is temporarily unavailable. Try again in a moment.");
     case "disconnected":
       return t("The server cannot be reached. Check your connection.");
-    case "forbidden": // only the server's message gives the cause, such as a wrong Host header from a proxy
-      return isEnglish() ? error.message : t("The server rejected the request: {detail}", { detail: error.message });
     default:
       return errorText(error);
   }
@@ -46,7 +44,7 @@ async function ask(request, fields, words = {}) {
   try {
     return await request(nodes, fields);
   } catch (error) {
-    throw Object.assign(new Error(words[error.code] ?? textOf(error)), { code: error.code, retry: error.retry });
+    throw reworded(error, words[error.code] ?? textOf(error));
   }
 }
 
@@ -65,8 +63,12 @@ export function remember(session) {
   return session;
 }
 
+/** Only the server's text gives the cause, such as a disabled account, or a wrong Host header from a proxy. */
+const explainRefusal = () => explainErrors({ forbidden: t("The server refused the login. Ask an admin for help.") });
+
 export function register(fields) {
-  return ask(account.register, fields);
+  const forbidden = t("The server refused the registration. Ask an admin for a new link.");
+  return ask(account.register, fields).catch(explainErrors({ forbidden }));
 }
 
 /** Returns the available registration and login methods: {registration, setup, oidc}. */
@@ -115,7 +117,7 @@ export function startSignOn(fields) {
 
 /** Completes an SSO login, which must be that of `user` if given. Saves and returns the new session. */
 export async function finishSignOn(fields, user) {
-  const session = await ask(sso.finishSignOn, fields, ssoWords());
+  const session = await ask(sso.finishSignOn, fields, ssoWords()).catch(explainRefusal());
   if (user && session.user !== user) {
     revokeToken(session.token);
     throw new Error(t("You logged in with another account. Log in as {name}.", { name: user }));
@@ -147,7 +149,7 @@ export async function accountNoticeFor(session) {
 /** Logs in and remembers the session. Returns {user, token, expires_ms}. */
 export async function login(user, password) {
   try {
-    return remember(await askForToken(user, account.login, { user, password }));
+    return remember(await askForToken(user, account.login, { user, password }).catch(explainRefusal()));
   } catch (error) {
     // The password may be wrong because an admin has reset it since the saved session ended. If so, explain that.
     const ended = rememberedSession();

@@ -72,7 +72,7 @@ class Entry {
         this.#session = await takeProviderResponse();
         this.#hasJustSignedOn = true;
       } catch (error) {
-        this.#ssoProblem = errorText(error);
+        this.#ssoProblem = error;
       }
     }
     await this.#draw();

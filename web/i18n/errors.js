@@ -2,7 +2,7 @@
 
 import { isEnglish, t } from "./i18n.js";
 
-/** `detail` is the original error message, which is included where the code alone is too vague. */
+/** `detail` is the original error message. A moderation webhook writes it for users. */
 function textsByCode(detail, retryAfterMs) {
   const fault = t("Something went wrong. Reload the page.");
   const loggedOut = t("Your session has ended. Please log in again.");
@@ -12,7 +12,7 @@ function textsByCode(detail, retryAfterMs) {
   const unreachable = t("The server cannot be reached. Check your connection.");
   const uncertain = t("The server did not confirm the action. It may still have succeeded.");
   return {
-    bad_request: t("The server rejected the request: {detail}", { detail }),
+    bad_request: t("The server rejected the request. Check what you entered."),
     refused: t("This message is not allowed here: {detail}", { detail }),
     muted: t("You are timed out in this group."),
     forbidden: t("You don't have permission to do that."),
@@ -73,12 +73,24 @@ const IMPORT_FAILURE = /dynamically imported module|Importing a module script/;
  * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
  * server's message is used, because it is more specific.
  */
-export function errorText({ name, code, reason, message, retry_after_ms }) {
+export function errorText({ name, code, reason, message, retry_after_ms, cause }) {
   if (name === TypeError.name && IMPORT_FAILURE.test(message))
     return t("This page could not be loaded. Please reload it.");
-  if (name !== "CaucusError" || isEnglish()) return message;
+  const isFromBrowser = code === "disconnected" && cause; // such as "Failed to fetch"
+  if (name === Error.name || (isEnglish() && !isFromBrowser)) return message;
   const texts = textsByCode(message, retry_after_ms);
   return texts[reason] ?? texts[code] ?? t("Something went wrong. Reload the page.");
+}
+
+/** Returns the server's English text if the translated message is too general to name the cause. */
+export function errorDetail({ name, code, reason, message, detail }) {
+  const isGeneral = name === "CaucusError" && !reason && ["bad_request", "forbidden", "conflict"].includes(code);
+  return detail ?? (isGeneral && !isEnglish() ? message : undefined);
+}
+
+/** Returns an error with the user-facing message `text` in place of that of `error`. */
+export function reworded(error, text, detail = errorDetail(error)) {
+  return Object.assign(new Error(text), { code: error.code, retry: error.retry, detail });
 }
 
 /**
@@ -88,7 +100,7 @@ export function errorText({ name, code, reason, message, retry_after_ms }) {
 export function explainErrors(texts) {
   return error => {
     if (isEnglish() || error.reason || !texts[error.code]) throw error;
-    throw Object.assign(new Error(texts[error.code]), { code: error.code, retry: error.retry });
+    throw reworded(error, texts[error.code]);
   };
 }
 

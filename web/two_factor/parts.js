@@ -1,7 +1,7 @@
 // 2FA forms shared by the login and the settings: code entry, enrolment and recovery codes.
 
 import { startSecondFactor } from "../client/two_factor.js";
-import { errorText } from "../i18n/errors.js";
+import { errorText, reworded } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { copyButton, qrCode } from "../invites/link_box.js";
 import { nodes } from "../nodes.js";
@@ -52,7 +52,7 @@ export function showForm(title, { action, ...options }, ...children) {
         action: async () => {
           work = action();
           await work.catch(error => {
-            throw new Error(explain(error));
+            throw reworded(error, explain(error));
           });
           dialog.close();
         },

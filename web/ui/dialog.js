@@ -1,6 +1,6 @@
 // Modal dialogs and form helpers. A dialog is removed from the DOM when it closes.
 
-import { errorText } from "../i18n/errors.js";
+import { errorDetail, errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { h, iconButton } from "./dom.js";
 import { closeDialogsOnBack } from "./history.js";
@@ -71,6 +71,13 @@ export function textButton(label, onClick, style = "quiet") {
   return h("button", { type: "button", class: style, onClick }, label);
 }
 
+/** Returns an error's message, followed by the server's collapsed English text if only that names the cause. */
+function errorNodes(error) {
+  const detail = errorDetail(error);
+  const english = h("span", { lang: "en", dir: "ltr" }, detail);
+  return [errorText(error), detail ? h("details", {}, h("summary", {}, t("Details")), english) : ""];
+}
+
 /** Returns {element, attempt}. `attempt(action)` shows the action's error in
  * `element`, because a toast would be behind the dialog. */
 export function problemLine() {
@@ -80,17 +87,20 @@ export function problemLine() {
     try {
       await action();
     } catch (error) {
-      element.textContent = errorText(error);
+      element.replaceChildren(...errorNodes(error));
       element.scrollIntoView({ block: "nearest" });
     }
   }
   return { element, attempt };
 }
 
-/** Returns a form that runs `action()` on submit and shows any error. `notice` is shown until the first submit. */
+/**
+ * Returns a form that runs `action()` on submit and shows any error. `notice`, a text or an error, is shown until the
+ * first submit.
+ */
 export function actionForm({ button, action, notice = "", style = "primary" }, ...children) {
   const problem = problemLine();
-  problem.element.textContent = notice;
+  problem.element.append(...(notice instanceof Error ? errorNodes(notice) : [notice ?? ""]));
   const submit = h("button", { type: "submit", class: style }, button);
   return h(
     "form",

@@ -73,6 +73,21 @@ describe("email and accounts", { timeout: LIMIT_MS }, () => {
     assert.match((await smtp.take("zoe@example.com")).link, /#reset=/);
   });
 
+  it("a refused login is explained in German, with the server's text only as a detail", async () => {
+    const { page: german } = await User.arrive(browser, node.url, "olga", { locale: "de" });
+    const json = { code: "forbidden", detail: "The Host header is wrong." };
+    await german.route("**/login", route => route.fulfill({ status: 403, json }));
+    await german.locator("#user").fill("olga");
+    await german.locator("#password").fill(PASSWORD);
+    await german.keyboard.press("Enter");
+    await german.getByText("Der Server hat die Anmeldung abgelehnt.").waitFor();
+    assert.equal(await german.getByText(json.detail).isVisible(), false);
+    await german.getByText("Details").click();
+    await german.getByText(json.detail).waitFor();
+    await checkScreen(german, "refused_login");
+    await german.close();
+  });
+
   it("a registration says that the address was not saved while SMTP is down, and can retry", async () => {
     const { code } = await command(node.http, operator, "invite.create", {});
     await ask("POST", `invites/${code}/email`, { address: "kim@example.com" });

@@ -147,9 +147,10 @@ test("every error code of the contract and of the client has a message", async (
   assert.ok(["bad_request", "password_reset", "disconnected"].every(code => codes.includes(code)));
   await setLanguage("de");
   assert.deepEqual(
-    codes.filter(code => errorText(new CaucusError(code, "English")) === "English"),
-    [],
+    codes.filter(code => errorText(new CaucusError(code, "English")).includes("English")),
+    ["refused"], // a moderation webhook writes its text for users
   );
+  assert.match(errorText(new DOMException("English", "NotReadableError")), /Seite/);
 });
 
 test("an unknown error code, and a code with a special meaning, get a translated sentence", async () => {
@@ -157,7 +158,7 @@ test("an unknown error code, and a code with a special meaning, get a translated
   const error = new CaucusError("bad_request", "too short");
   await setLanguage("de");
   assert.match(errorText(new CaucusError("code_of_a_later_release", "English")), /Seite/);
-  assert.throws(() => explain(error), { code: "bad_request", message: "Zu kurz." });
+  assert.throws(() => explain(error), { code: "bad_request", message: "Zu kurz.", detail: "too short" });
   await setLanguage("en");
   assert.throws(() => explain(error), { message: "too short" });
 });
