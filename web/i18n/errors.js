@@ -73,7 +73,7 @@ const IMPORT_FAILURE = /dynamically imported module|Importing a module script/;
  * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
  * server's message is used, because it is more specific.
  */
-export function errorText({ name, code, reason, message, retry_after_ms, cause }) {
+export function errorText({ name = Error.name, code, reason, message, retry_after_ms, cause }) {
   if (name === TypeError.name && IMPORT_FAILURE.test(message))
     return t("This page could not be loaded. Please reload it.");
   const isFromBrowser = code === "disconnected" && cause; // such as "Failed to fetch"
@@ -100,7 +100,7 @@ export function reworded(error, text, detail = errorDetail(error)) {
 export function explainErrors(texts) {
   return error => {
     if (isEnglish() || error.reason || !texts[error.code]) throw error;
-    throw reworded(error, texts[error.code]);
+    throw reworded(error, texts[error.code], error.detail ?? error.message);
   };
 }
 

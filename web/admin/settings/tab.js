@@ -1,6 +1,7 @@
 // The server settings tab, for operators. The form is generated from the declarations that the server sends.
 
-import { t } from "../../i18n/i18n.js";
+import { explainErrors, reworded } from "../../i18n/errors.js";
+import { isEnglish, t } from "../../i18n/i18n.js";
 import { ask } from "../../ui/ask.js";
 import { actionForm, field, problemLine, textButton } from "../../ui/dialog.js";
 import { h } from "../../ui/dom.js";
@@ -30,6 +31,7 @@ async function putSetting(name, { value, files = [] }, operate) {
   try {
     return await operate("PUT", path, change);
   } catch (error) {
+    if (error.code === "bad_request" && !isEnglish()) throw reworded(error, t("This value is not valid."));
     if (error.code === "bad_request")
       throw new Error(t("Invalid value: {reason}", { reason: error.message.replace(`${name}: `, "") }));
     if (error.code !== "conflict") throw error;
@@ -44,7 +46,9 @@ function testEmailForm(operate) {
   async function send() {
     const address = input.value.trim();
     status.textContent = "";
-    await operate("POST", "admin/email/test", { address, language: document.documentElement.lang });
+    await operate("POST", "admin/email/test", { address, language: document.documentElement.lang }).catch(
+      explainErrors({ refused: t("The email could not be sent. Try again later.") }),
+    );
     status.textContent = t("Sent to {address}.", { address });
   }
   const form = actionForm(
