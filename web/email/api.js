@@ -40,8 +40,10 @@ export async function requestReset(typed) {
   const names = usernamesFor(typed);
   if (!isUserId(names[0])) throw new Error(t("Enter your username."));
   for (const user of names) await requestEmail("resets", { user });
-  const sent = t("If this account has a confirmed email address, a reset link is on its way.");
-  return typed.includes("@") ? `${sent} ${t("An email address works here only if it is also your username.")}` : sent;
+  // Accounts cannot be found by their address, but a backend or an import may have chosen one as the username.
+  if (typed.normalize("NFKC").includes("@"))
+    throw new Error(t("Enter your username, not your email address. If they are the same, check your inbox."));
+  return t("If this account has a confirmed email address, a reset link is on its way.");
 }
 
 /** The address that received the invitation is confirmed at once. Any other gets a confirmation link. */

@@ -65,6 +65,7 @@ function resetRequest(user) {
   const status = h("p", { role: "status" });
   const problem = problemLine();
   async function send() {
+    status.textContent = "";
     if (user.reportValidity()) status.textContent = await (await import("../email/api.js")).requestReset(user.value);
   }
   return [textButton(t("Email me a reset link"), () => problem.attempt(send), "secondary"), status, problem.element];

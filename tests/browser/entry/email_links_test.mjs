@@ -73,6 +73,14 @@ describe("email and accounts", { timeout: LIMIT_MS }, () => {
     assert.match((await smtp.take("zoe@example.com")).link, /#reset=/);
   });
 
+  it("an email address gets no promise of a reset link", async () => {
+    await page.getByLabel("Username").fill("zoe@example.com");
+    await button(page, "Email me a reset link").click();
+    await sees("Enter your username, not your email address.");
+    assert.equal(await page.getByText("on its way").count(), 0);
+    await checkScreen(page, "forgot_with_address");
+  });
+
   it("a refused login is explained in German, with the server's text only as a detail", async () => {
     const { page: german } = await User.arrive(browser, node.url, "olga", { locale: "de" });
     const json = { code: "forbidden", detail: "The Host header is wrong." };
