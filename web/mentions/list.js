@@ -11,6 +11,8 @@ const listTitle = () => t("Mentions and replies");
 
 function isUnread({ conv, seq, thread_only }, store) {
   const one = store.client.conversations.get(conv);
+  if (one.mentioned.some(mention => messageSeqOf(mention) === seq && store.openedMentions.has(one, mention)))
+    return false;
   return (!thread_only && seq >= one.firstUnread) || unreadMentions(one).some(mention => messageSeqOf(mention) === seq);
 }
 

@@ -109,7 +109,7 @@ export class Reading {
     const { target } = this;
     if (target?.state !== "loaded") return null;
     this.target = null;
-    this.#store.emit("reached");
+    this.#store.emit("reached", target.isExact && target.seq);
     return target;
   }
 

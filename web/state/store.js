@@ -19,6 +19,7 @@ import { Users } from "./users.js";
 import { hasVersion6 } from "./versions.js";
 import { guardWrites } from "./writes.js";
 import { Pins } from "./pins.js";
+import { OpenedMentions } from "../mentions/opened.js";
 import { MentionResolver } from "../mentions/resolver.js";
 
 const PAGE = 50;
@@ -30,7 +31,7 @@ const GROWTH_DRAW_MS = 80;
  * - `change`: the state changed; emitted once per tick.
  * - `messages` {conversation, messages}: new messages; a streamed message is reported when it ends.
  * - `problem` {text, action?: {label, run}}: a short notice to show to the user.
- * - `reached`: a jump to a message has finished.
+ * - `reached` (seq): a jump to a message has finished.
  * - `thread`: a thread was opened or closed.
  * - `draft` (key): another device changed a draft.
  * - `unsentReply`: the user chose to edit an unsent reply in its thread.
@@ -73,6 +74,8 @@ export class Store extends Users {
     this.#written = written;
     this.waitingFiles = waitingFiles;
     this.mentions = new MentionResolver(this);
+    this.openedMentions = new OpenedMentions(client.cache);
+    this.on("reached", seq => this.openedMentions.add(this.current, seq) && this.changed());
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
     guardWrites(client);
     reportLateReplies(this);
@@ -204,9 +207,9 @@ export class Store extends Users {
     return level === "nothing" || (level === "mentions" && !one.followsDefaultAt(this.client.nodeTime()));
   }
 
-  /** The user's unread mentions, except those from blocked users. */
+  /** The user's unread mentions, except the opened ones and those from blocked users. */
   mentionsOf(one) {
-    return one.mentioned.filter(({ from }) => !this.blocks.has(from));
+    return one.mentioned.filter(mention => !this.blocks.has(mention.from) && !this.openedMentions.has(one, mention));
   }
 
   /** The user's unread replies in one thread or in all threads, except those from blocked users. */

@@ -3,8 +3,9 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { CaucusClient } from "../../../web/caucus.js";
 import { Store } from "../../../web/state/store.js";
-import { connected, oneGroup, reconnect } from "../support/client.mjs";
+import { connected, LONG_MS, MemoryStorage, oneGroup, reconnect } from "../support/client.mjs";
 import { settled } from "../support/fake_timers.mjs";
 
 async function storeOf(node, options) {
@@ -37,6 +38,23 @@ it("a follower beyond a thread's first 100 is notified of the first unread reply
   for (const _ of [1, 2]) node.tell({ ev: "conv.preferences", conv: "c", head: 2, read: 0, unread: 1, unread_replies });
   await settled();
   assert.deepEqual(causes, [null, "thread"]);
+});
+
+it("an opened mention no longer counts, also after a reload, and the skipped ones do", async () => {
+  const { node, group } = oneGroup();
+  const storage = new MemoryStorage();
+  const { store, one, timers } = await storeOf(node, { storage });
+  for (const cid of "abc") node.tellEntry(group.put("ben", { cid, body: { text: "@anna" }, mentions: ["anna"] }));
+  store.open("c", 3);
+  await settled();
+  store.reading.takeTarget();
+  const seqsIn = tab => tab.mentionsOf(one).map(({ seq }) => seq);
+  assert.deepEqual([seqsIn(store), one.read], [[1, 2], 0]);
+  await timers.advance(LONG_MS);
+  const client = new CaucusClient({ url: "ws://node/ws", token: "good", storage, timers });
+  const reloaded = new Store(client);
+  await client.cache.loaded;
+  assert.deepEqual(seqsIn(reloaded), [1, 2]);
 });
 
 it("a reconnect reloads the open group's names only if one has changed", async () => {
