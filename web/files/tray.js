@@ -61,6 +61,7 @@ export class Tray {
     this.#handlers = handlers;
     store.client.on("state", ({ state }) => (state === "stopped" ? this.#stop() : this.#draw()));
     store.client.on("removed", ({ conv }) => this.#drop(batch => batch.conv === conv));
+    store.on("unopened", conv => this.#drop(batch => batch.conv === conv));
     store.client.on("ready", () => this.#adopt());
     this.#adopt();
   }

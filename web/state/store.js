@@ -32,6 +32,7 @@ const GROWTH_DRAW_MS = 80;
  * - `messages` {conversation, messages}: new messages; a streamed message is reported when it ends.
  * - `problem` {text, action?: {label, run}}: a short notice to show to the user.
  * - `reached` (seq): a jump to a message has finished.
+ * - `unopened` (conv): a conversation could not be created or joined.
  * - `thread`: a thread was opened or closed.
  * - `draft` (key): another device changed a draft.
  * - `unsentReply`: the user chose to edit an unsent reply in its thread.
@@ -56,7 +57,7 @@ export class Store extends Users {
   #prepared = new Set();
   /** The conversations whose permissions were requested. The SDK then keeps them up to date. */
   #withRights = new WeakSet();
-  /** conv -> title, for the conversations that the user has chosen and that are still being created or joined. */
+  /** conv -> {title, ended}, for the conversations that the user has chosen and that are still being created or joined. */
   #opening = new Map();
   /** The open conversation, if the user has looked away from it after reading everything. */
   #leftAsRead = null;
@@ -78,6 +79,7 @@ export class Store extends Users {
     this.on("reached", seq => this.openedMentions.add(this.current, seq) && this.changed());
     this.drafts = written && new Drafts(client, written, key => this.emit("draft", key));
     guardWrites(client);
+    this.#holdUploads();
     reportLateReplies(this);
     this.unsent = new Unsent(this);
     this.changes = new Changes(this, written);
@@ -121,7 +123,7 @@ export class Store extends Users {
 
   /** The title of the open conversation while it is being created or joined, otherwise undefined. */
   get openingTitle() {
-    return this.current ? undefined : this.#opening.get(this.openConv);
+    return this.current ? undefined : this.#opening.get(this.openConv)?.title;
   }
 
   /** Whether the user is active in this tab. Visible messages are marked as read only while this is true. */
@@ -302,20 +304,32 @@ export class Store extends Users {
    */
   async #openAhead(conv, title, enter) {
     if (this.client.conversations.has(conv) || this.#opening.has(conv)) return this.goTo(conv);
-    this.#opening.set(conv, title);
+    let end;
+    this.#opening.set(conv, { title, ended: new Promise(resolve => (end = resolve)) });
     this.goTo(conv);
     try {
       const entered = await this.#whenOnline(enter);
       if (entered.conv !== conv && this.openConv === conv) this.goTo(entered.conv); // a server with other ids
     } catch (error) {
+      this.emit("unopened", conv);
       this.unsent.keepDrafts({ conv }, error);
       this.emit("problem", { text: errorText(error) });
       if (this.openConv === conv) this.emit("navigate", "#/");
     }
     this.#opening.delete(conv);
+    end();
     this.unsent.release(conv, conv);
     this.#prepareCurrent();
     this.changed();
+  }
+
+  /** A file can be pasted or dropped into a conversation that does not exist yet. Its upload waits until it does. */
+  #holdUploads() {
+    const upload = this.client.upload.bind(this.client);
+    this.client.upload = async (conv, ...rest) => {
+      await this.#opening.get(conv)?.ended;
+      return upload(conv, ...rest);
+    };
   }
 
   /** Runs an action, and again after each reconnect as long as it fails for lack of a connection. */

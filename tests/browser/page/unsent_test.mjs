@@ -22,6 +22,30 @@ withClub("typed text", ["--directory", "all"], club => {
     return { conv, ann, network, page: ann.page };
   }
 
+  it("with a pasted file waits for its conversation, and is kept if that cannot be created", async () => {
+    const { ann, page, network } = await annInGroup("Files");
+    for (const name of ["Olga Berg", "Saved messages"]) {
+      const isRefused = name === "Saved messages";
+      const release = network.hold("conv.create");
+      await page.keyboard.press("Control+k");
+      await page.keyboard.type("Olga");
+      if (isRefused) await page.keyboard.press("Escape").then(() => ann.choose(name));
+      else await page.getByRole("option", { name }).click();
+      await page.locator(".is-opening #composer").evaluate(input => {
+        const clipboardData = new DataTransfer();
+        clipboardData.items.add(new File(["1"], "plan.txt"));
+        input.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true }));
+      });
+      await ann.write("The plan");
+      await page.locator(".attachment").waitFor();
+      release(isRefused);
+      if (isRefused) await button(page, "Show").click();
+      await page.locator(isRefused ? "dialog" : ".message:has(.tick.sent)", { hasText: "The plan" }).waitFor();
+    }
+    const { messages } = await club.ask("olga", "msg.history", { conv: "d:ann:olga" });
+    assert.equal(messages[0].files[0].name, "plan.txt");
+  });
+
   it("goes to the chosen conversation while that is still being created or joined", async () => {
     const { conv, ann, page, network } = await annInGroup("Team");
     const chess = await club.group("ben", "Chess", [], true);

@@ -1,5 +1,10 @@
 // Controls a page's WebSocket: cuts it, or delays or rejects one kind of command.
 
+function refuse({ rid }, socket) {
+  const err = { code: "forbidden", text: "You don't have permission to do that.", retry: false };
+  socket.send(JSON.stringify({ re: rid, err }));
+}
+
 export class Network {
   /** The commands that the page has sent. */
   sent = [];
@@ -45,19 +50,20 @@ export class Network {
     await this.#user.connected();
   }
 
-  /** Holds back the commands `op`. Returns a function that lets them through. */
+  /** Holds back the commands `op`. Returns a function that lets them through, or with `true` rejects them. */
   hold(op) {
     const held = [];
-    this.#intercept = { op, handle: (_command, _socket, forward) => held.push(forward) };
-    return () => {
+    this.#intercept = { op, handle: (...request) => held.push(request) };
+    return isRefused => {
       this.#intercept = null;
-      for (const forward of held) forward();
+      for (const [command, socket, forward] of held)
+        if (isRefused) refuse(command, socket);
+        else forward();
     };
   }
 
   /** Responds to the commands `op` with `forbidden`, until `restore`. */
   reject(op) {
-    const err = { code: "forbidden", text: "You don't have permission to do that.", retry: false };
-    this.#intercept = { op, handle: ({ rid }, socket) => socket.send(JSON.stringify({ re: rid, err })) };
+    this.#intercept = { op, handle: refuse };
   }
 }
