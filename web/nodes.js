@@ -4,13 +4,24 @@ import { BASE, keyOf } from "./base_url.js";
 import { deviceStorage } from "./browser/storage.js";
 import { fetchJson } from "./client/http.js";
 import { NodeList } from "./client/node_list.js";
+import { guardedFetch } from "./state/writes.js";
 
 /** If node discovery takes longer than this, the web client uses the nodes from its previous visit. */
 const REQUEST_TIMEOUT_MS = 5_000;
 const NODES_KEY = keyOf("nodes");
 
+class GuardedNodes extends NodeList {
+  once(fetch) {
+    return guardedFetch(super.once(fetch));
+  }
+
+  repeating(fetch) {
+    return this.inTurn().length === 1 ? this.once(fetch) : guardedFetch(super.repeating(fetch));
+  }
+}
+
 /** The failover list for HTTP requests. */
-export let nodes = new NodeList(BASE);
+export let nodes = new GuardedNodes(BASE);
 let search = null;
 
 async function loadNodes() {
@@ -22,7 +33,7 @@ async function loadNodes() {
   });
   if (urls.length > 0) deviceStorage.setItem(NODES_KEY, urls.join(" "));
   else deviceStorage.removeItem(NODES_KEY);
-  nodes = new NodeList([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
+  nodes = new GuardedNodes([BASE, ...urls.map(url => url.replace(/\/$/, ""))]);
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { BASE } from "../base_url.js";
 import { fetchJson } from "../client/http.js";
+import { guardedFetch } from "../state/writes.js";
 
 const REQUEST_TIMEOUT_MS = 20_000;
 
@@ -10,7 +11,7 @@ const REQUEST_TIMEOUT_MS = 20_000;
  * response body, or throws a CaucusError.
  */
 export function operatorRequest(token, method, path, fields) {
-  return fetchJson(fetch, `${BASE}/api/v1/${path}`, {
+  return fetchJson(guardedFetch(fetch), `${BASE}/api/v1/${path}`, {
     method,
     body: fields && JSON.stringify(fields),
     headers: { Authorization: `Bearer ${token}` },

@@ -30,11 +30,14 @@ export async function emailSettings(store, session) {
   const problem = problemLine();
   const digests = h("input", {
     type: "checkbox",
-    onChange: () => problem.attempt(async () => draw(await change({ digests: digests.checked }))),
+    onChange: async () => {
+      await problem.attempt(async () => draw(await change({ digests: digests.checked })));
+      digests.checked = digests.defaultChecked;
+    },
   });
   function draw(state) {
     status.textContent = statusOf(state, store.client.hello.operator);
-    digests.checked = Boolean(state.email_digests);
+    digests.checked = digests.defaultChecked = Boolean(state.email_digests);
     digests.disabled = !state.email;
   }
   async function save() {

@@ -1,36 +1,70 @@
-// The rules that every write command of the web client follows, whichever view sends it. Messages (the SDK's outbox)
-// and changes to messages (changes.js) are queued on top of this.
+// The rules that every write of the web client follows, whichever view sends it, and over the WebSocket or HTTP. Messages
+// (the SDK's outbox) and changes to messages (changes.js) are queued on top of this.
 
 import { CaucusError } from "../client/errors.js";
 import { t } from "../i18n/i18n.js";
+import { showPending } from "../ui/pending.js";
+
+/** The writes that views send with `request` or `persist`, instead of a command method. */
+const DIRECT_WRITES = { request: ["conv.mute", "notifications.set", "push.test"], persist: ["msg.send"] };
+
+/**
+ * Only the latest write can be repeated: in "on, off, on", the third must be sent.
+ * @type {{sender: unknown, key: string, response: Promise<any>} | null}
+ */
+let latest = null;
 
 export const offlineError = () =>
   new CaucusError("disconnected", t("The server cannot be reached. Check your connection."), { retry: true });
 
 /**
- * Makes the client's write commands fail at once while it is offline. The SDK would retry them invisibly, and closing
- * the tab would lose them. Also sends a command only once if it is repeated while in flight, as by a double click.
+ * Shows a write as pending until `send` settles. If it is repeated meanwhile, as by a double click, it is not sent again.
+ * @param {unknown} sender
+ * @param {unknown[]} request
+ * @param {() => Promise<any>} send
+ */
+function write(sender, request, send) {
+  const key = JSON.stringify(request, (name, value) => (name === "cid" ? undefined : value)); // each call has a new `cid`
+  if (latest?.key === key && latest.sender === sender) return latest.response;
+  const response = send().finally(() => {
+    if (latest?.response === response) latest = null;
+    hide();
+  });
+  const hide = showPending();
+  latest = { sender, key, response };
+  return response;
+}
+
+/**
+ * Applies the rules to the client's write commands. Offline, they fail at once: the SDK would retry them invisibly, and
+ * closing the tab would lose them.
  * @param {any} client
  */
 export function guardWrites(client) {
   let isOffline = false;
-  /** @type {{key: string, response: Promise<unknown>} | null} */
-  let latest = null;
   client.on("state", (/** @type {{state: string}} */ { state }) => {
     if (state !== "connecting") isOffline = state === "waiting";
   });
-  for (const method of ["_write", "join", "leave"]) {
+  for (const method of ["_write", "join", "leave", "request", "persist"]) {
     const send = client[method].bind(client);
-    client[method] = (/** @type {unknown[]} */ ...request) => {
+    const ops = DIRECT_WRITES[/** @type {"request"} */ (method)];
+    client[method] = (/** @type {[string, ...unknown[]]} */ ...request) => {
+      if (ops && !ops.includes(request[0])) return send(...request);
       if (isOffline) return Promise.reject(offlineError());
-      // Only the latest command can be repeated: in "on, off, on", the third must be sent. Each call has a new `cid`.
-      const key = JSON.stringify([method, request], (name, value) => (name === "cid" ? undefined : value));
-      if (latest?.key === key) return latest.response;
-      const response = send(...request).finally(() => {
-        if (latest?.response === response) latest = null;
-      });
-      latest = { key, response };
-      return response;
+      if (request[0] === "conv.draft") return send(...request); // saved in the background
+      return write(client, [method, request], () => send(...request));
     };
   }
+}
+
+/**
+ * Applies the rules to the writes of a `fetch` function. Offline, they fail by themselves.
+ * @param {(url: string, options?: RequestInit) => Promise<Response>} fetch
+ * @returns {typeof fetch}
+ */
+export function guardedFetch(fetch) {
+  return async (url, options) =>
+    (options?.method ?? "GET") === "GET"
+      ? fetch(url, options)
+      : (await write(null, [url, options], () => fetch(url, options))).clone();
 }

@@ -67,8 +67,16 @@ export function field(label, input, hint, control = input) {
   );
 }
 
+/** While a promise that `onClick` has returned is pending, the button ignores clicks. */
 export function textButton(label, onClick, style = "quiet") {
-  return h("button", { type: "button", class: style, onClick }, label);
+  let isBusy = false;
+  function run(event) {
+    const result = !isBusy && onClick?.(event);
+    if (!(result instanceof Promise)) return;
+    isBusy = true;
+    result.finally(() => (isBusy = false));
+  }
+  return h("button", { type: "button", class: style, onClick: run }, label);
 }
 
 /** Returns an error's message, followed by the server's collapsed English text if only that names the cause. */
@@ -79,14 +87,17 @@ function errorNodes(error) {
 }
 
 /** Returns {element, attempt}. `attempt(action)` shows the action's error in
- * `element`, because a toast would be behind the dialog. */
+ * `element`, because a toast would be behind the dialog. If the dialog has closed meanwhile, it uses the toast. */
 export function problemLine() {
   const element = h("p", { class: "problem", role: "alert" });
   async function attempt(action) {
+    const wasShown = element.isConnected;
     element.textContent = "";
     try {
       await action();
     } catch (error) {
+      if (wasShown && !element.isConnected)
+        document.querySelector(".toast")?.dispatchEvent(new CustomEvent("problem", { detail: errorText(error) }));
       element.replaceChildren(...errorNodes(error));
       element.scrollIntoView({ block: "nearest" });
     }
