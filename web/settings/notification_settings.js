@@ -97,10 +97,20 @@ export function sharedSettings({ client }, alerts) {
       hours.element,
       h("p", { class: "hint" }, t("Notifications are paused during quiet hours and “Do not disturb”.")),
     );
+    const controls = [...element.querySelectorAll("input, select")].filter(control => control !== level);
+    const readControls = () => controls.map(({ checked, value }) => ({ checked, value }));
+    let saved = readControls();
+    function revert(error) {
+      controls.forEach((control, i) => Object.assign(control, saved[i]));
+      level.value = client.hello.group_level ?? "all";
+      hours.element.hidden = !isQuiet.checked;
+      throw error;
+    }
     element.addEventListener("change", ({ target }) =>
       problem.attempt(async () => {
         hours.element.hidden = !isQuiet.checked;
-        // The level also differs after a failed attempt to save it.
+        const wanted = readControls();
+        // The level also differs if it was chosen while the quiet hours were invalid.
         const hasNewLevel = target === level || level.value !== (client.hello.group_level ?? "all");
         const save = quiet =>
           client.request("notifications.set", {
@@ -108,13 +118,14 @@ export function sharedSettings({ client }, alerts) {
             ...(hasNewLevel && { group_level: level.value }),
             ...quiet,
           });
-        if (isQuiet.checked) await save({ quiet_hours: hours.read() });
+        if (isQuiet.checked) await save({ quiet_hours: hours.read() }).catch(revert);
         // A node of release 1.2 rejects the flag, and turns omitted quiet hours off. `hello` cannot tell which applies,
         // because an upgrade can finish while the connection is open.
         else
-          await save({ clear_quiet_hours: true }).catch(error =>
-            error.code === "bad_request" ? save() : Promise.reject(error),
-          );
+          await save({ clear_quiet_hours: true })
+            .catch(error => (error.code === "bad_request" ? save() : Promise.reject(error)))
+            .catch(revert);
+        saved = wanted;
         alerts.forgetSettings();
       }),
     );
