@@ -1,202 +1,229 @@
 // Runs each action that writes while offline, rejected, slow and repeated, and after someone else has acted first. The
-// screen must show it as done, pending or failed, and the server must agree.
+// screen must show it as done, pending or failed, and the server must agree. writes/actions.mjs lists the actions.
 
 import assert from "node:assert/strict";
-import { it } from "node:test";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { after, it } from "node:test";
 
+import { login, register } from "../../../clients/javascript/caucus.js";
+import { addKey, backEnd } from "../../process/lib/back_end.mjs";
+import { SmtpServer } from "../../process/lib/smtp.mjs";
 import { until } from "../../process/lib/wait.mjs";
-import { button, withClub } from "../support/club.mjs";
-import { Network } from "../support/network.mjs";
+import { withClub } from "../support/club.mjs";
+import { command } from "../support/over_http.mjs";
+import { checkScreen } from "../support/screens.mjs";
+import { PASSWORD } from "../support/user.mjs";
+import { IN_ACCOUNT, IN_ADMIN, IN_CHAT, TEXT, WITHOUT_CASE } from "./writes/actions.mjs";
+import { installDriver } from "./writes/driver.mjs";
+import { findWrites, ROUTES } from "./writes/inventory.mjs";
 
-const TEXT = "At noon";
-const deleteMessage = ({ ask, seq }) => ask("msg.delete", { seq });
-const demote = ({ ask }) => ask("conv.update", { members: ["ann"], role: "member" });
-const kick = ({ ask }) => ask("conv.remove", { members: ["ann"] });
-const pick = async (page, opener, name) => {
-  await opener.click();
-  await page.getByRole("menu").getByText(name, { exact: true }).click();
-};
-const findMessage = async ({ ask, seq }) => (await ask("msg.get", { seqs: [seq] })).messages[0];
-const ownRow = ({ club, conv }) => club.ask("ann", "conv.info", { conv });
-const findMember = async ({ ask }, name) => (await ask("conv.members")).members.find(({ user }) => user === name);
+it("every write of the web client has a case", () => {
+  const covered = [IN_CHAT, IN_ADMIN, IN_ACCOUNT].flatMap(Object.values).map(({ op }) => op);
+  assert.deepEqual([...findWrites()].sort(), [...new Set([...covered, ...Object.keys(WITHOUT_CASE)])].sort());
+});
 
-/**
- * `run` performs the action, and `again` repeats its last click. `isSaved` asks the server. A queued action survives an
- * outage, and any other is refused. `spoil` is what another user does first. `checkUnsaved` checks a failed control.
- */
-const ACTIONS = {
-  send: {
-    op: "msg.send",
-    isQueued: true,
-    run: ({ ann }) => ann.write("New"),
-    again: ({ page }) => page.keyboard.press("Enter"),
-    isSaved: async ({ ask }) => (await ask("msg.history")).messages.some(({ body }) => body?.text === "New"),
-    spoil: ({ ask }) => ask("conv.update", { read_only: "all" }),
-    checkUnsaved: ({ ann }) => ann.message("New").locator(".failure").waitFor(),
-  },
-  edit: {
-    op: "msg.edit",
-    isQueued: true,
-    run: ({ ann }) => ann.edit(TEXT, "At one"),
-    again: ({ page }) => page.keyboard.press("Enter"),
-    isSaved: async scene => (await findMessage(scene)).body?.text === "At one",
-    spoil: deleteMessage,
-    checkUnsaved: ({ page }) => page.waitForFunction(() => document.getElementById("composer").value === "At one"),
-  },
-  delete: {
-    op: "msg.delete",
-    isQueued: true,
-    run: ({ ann }) => ann.delete(TEXT),
-    isSaved: async scene => (await findMessage(scene)).deleted !== undefined,
-    spoil: kick,
-  },
-  react: {
-    op: "msg.react",
-    isQueued: true,
-    run: ({ ann }) => ann.react(TEXT, "Heart"),
-    isSaved: async scene => "❤️" in ((await findMessage(scene)).reactions ?? {}),
-    spoil: deleteMessage,
-  },
-  pin: {
-    op: "msg.pin",
-    isQueued: true,
-    run: ({ ann }) => ann.act(TEXT, "Pin"),
-    isSaved: async ({ ask }) => (await ask("conv.pins")).messages.length > 0,
-    spoil: demote,
-  },
-  "add to favourites": {
-    op: "conv.move",
-    run: async ({ ann, page, title }) => {
-      await ann.row(title).hover();
-      await pick(page, button(page.locator(".conversation", { hasText: title }), "Options"), "Add to favourites");
-    },
-    isSaved: async scene => (await ownRow(scene)).folder === "favourites",
-    spoil: kick,
-  },
-  "set the topic": {
-    op: "conv.update",
-    open: ({ ann }) => ann.openGroup("Settings"),
-    run: async ({ page }) => {
-      await page.getByLabel("Topic", { exact: true }).fill("Food");
-      await button(page, "Save topic").click();
-    },
-    isSaved: async ({ ask }) => (await ask("conv.info")).topic === "Food",
-    spoil: demote,
-  },
-  "make public": {
-    op: "conv.update",
-    open: ({ ann }) => ann.openGroup("Settings"),
-    run: ({ page }) => page.locator("#group-open").click(),
-    again: () => {}, // a second click means the opposite
-    isSaved: async ({ ask }) => (await ask("conv.info")).open === true,
-    spoil: demote,
-    checkUnsaved: ({ page }) => page.locator("#group-open:not(:checked)").waitFor({ state: "attached" }),
-  },
-  "choose who can post": {
-    op: "conv.update",
-    open: ({ ann }) => ann.openGroup("Settings"),
-    run: ({ page }) => page.getByLabel("Who can post").selectOption("Only admins"),
-    isSaved: async ({ ask }) => (await ask("conv.info")).read_only === "members",
-    spoil: demote,
-    checkUnsaved: ({ page }) =>
-      page.waitForFunction(() => document.querySelector(".group-policy select").value === "off"),
-  },
-  "add a member": {
-    op: "conv.add",
-    open: ({ ann }) => ann.openGroup(),
-    run: async ({ page }) => {
-      await page.locator("#add-people").fill("olga");
-      await button(page, "Add").click();
-    },
-    again: ({ page }) => button(page, "Add").click(),
-    isSaved: async scene => (await findMember(scene, "olga")) !== undefined,
-    spoil: demote,
-  },
-};
+/** Calls a method of the driver in the scene's page. */
+const drive = ({ page }, method, ...args) => page.evaluate(([name, values]) => driver[name](...values), [method, args]);
+const filled = (scene, steps = []) => steps.map(step => step.replace(/\{(\w+)\}/g, (_, name) => scene[name]));
+const run = (scene, steps) => drive(scene, "run", filled(scene, steps));
 
-const seesError = ({ page }, text) =>
-  page.locator(".toast.shown, .problem, .failure").filter({ hasText: text }).first().waitFor({ state: "attached" });
-const isSent = ({ network }, { op }) => network.sent.some(command => command.op === op);
-
-async function checkFailed(scene, action, text) {
-  await seesError(scene, text);
-  await action.checkUnsaved?.(scene);
-  await scene.network.restore();
-  assert.equal(await action.isSaved(scene), false);
+function intercept(scene, { op }, mode) {
+  const route =
+    ROUTES.has(op) &&
+    `^${ROUTES.get(op)
+      .join(" ")
+      .replace(/\{\w+\}/g, "[^/]+")}$`;
+  return drive(scene, "intercept", route ? { route, mode } : { op, mode });
 }
 
-const CONDITIONS = {
-  async offline(scene, action) {
-    const { page, network } = scene;
-    await network.cut();
-    await action.run(scene);
-    if (!action.isQueued) return checkFailed(scene, action, "The server cannot be reached.");
-    await page.locator(".delayed").waitFor();
-    if (action === ACTIONS.delete) await page.reload(); // all changes to messages share one stored queue
-    await network.restore();
-    await until("the queued action", () => action.isSaved(scene));
-    await page.locator(".delayed").waitFor({ state: "detached" });
-  },
-  async rejected(scene, action) {
-    scene.network.reject(action.op);
-    await action.run(scene);
-    await checkFailed(scene, action, "You don't have permission");
-  },
-  async "slow and repeated"(scene, action) {
-    const release = scene.network.hold(action.op);
-    await action.run(scene);
-    await (action.again ?? action.run)(scene);
-    await until("the command", () => isSent(scene, action));
-    release();
-    await until("the action", () => action.isSaved(scene));
-    assert.equal(scene.network.sent.filter(({ op }) => op === action.op).length, 1);
-  },
-  async stale(scene, action) {
-    const release = scene.network.hold(action.op);
-    await action.run(scene);
-    await until("the command", () => isSent(scene, action));
-    await action.spoil(scene);
-    release();
-    await seesError(scene, /\S/);
-    await action.checkUnsaved?.(scene);
-  },
-};
+async function checkFailed(scene, action, pattern) {
+  await drive(scene, "seesError", pattern, action.done);
+  if (action.unsaved) await drive(scene, "sees", action.unsaved);
+  await action.checkUnsaved?.(scene);
+}
 
-withClub("actions that write", [], club => {
+/** Lets the write through, and checks that the screen agrees with the response. Returns whether it has succeeded. */
+async function finish(scene, action) {
+  const isOk = await drive(scene, "release");
+  await drive(scene, "lacks", action.pending ?? ".pending");
+  if (!isOk) await checkFailed(scene, action, /\S/);
+  else if (action.done) await drive(scene, "seesText", action.done);
+  else await drive(scene, "lacks", ".problem:not(:empty), .toast.shown:not(:empty)");
+  return isOk;
+}
+
+async function checkUnchanged(scene, action) {
+  await drive(scene, "restore");
+  if (action.isSaved) assert.equal(await action.isSaved(scene), false);
+}
+
+async function rejected(scene, action) {
+  await intercept(scene, action, "reject");
+  await run(scene, action.steps);
+  await checkFailed(scene, action, action.refusal ?? /You don't have permission/);
+  await checkUnchanged(scene, action);
+}
+
+async function offline(scene, action) {
+  await intercept(scene, action, "cut");
+  if (action.needsConnection) assert.equal(await drive(scene, "offers", action.steps[0]), false);
+  else {
+    await run(scene, action.steps);
+    await checkFailed(scene, action, action.outage ?? /The server cannot be reached/);
+  }
+  await checkUnchanged(scene, action);
+  assert.equal(await drive(scene, "count"), 0);
+}
+
+async function queued(scene, action) {
+  await intercept(scene, action, "cut");
+  await run(scene, action.steps);
+  await drive(scene, "sees", ".delayed");
+  if (action === IN_CHAT.delete) await scene.page.reload(); // all changes to messages share one stored queue
+  await drive(scene, "restore");
+  await until("the queued action", () => action.isSaved(scene));
+  await drive(scene, "lacks", ".delayed");
+}
+
+async function slowAndRepeated(scene, action) {
+  await intercept(scene, action, "hold");
+  await run(scene, action.steps);
+  await drive(scene, "held");
+  await drive(scene, "sees", action.pending ?? ".pending");
+  await drive(scene, "repeat", filled(scene, action.again ?? action.steps));
+  assert.equal(await drive(scene, "count"), 1);
+  assert.ok((await finish(scene, action)) || action.mayFail);
+  if (action.isSaved) assert.ok(await action.isSaved(scene));
+  assert.equal(await drive(scene, "count"), 1);
+}
+
+/** Sends the page's write as another device would. */
+function sendFirst({ club, user }, { op, rid, url, ...fields }) {
+  if (url && !op) return fetch(url, fields);
+  return club.ask(user, op, { ...fields, ...(url && { url }), ...(fields.cid && { cid: `other-${fields.cid}` }) });
+}
+
+async function stale(scene, action) {
+  await intercept(scene, action, "hold");
+  await run(scene, action.steps);
+  const request = await drive(scene, "held");
+  await (action.spoil ?? sendFirst)(scene, request);
+  assert.ok(!(await finish(scene, action)) || !action.spoil, "the server has accepted it");
+}
+
+/** The checks of one list share a scene, because an action that has failed must work at the next attempt. */
+const checksOf = action =>
+  [
+    action.isQueued ? [rejected, slowAndRepeated] : [rejected, offline, slowAndRepeated],
+    action.isQueued && [queued],
+    !action.endsSession && [stale],
+  ].filter(Boolean);
+
+const smtp = await SmtpServer.start();
+const receiver = createServer((_, response) => response.end()).listen(0, "127.0.0.1");
+await once(receiver, "listening");
+after(() => Promise.all([smtp.remove(), receiver.close()]));
+
+const { args, wrap } = smtp.nodeOptions;
+
+withClub("actions that write", { args: [...args, "--push-private"], wrap }, club => {
   let count = 0;
-  let ann;
-  let network;
+  let key;
 
-  /** Opens a new group in which Ann is an admin, and has written TEXT. */
-  async function openGroup() {
-    const { page } = ann;
-    const title = `Lunch ${++count}.`;
-    const conv = await club.group("ben", title, ["ann"]);
+  async function visit(user, path) {
+    const { page, context } = await club.visit(user, path);
+    await context.addInitScript(installDriver);
+    await page.reload();
+    return page;
+  }
+
+  function newScene(page, user) {
+    const id = `n${1000 + ++count}`;
+    const logIn = name => login(club.base, { user: name, password: PASSWORD });
+    return {
+      club,
+      smtp,
+      page,
+      user,
+      id,
+      url: `http://127.0.0.1:${receiver.address().port}/`,
+      logIn,
+      addUser: () => register(club.base, { user: id, password: PASSWORD }).then(() => logIn(id)),
+      operate: (method, path, body, { token } = club.sessions.olga) => backEnd(club.node, token)(method, path, body),
+      service: async (op, fields) =>
+        command(club.base, { token: (key ??= await addKey(club.node, "app")) }, op, fields),
+    };
+  }
+
+  /** `prepare` returns a string only to choose the URL hash. */
+  async function prepare(scene, action) {
+    const hash = await action.prepare?.(scene);
+    return typeof hash === "string" ? hash : undefined;
+  }
+
+  async function enterChat(scene, action) {
+    const conv = await club.group("ben", scene.id, ["ann"]);
     const ask = (op, fields) => club.ask("ben", op, { conv, ...fields });
     await ask("conv.update", { members: ["ann"], role: "admin" });
-    const seq = await club.say("ann", conv, TEXT);
-    await page.evaluate(() => {
-      for (const dialog of document.querySelectorAll("dialog")) dialog.close();
-      document.querySelector(".toast").replaceChildren();
-    });
-    await ann.open(title);
-    await ann.sees(TEXT);
-    network.sent = [];
-    return { club, ann, page, network, title, conv, seq, ask };
+    Object.assign(scene, { conv, ask, seq: await club.say("ann", conv, TEXT) });
+    const hash = await prepare(scene, action);
+    await drive(scene, "reset", hash ?? `#/c/${conv}`);
+    if (!hash) await drive(scene, "sees", `.row[data-conv="${conv}"][aria-current]`);
+    if (!hash) await drive(scene, "sees", `.message[data-seq="${scene.seq}"]`);
+  }
+
+  const enterAdmin = async (scene, action) => drive(scene, "reset", await prepare(scene, action));
+
+  async function enterAccount(scene, action) {
+    const { page } = scene;
+    await page.goto(`${club.node.url}healthz`);
+    await page.evaluate(() => localStorage.clear());
+    scene.useSession = session =>
+      page.evaluate(text => localStorage.setItem("caucus.session", text), JSON.stringify(session));
+    const hash = await prepare(scene, action);
+    await page.goto(club.node.url + (hash ?? ""));
+    if (hash === "#/settings") await drive(scene, "sees", '.banner[data-state="online"]');
   }
 
   // The fixture closes its pages after each test, and a page for each action would take too long.
-  for (const [condition, check] of Object.entries(CONDITIONS))
-    it(condition, async () => {
-      ann = await club.visit("ann");
-      network = await Network.of(ann);
-      for (const [name, action] of Object.entries(ACTIONS))
-        try {
-          const scene = await openGroup();
-          await action.open?.(scene);
-          await check(scene, action);
-        } catch (cause) {
-          throw new Error(`${name}: ${cause.message}`, { cause });
+  for (const [title, actions, user, path, enter] of [
+    ["in the chat", IN_CHAT, "ann", "", enterChat],
+    ["in the administration", IN_ADMIN, "olga", "admin", enterAdmin],
+    ["on an account", IN_ACCOUNT, "zola", "", enterAccount],
+  ])
+    it(title, async () => {
+      const page = await visit(user, path);
+      const failures = [];
+      for (const [name, action] of Object.entries(actions))
+        for (const checks of checksOf(action)) {
+          const scene = newScene(page, user);
+          let check = enter;
+          try {
+            await enter(scene, action);
+            await run(scene, action.open);
+            await action.fill?.(scene);
+            for (check of checks) await check(scene, action);
+          } catch (error) {
+            failures.push(`${name}, ${check.name}: ${error.message.split("\n    at ")[0]}`);
+            await page.reload();
+            break;
+          }
         }
+      assert.deepEqual(failures, []);
     });
+
+  it("a slow action is announced above its dialog, and its failure also after that has closed", async () => {
+    const scene = newScene(await visit("ann"), "ann");
+    const action = IN_CHAT["set the topic"];
+    await enterChat(scene, action);
+    await intercept(scene, action, "hold");
+    await run(scene, [...action.open, ...action.steps]);
+    await scene.page.getByRole("dialog").getByText("Waiting for the server…").waitFor();
+    await checkScreen(scene.page, "pending_action");
+    await run(scene, ["Close"]);
+    await drive(scene, "sees", "body > .pending:popover-open");
+    await action.spoil(scene);
+    assert.equal(await finish(scene, action), false);
+  });
 });

@@ -20,7 +20,7 @@ class Club {
   #lastCid = 0;
 
   async begin(options) {
-    this.node = await Node.start({ args: options });
+    this.node = await Node.start(Array.isArray(options) ? { args: options } : options);
     this.base = this.node.url.slice(0, -1);
     this.browser = await launchBrowser();
     const [, setup] = (await this.node.setupLink()).split("=");
@@ -84,7 +84,7 @@ export function button(within, name) {
 }
 
 /** Like `describe`, but passes a Club fixture to `tests`. `options` are the node's command-line
- * arguments. */
+ * arguments, or the options of `Node.start`. */
 export function withClub(title, options, tests) {
   const club = new Club();
   describe(title, { timeout: LIMIT_MS }, () => {
