@@ -88,7 +88,7 @@ export const unsupportedText = () => t("Unsupported message");
 export function textOf({ body, files, edited, deleted }) {
   if (deleted !== undefined) return t("Message deleted");
   if (typeof body?.text === "string") return body.text;
-  const hasLostFiles = edited !== undefined && Object.keys(body ?? {}).length === 0;
+  const hasLostFiles = edited !== undefined && Object.keys(body ?? {}).every(key => key === "forwarded");
   return files?.length || hasLostFiles ? "" : unsupportedText();
 }
 
