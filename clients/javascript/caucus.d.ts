@@ -589,6 +589,24 @@ export function changePassword(
 /** Converts a node's WebSocket URL to its HTTP base URL. */
 export function baseOf(url: string): string;
 
+// -- forwarding --
+
+/**
+ * Sends the text and the files of `message` to `conv`, as a new message of the user's own. The new message reveals
+ * nothing else of its source, and mentions nobody. Its body has `forwarded: true`, unless the user lacks the `custom`
+ * permission in `conv`. The files are downloaded and uploaded again, so they count towards the user's quota, and outlive
+ * the original.
+ *
+ * The message bypasses the outbox. After an error with `retry`, repeat the call with the same `cid`, of at most 60 bytes.
+ * It stores nothing twice. `signal` aborts the copying of files.
+ */
+export function forward<B extends object>(
+  client: CaucusClient<B>,
+  conv: string,
+  message: Pick<Message<B>, "body" | "files">,
+  options?: { cid?: string; signal?: AbortSignal },
+): Promise<Ack>;
+
 // -- buttons --
 
 /** Identifies the version of a message that the user saw. Pass a message, or the result of `send`. */

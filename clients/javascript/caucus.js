@@ -65,6 +65,7 @@ import { checkCalls, checkOptionTypes, checkSuperseded, checkType, warnOnce } fr
 export * from "./client/account.js";
 export * from "./client/two_factor.js";
 export * from "./client/buttons.js";
+export * from "./client/forward.js";
 export * from "./client/indexed_db.js";
 export * from "./client/key_value.js";
 export * from "./client/sessions.js";
@@ -461,7 +462,7 @@ export class CaucusClient extends BatchCommands {
       return { base: baseOf(this.url), headers: { Authorization: bearer(this.#tokenManager.token) } };
     };
     const upload = new Upload(conv, file, {
-      ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
+      ...checkedOptions(options, "name", "cid", "onProgress", "onRetry", "signal"),
       findTarget,
       checkTarget: () => this.#socket.online && this.wake(),
       fetch,

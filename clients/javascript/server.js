@@ -121,7 +121,7 @@ export class CaucusServer extends BatchCommands {
   async upload(conv, file, options = {}) {
     const { fetch, timers, random, patienceMs } = this.#options;
     return new Upload(conv, file, {
-      ...checkedOptions(options, "name", "onProgress", "onRetry", "signal"),
+      ...checkedOptions(options, "name", "cid", "onProgress", "onRetry", "signal"),
       fetch: this.#nodes.repeating(fetch),
       timers,
       random,

@@ -35,6 +35,8 @@ export type FieldsArgument<Name extends Op, B> =
 export interface UploadOptions {
   /** The file name. Defaults to `File.name`. */
   name?: string;
+  /** An idempotency key. Repeating an upload with the same key, name, type and size yields the same file. */
+  cid?: string;
   /** Reports upload progress in bytes. */
   onProgress?(sent: number, size: number): void;
   /** Called when a request has failed and the upload is waiting to retry. */

@@ -28,7 +28,6 @@ function encodeMetadata(fields) {
 export class Upload {
   #blob;
   #options;
-  #cid = randomId();
   #id = null;
   #offset = null; // null if the offset must be queried from the server
   #pieceBytes = PIECE_BYTES_MIN;
@@ -50,6 +49,7 @@ export class Upload {
     this.#blob = blob;
     this.#options = {
       ...options,
+      cid: options.cid ?? randomId(),
       name: options.name ?? blob.name ?? "",
       conv: conv === null ? "" : checkedId(conv, "conv"),
     };
@@ -94,8 +94,8 @@ export class Upload {
   }
 
   #create() {
-    const { conv, name } = this.#options;
-    const metadata = encodeMetadata({ conv, cid: this.#cid, filename: name, filetype: this.#blob.type });
+    const { conv, cid, name } = this.#options;
+    const metadata = encodeMetadata({ conv, cid, filename: name, filetype: this.#blob.type });
     return this.#request("POST", {
       headers: {
         "Upload-Length": this.#blob.size,

@@ -41,6 +41,7 @@ SAMPLES: dict[str, Any] = {
     "op": "conv.list",
     "seqs": [1],
     "message": {"conv": CONV, "seq": 1},
+    "forward.message": {"body": {"text": "1"}},
     "messages": "keep",
     "import_messages.messages": [{"from": "1", "ts": 1, "cid": "1", "body": {}}],
     "source": Words(),
@@ -72,7 +73,8 @@ def functions_of(owner: object) -> list[Any]:
 
 
 def requests_of(sender: object) -> list[Any]:
-    return [method for method in functions_of(sender) if method.__name__ not in ("close", "as_user")]
+    local = ("close", "as_user")
+    return [method for method in functions_of(sender) if method.__name__ not in local]
 
 
 def taking(name: str) -> list[Any]:

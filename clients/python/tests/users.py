@@ -101,6 +101,38 @@ async def share(ann: CaucusClient, shop: CaucusServer) -> None:
     assert removed["removal"]["messages"] == "erase"
 
 
+async def forward(ann: CaucusClient, shop: CaucusServer) -> None:
+    bob = shop.as_user("bob")
+    source, target = [(await ann.create(kind="group", members=["bob"]))["conv"] for _ in range(2)]
+    file = await bob.upload(source, b"%PDF", name="plan", type="application/pdf")
+    thumbnail = await bob.upload(source, b"GIF89a\1\0\1\0\0\0\0", name="small.gif")
+    refs = [{"id": file, "thumbnail": thumbnail, "width": 3, "height": 2}]
+    seq = (await bob.send(source, {"text": "@bob @here", "price": 4}, files=refs))["seq"]
+    [original] = await ann.get_messages(source, [seq])
+
+    await shop.put_conversation("a:plain", members=["ann"], rights={"custom": False})
+    await ann.forward("a:plain", original)
+    assert (await ann.history("a:plain"))["messages"][-1]["body"] == {"text": "@bob @here"}
+
+    ack = await ann.forward(target, original, cid="again")
+    assert await ann.forward(target, original, cid="again") == ack
+    uploads = [row async for row in ann.list_uploads()]
+    await ann.send(target, {"text": "Another message"}, cid="taken")
+    for cid, message in ("taken", original), ("again", {**original, "body": {"text": "Changed"}}):
+        [error] = await asyncio.gather(ann.forward(target, message, cid=cid), return_exceptions=True)
+        assert error.code == "conflict"
+    assert [row async for row in ann.list_uploads()] == uploads
+    await bob.delete_message(source, seq)
+    [copy] = await bob.get_messages(target, [ack["seq"]])
+    assert copy["body"] == {"text": "@bob @here", "forwarded": True}
+    assert not copy.keys() & {"mentions", "mentions_all"}
+    [file_copy] = copy["files"]
+    assert [file_copy[key] for key in ("name", "type", "width")] == ["plan", "application/pdf", 3]
+    assert file_copy["thumbnail"] != thumbnail
+    await bob.download(file_copy["id"], content := io.BytesIO())
+    assert content.getvalue() == b"%PDF"
+
+
 async def moderate(ann: CaucusClient, bob: CaucusServer) -> None:
     conv = (await ann.create(kind="group", members=[], open=True))["conv"]
     await bob.join(conv)
@@ -176,6 +208,7 @@ async def main(http_url: str, ws_url: str, key: str, token: str) -> None:
         await get_in(http_url, ann, shop)
         await use_two_factor(http_url)
         await share(ann, shop)
+        await forward(ann, shop)
         await moderate(ann, bob)
         await interrupt(ann, shop)
         await manage_webhooks(shop)

@@ -96,6 +96,7 @@ const MISTAKES = {
   click: [client => sdk.click(client, "c", "yes"), /conv must be/],
   onClick: [client => sdk.onClick(client, "yes", () => {}), /expected function/],
   waitForDecision: [client => sdk.waitForDecision(client, 1), /conv must be/],
+  forward: [client => sdk.forward(client, { conv: "c", seq: 1 }, "c"), /conv must be/],
   signWebhook: [() => sdk.signWebhook(SECRET, {}, "{}"), /{id, timestamp}/],
   verifyWebhook: [() => sdk.verifyWebhook(SECRET, {}, { events: [] }), /raw request body/],
   verifyCheck: [() => sdk.verifyCheck(undefined, {}, "{}"), /secret is empty/],

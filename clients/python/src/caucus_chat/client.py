@@ -20,7 +20,7 @@ from .checks import Token, checked_fields, checked_token, checked_type
 from .connection import Connection
 from .conversation_list import list_all_conversations
 from .errors import CaucusError, backoff, is_removed_already, report_retry, report_superseded, retry_wait
-from .files import FileCommands
+from .forward import ForwardCommands
 from .inbox import Inbox
 from .marks import Marks
 from .node_list import NodeList
@@ -70,7 +70,7 @@ async def _open_socket(url: str) -> ClientConnection:
     raise max(errors, key=lambda error: error.retry)
 
 
-class CaucusClient(BatchCommands, ButtonCommands, FileCommands, StreamCommands):
+class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, StreamCommands):
     """A user's WebSocket connection to Caucus.
 
         async with CaucusClient("http://127.0.0.1:8080", token) as client:

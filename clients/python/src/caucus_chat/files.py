@@ -29,18 +29,22 @@ class _Upload:
         self._metadata = ",".join(
             f"{key} {base64.b64encode(value.encode()).decode()}" for key, value in metadata.items()
         )
-        self._id = ""
+        self.id = ""
+        self.is_fresh = (
+            False  # whether any content was sent; an earlier upload with the same `cid` may have sent it all
+        )
 
-    async def resume(self, access: Access) -> str:
-        """Starts the upload, or resumes it from the server's offset. Returns the file id."""
-        if self._id:
+    async def resume(self, access: Access) -> None:
+        """Starts the upload, or resumes it from the server's offset."""
+        if self.id:
             offset = int((await self._send(access, "HEAD", {}))["Upload-Offset"])
         else:
             response = await self._send(
                 access, "POST", {"Upload-Length": str(self._size), "Upload-Metadata": self._metadata}
             )
-            self._id, offset = response["Location"].rpartition("/")[2], 0
+            self.id, offset = response["Location"].rpartition("/")[2], int(response.get("Upload-Offset", 0))
         while offset < self._size:
+            self.is_fresh = True
             self._content.seek(offset)
             chunk = await asyncio.to_thread(self._content.read, min(_CHUNK_BYTES, self._size - offset))
             if not chunk:
@@ -52,13 +56,12 @@ class _Upload:
                 chunk,
             )
             offset = int(response["Upload-Offset"])
-        return self._id
 
     async def _send(self, access: Access, method: str, headers: dict[str, str], chunk: bytes = b"") -> httpx.Headers:
         nodes, common = access
         response = await nodes.send(
             method,
-            f"uploads/{self._id}".rstrip("/"),
+            f"uploads/{self.id}".rstrip("/"),
             repeat=True,
             content=chunk,
             headers={"Tus-Resumable": "1.0.0", **common, **headers},
@@ -66,10 +69,10 @@ class _Upload:
         if response.is_success:
             return response.headers
         error = error_of(response)
-        if self._id and response.status_code in (404, 409, 423):
+        if self.id and response.status_code in (404, 409, 423):
             error.retry = True
         if response.status_code == 404:  # the node with the partial upload is down, so start again
-            self._id = ""
+            self.id = ""
         raise error
 
 
@@ -89,21 +92,19 @@ class FileCommands(Commands):
         """
         checked_type(name, str | None, "name", "a str")
         checked_type(type, str | None, "type", "a str")
-        upload = _Upload(
-            io.BytesIO(content) if isinstance(content, bytes) else checked_file(content, "content", "seek"),
-            given(
-                conv=None if conv is None else checked_id(conv, "conv"),
-                cid=cid_or_new(),
-                filename=name,
-                filetype=type or mimetypes.guess_type(name)[0],
-            ),
-        )
+        file = io.BytesIO(content) if isinstance(content, bytes) else checked_file(content, "content", "seek")
+        return (await self._upload(conv, file, name, type or mimetypes.guess_type(name)[0], cid_or_new())).id
+
+    async def _upload(self, conv: str | None, content: BinaryIO, name: str, type_: str | None, cid: str) -> _Upload:
+        conv = None if conv is None else checked_id(conv, "conv")
+        upload = _Upload(content, given(conv=conv, cid=cid, filename=name, filetype=type_ or None))
         tries = 0
         while True:
             tries += 1
             try:
                 async with self._access() as access:
-                    return await upload.resume(access)
+                    await upload.resume(access)
+                    return upload
             except CaucusError as error:
                 if not error.retry or tries == _FAILURES_MAX:
                     raise
@@ -112,7 +113,10 @@ class FileCommands(Commands):
 
     async def download(self, file_id: str, into: BinaryIO) -> None:
         """Downloads a file to `into`. Does not resume, so `into` may hold partial data after a CaucusError."""
-        checked_file(into, "into", "write")
+        await self._download(file_id, checked_file(into, "into", "write"))
+
+    async def _download(self, file_id: str, into: BinaryIO) -> str:
+        """Returns the MIME type with which the server has served the file."""
         links = (await self.file_links([checked_id(file_id, "file_id")]))["links"]
         if not links:
             raise CaucusError("message_not_found", "file not found")
@@ -126,3 +130,4 @@ class FileCommands(Commands):
                     raise error_of(response)
                 async for chunk in response.aiter_bytes(_CHUNK_BYTES):
                     await asyncio.to_thread(into.write, chunk)
+                return str(response.headers.get("Content-Type", ""))
