@@ -191,6 +191,15 @@ const workflows = {
       },
     };
   },
+  async "forward a message"(data) {
+    const { user, text } = await showOwnMessage(data);
+    await user.act(text, "More");
+    await user.page.getByRole("menuitem", { name: "Forward" }).click();
+    await user.page.locator(".forward-dialog .filter").fill("Team");
+    await user.page.getByRole("radio", { name: /^Team \d/ }).check();
+    await settle(data, user);
+    return { run: () => press(user, "Forward").then(() => sees(user, ".bubble:has(.forwarded)", text)) };
+  },
   async "open a link to an old message"(data) {
     const user = await openTab(data, "ann");
     const seq = 1 + data.random.below(data.counts.messages / 2);

@@ -1,6 +1,7 @@
 // A message's "More" menu.
 
 import { BASE } from "../base_url.js";
+import { isOpen } from "../client/entries.js";
 import { t } from "../i18n/i18n.js";
 import { removeAuthorItem } from "../moderation/remove_member.js";
 import { reportMessage } from "../users/loader.js";
@@ -26,6 +27,13 @@ export function openReaders(anchor, seq, store) {
     const shown = anchor.isConnected ? anchor : document.querySelector(`[data-seq="${seq}"] .tick`);
     if (shown && store.openConv === openConv) showReaders(shown, seq, store);
   });
+}
+
+/** An embedded chat that shows one conversation has no other to forward to. */
+function mayForward(message, store, button) {
+  const { body, files } = message;
+  const hasContent = (typeof body?.text === "string" && body.text !== "") || files?.length > 0;
+  return hasContent && !isOpen(message) && !store.blocks.folds(message) && !button.closest(".shell.alone");
 }
 
 /** Returns a message's menu items for `openMenu`. `button` is the element at which the menu opens. */
@@ -56,6 +64,11 @@ export function menuItemsOf(message, store, button) {
       icon: "unread",
       label: t("Mark as unread"),
       run: () => store.attempt(() => store.client.markUnread(conv, seq)),
+    },
+    mayForward(message, store, button) && {
+      icon: "share",
+      label: t("Forward"),
+      run: () => store.attempt(async () => (await import("../forward/dialog.js")).showForwardDialog(store, message)),
     },
     textOf(message) !== "" && {
       icon: "copy",
