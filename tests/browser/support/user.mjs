@@ -28,6 +28,8 @@ const FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
+  "--use-fake-device-for-media-stream",
+  "--use-fake-ui-for-media-stream",
   "--in-process-gpu",
   "--enable-features=NetworkServiceInProcess2",
 ];
