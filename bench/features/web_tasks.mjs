@@ -200,6 +200,22 @@ const workflows = {
     await settle(data, user);
     return { run: () => press(user, "Forward").then(() => sees(user, ".bubble:has(.forwarded)", text)) };
   },
+  async "send a voice message"(data) {
+    const [user, text] = [await openTab(data, "ann"), data.newId()];
+    await press(user, "Record a voice message");
+    await sees(user, ".recording", "0:01");
+    await user.page.locator("#composer").fill(text);
+    return {
+      // The upload's two requests, and the message.
+      need: { trips: 3, bytes: 20e3 },
+      async run() {
+        await press(user, "Stop");
+        await sees(user, ".tray .attachment");
+        await press(user, "Send");
+        await sees(user, ".own:has(.stored audio)", text);
+      },
+    };
+  },
   async "open a link to an old message"(data) {
     const user = await openTab(data, "ann");
     const seq = 1 + data.random.below(data.counts.messages / 2);

@@ -139,7 +139,7 @@ export class CaucusChatElement extends (globalThis.HTMLElement ?? Object) {
       this.#frame = this.shadowRoot.appendChild(
         Object.assign(document.createElement("iframe"), {
           title: label,
-          allow: "fullscreen; clipboard-write",
+          allow: "fullscreen; clipboard-write; microphone",
           src: `${httpUrlOf(server)}/embed.html#${hash}`,
           onload: () => this.#checkStartIn(GRACE_MS),
         }),

@@ -68,7 +68,10 @@ export function filesText(files) {
 /** Browsers report no MIME type for some of these formats. */
 const VIDEO_NAME = /\.(mp4|m4v|mov|3g[p2]|lr[vf]|insv|360|webm|mkv|avi|m2?ts|mpe?g|wmv|mxf)$/i;
 
+/** Whether the web client has recorded this file. The type of a file from the device names no codec. */
+export const isRecording = ({ type }) => /^audio\/.*;codecs=/.test(type);
+
 /** @param {{type: string, name: string}} file */
 export function isVideo({ type, name }) {
-  return type.startsWith("video/") || VIDEO_NAME.test(name);
+  return type.startsWith("video/") || (VIDEO_NAME.test(name) && !isRecording({ type }));
 }

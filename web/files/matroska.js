@@ -15,7 +15,7 @@ const ELEMENTS_MAX = 2_000_000;
  * @param {DataView} view
  * @param {number} at
  */
-function readNumber(view, at) {
+export function readNumber(view, at) {
   const first = view.getUint8(at);
   const length = Math.clz32(first) - 23;
   if (length > 8) throw new RangeError("a number is too long");

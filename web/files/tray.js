@@ -7,7 +7,7 @@ import { t, tn } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, icon, iconButton, reconcile } from "../ui/dom.js";
 import { Attachment } from "./attachment.js";
-import { factsOf, fileNameOf } from "./kinds.js";
+import { factsOf, fileNameOf, isRecording } from "./kinds.js";
 import { mayHaveCameraData } from "./prepare.js";
 
 /** The server's limit on attachments per message. */
@@ -38,6 +38,8 @@ export class Tray {
    * hasFailed?}]. `message` and `at` are set once the user has pressed Send.
    */
   #batches = [];
+  /** Maps each recording's attachment to its player, which keeps playing when its row is rebuilt. */
+  #players = new Map();
   #warnBeforeUnload = event => event.preventDefault();
   /** Cancels all uploads. Any tab can later resume the messages saved in browser storage (see `#adopt`). */
   #stop = () => {
@@ -78,23 +80,31 @@ export class Tray {
   }
 
   get #draft() {
-    return this.#batches.find(batch => batch.draftKey === this.#draftKey && !batch.message);
+    return this.#findDraft(this.#draftKey);
   }
 
-  /** Attaches File objects, or the `files` entries of an unsent message. Throws if a limit is exceeded. */
-  add(sources) {
+  #findDraft(draftKey) {
+    return this.#batches.find(batch => batch.draftKey === draftKey && !batch.message);
+  }
+
+  /** Throws if a draft cannot take another file. */
+  checkRoom(draftKey) {
     if (this.#batches.flatMap(batch => batch.attachments).length >= TRAY_FILES_MAX)
       throw new Error(t("Too many files are waiting to be sent."));
-    if (!this.#draft)
-      this.#batches.push({
-        key: randomId(),
-        conv: this.#conv,
-        draftKey: this.#draftKey,
-        attachments: [],
-        isOriginal: false,
-      });
-    const room = FILES_MAX - this.#draft.attachments.length;
-    this.#attach(this.#draft, sources.slice(0, room));
+    if (this.#findDraft(draftKey)?.attachments.length >= FILES_MAX) throw new Error(tooManyFilesText());
+  }
+
+  /**
+   * Attaches File objects, or the `files` entries of an unsent message, by default to the open draft. Throws if a limit
+   * is exceeded.
+   */
+  add(sources, conv = this.#conv, draftKey = this.#draftKey) {
+    this.checkRoom(draftKey);
+    if (!this.#findDraft(draftKey))
+      this.#batches.push({ key: randomId(), conv, draftKey, attachments: [], isOriginal: false });
+    const draft = this.#findDraft(draftKey);
+    const room = FILES_MAX - draft.attachments.length;
+    this.#attach(draft, sources.slice(0, room));
     if (sources.length > room) throw new Error(tooManyFilesText());
   }
 
@@ -201,6 +211,11 @@ export class Tray {
     );
     listenIf(this.#batches.length > 0, "pagehide", this.#stop);
     this.#draw();
+    for (const [attachment, { src }] of this.#players)
+      if (!this.#batches.some(({ attachments }) => attachments.includes(attachment))) {
+        URL.revokeObjectURL(src);
+        this.#players.delete(attachment);
+      }
     this.#batches.forEach(batch => this.#reportFailure(batch));
     this.#handlers.onChange();
   }
@@ -243,6 +258,16 @@ export class Tray {
     this.#onEdit(batch);
   }
 
+  #playerOf(attachment) {
+    const { source } = attachment;
+    if (source instanceof Blob && isRecording(source) && !this.#players.has(attachment))
+      this.#players.set(
+        attachment,
+        h("audio", { controls: true, src: URL.createObjectURL(source), "aria-label": fileNameOf(source) }),
+      );
+    return this.#players.get(attachment);
+  }
+
   #rowOf(attachment, batch) {
     const { key, source, miniature, error, uploaded, isStalled } = attachment;
     const name = fileNameOf(source);
@@ -270,6 +295,7 @@ export class Tray {
         ),
         error?.code && textButton(t("Try again"), () => this.#restart(batch, [attachment])),
         iconButton("close", t("Remove {name}", { name }), remove),
+        this.#playerOf(attachment),
       );
     return { key, build, version: [!miniature, !uploaded, isStalled, error?.message].join() };
   }

@@ -47,6 +47,7 @@ export class Composer {
   #editor;
   #suggestions;
   #tray;
+  #isRecording = false;
 
   /**
    * `written` is the storage for unsent messages. `onSent()` is called after sending a new message. `onLeave()` is
@@ -94,6 +95,8 @@ export class Composer {
     this.attachButton = iconButton("attach", t("Attach files"), () => this.#checkUploads() && this.fileInput.click(), {
       class: "icon-button attach",
     });
+    this.recordButton = iconButton("microphone", t("Record a voice message"), () => this.#record());
+    this.recordingBar = h("div");
   }
 
   #build({ id = "composer", label = t("Message"), placeholder = t("Write a message") }) {
@@ -147,6 +150,7 @@ export class Composer {
       this.problem,
       this.attachOffer,
       this.#tray.element,
+      this.recordingBar,
       this.previewBar,
       this.editBar,
       this.replyBar,
@@ -160,6 +164,7 @@ export class Composer {
         this.fileInput,
         this.pollButton,
         this.attachButton,
+        this.recordButton,
         this.sendButton,
       ),
       this.alsoToConversationRow,
@@ -205,6 +210,22 @@ export class Composer {
     this.input.focus();
   }
 
+  /** Attaches a recording to the draft in which it was started, even if the user has left that draft. */
+  async #record() {
+    if (this.#isRecording || !this.#checkUploads()) return;
+    const [store, conv, draftKey] = [this.#store, this.#conv, this.#draftKey];
+    const isOpen = () => draftKey === this.#draftKey;
+    this.#isRecording = true;
+    await store.attempt(async () => {
+      this.#tray.checkRoom(draftKey);
+      const file = await (await import("../voice/recorder.js")).record(this.recordingBar, store, isOpen);
+      if (file && store.client.state !== "stopped" && store.client.conversations.has(conv))
+        this.#tray.add([file], conv, draftKey);
+    });
+    this.#isRecording = false;
+    if (isOpen() && document.activeElement === document.body && !isTouchScreen()) this.input.focus();
+  }
+
   #attachText() {
     this.#addFiles([new File([this.input.value], "message.txt", { type: "text/plain" })]);
     this.#editor.replace({ insert: "", from: 0, to: this.input.value.length }); // Undo brings the text back
@@ -235,6 +256,7 @@ export class Composer {
     const draftKey = thread ? `${conv}/${thread}` : conv;
     const isOpening = !this.#store.current;
     this.attachButton.hidden = isOpening || !knowsUploads(this.#store.client) || !this.#store.mayHere("upload");
+    this.recordButton.hidden = this.attachButton.hidden;
     this.pollButton.hidden =
       isOpening || Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
     if (draftKey === this.#draftKey) return this.#drawReply();
