@@ -70,12 +70,21 @@ async function connectBidi(url) {
 
 export const DRIVERS = {
   chromium: desktop =>
-    startWebDriver(desktop, "chromedriver", { "goog:chromeOptions": { args: ["--no-sandbox", "--disable-gpu"] } }),
+    startWebDriver(desktop, "chromedriver", {
+      "goog:chromeOptions": {
+        args: ["--no-sandbox", "--disable-gpu", "--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream"],
+      },
+    }),
 
   async firefox(desktop) {
     const profile = tempDir();
     // By default, a remote-controlled Firefox simulates window focus, which disables the input method.
-    writeFileSync(join(profile, "user.js"), 'user_pref("focusmanager.testmode", false);');
+    writeFileSync(
+      join(profile, "user.js"),
+      `user_pref("focusmanager.testmode", false);
+       user_pref("media.navigator.streams.fake", true);
+       user_pref("media.navigator.permission.disabled", true);`,
+    );
     desktop.launch("firefox-esr", ["--profile", profile, "--remote-debugging-port", "0", "--kiosk"]);
     const [, url] = await until("Firefox", () => /BiDi listening on (\S+)\n/.exec(desktop.log));
     return connectBidi(url);
