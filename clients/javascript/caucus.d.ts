@@ -607,6 +607,19 @@ export function forward<B extends object>(
   options?: { cid?: string; signal?: AbortSignal },
 ): Promise<Ack>;
 
+// -- meeting links --
+
+/**
+ * Returns the URL of a new, unguessable room at the server's `call-url`. Send it in a message's text. Returns undefined
+ * if the setting is unset, or before the first connection.
+ */
+export function newMeetingUrl<B extends object>(client: CaucusClient<B>): string | undefined;
+/** Returns the first word of the message's text that `newMeetingUrl` could have returned, or undefined. */
+export function meetingUrlOf<B extends object>(
+  client: CaucusClient<B>,
+  message: Pick<Message<B>, "body">,
+): string | undefined;
+
 // -- buttons --
 
 /** Identifies the version of a message that the user saw. Pass a message, or the result of `send`. */

@@ -68,6 +68,7 @@ export * from "./client/buttons.js";
 export * from "./client/forward.js";
 export * from "./client/indexed_db.js";
 export * from "./client/key_value.js";
+export * from "./client/meetings.js";
 export * from "./client/sessions.js";
 export * from "./client/sso.js";
 export { visibleText } from "./client/visible_text.js";

@@ -73,7 +73,7 @@ def functions_of(owner: object) -> list[Any]:
 
 
 def requests_of(sender: object) -> list[Any]:
-    local = ("close", "as_user")
+    local = ("close", "as_user", "new_meeting_url", "meeting_url_of")
     return [method for method in functions_of(sender) if method.__name__ not in local]
 
 

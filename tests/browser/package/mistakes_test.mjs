@@ -97,6 +97,8 @@ const MISTAKES = {
   onClick: [client => sdk.onClick(client, "yes", () => {}), /expected function/],
   waitForDecision: [client => sdk.waitForDecision(client, 1), /conv must be/],
   forward: [client => sdk.forward(client, { conv: "c", seq: 1 }, "c"), /conv must be/],
+  newMeetingUrl: [() => sdk.newMeetingUrl("https://meet.test"), /needs a CaucusClient/],
+  meetingUrlOf: [client => sdk.meetingUrlOf({ body: {} }, client), /needs a CaucusClient/],
   signWebhook: [() => sdk.signWebhook(SECRET, {}, "{}"), /{id, timestamp}/],
   verifyWebhook: [() => sdk.verifyWebhook(SECRET, {}, { events: [] }), /raw request body/],
   verifyCheck: [() => sdk.verifyCheck(undefined, {}, "{}"), /secret is empty/],

@@ -23,6 +23,7 @@ from .errors import CaucusError, backoff, is_removed_already, report_retry, repo
 from .forward import ForwardCommands
 from .inbox import Inbox
 from .marks import Marks
+from .meetings import MeetingLinks
 from .node_list import NodeList
 from .preconditions import Preconditions
 from .streams import StreamCommands
@@ -70,7 +71,7 @@ async def _open_socket(url: str) -> ClientConnection:
     raise max(errors, key=lambda error: error.retry)
 
 
-class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, StreamCommands):
+class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks, StreamCommands):
     """A user's WebSocket connection to Caucus.
 
         async with CaucusClient("http://127.0.0.1:8080", token) as client:
