@@ -52,12 +52,9 @@ function emptyView(startButton) {
 
 /** Builds the conversation pane. Returns {element, draw, redrawDraft(key)}. */
 export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
-  const composer = new Composer(store, {
-    written,
-    onLeave: () => list.focus(),
-    onSent: () =>
-      store.current?.unread > 0 && !list.isAtEnd ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest(),
-  });
+  const onSent = () =>
+    store.current?.unread > 0 && !list.isAtEnd ? store.emit("problem", { text: sentBelowText() }) : list.goToNewest();
+  const composer = new Composer(store, { written, onLeave: () => list.focus(), onSent });
   const list = new Timeline(store, composer);
   const thread = new ThreadPanel(store, {
     written,
@@ -74,6 +71,10 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
   const subtitle = h("p", { class: "chat-subtitle", role: "status" });
   const search = new ConversationSearch(store);
   const find = iconButton("search", t("Find messages and files"), () => search.open());
+  const meet = iconButton("video", t("Start a meeting"), () => {
+    const conv = store.openConv;
+    store.attempt(async () => (await import("../meetings/start.js")).offerMeeting(store, conv, onSent));
+  });
   const users = iconButton("people", t("Group info"), onMembers);
   const contact = iconButton("contacts", t("Add to contacts"), () =>
     store.attempt(() => store.toggleContact(store.current.peer)),
@@ -88,6 +89,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
       iconButton("back", t("Back to the list"), onBack, { class: "icon-button back" }),
       face,
       h("div", { class: "chat-names", onClick }, h("div", { class: "chat-title-row" }, title, lock), subtitle),
+      meet,
       find,
       bell,
       contact,
@@ -151,6 +153,7 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
     drawHead(one);
     alone.draw();
     blocked.draw();
+    meet.hidden = !store.client.hello.call_url || !blocked.element.hidden || one.peer === store.me;
     pins.draw();
     replies.draw();
     composer.open(one.conv);

@@ -3,10 +3,11 @@
 import { buttonsOf } from "../buttons/loader.js";
 import { mentionsUser } from "../client/mentions.js";
 import { isOpen } from "../client/entries.js";
+import { meetingUrlOf } from "../client/meetings.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
 import { errorText } from "../i18n/errors.js";
-import { numberText, t } from "../i18n/i18n.js";
+import { numberText, t, tc } from "../i18n/i18n.js";
 import { linkPreviewOf } from "../link_previews/loader.js";
 import { groupLinkerOf } from "../mentions/group_linker.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
@@ -248,7 +249,12 @@ function stripeOf({ hook, body }) {
   );
 }
 
-function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons, delay, changes }) {
+function joinButton(href) {
+  const link = { class: "primary join-meeting", href, title: href, target: "_blank", rel: "noopener noreferrer" };
+  return h("a", link, icon("video"), tc("meeting", "Join"));
+}
+
+function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons, delay, changes, meetingUrl }) {
   const { message, own, first, last, entry } = row;
   const failed = entry?.state === "failed";
   const inGroup = kind === "group" && !own;
@@ -286,6 +292,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons,
       filesOf(message, store, oldRow),
       wordsOf(message, store),
       !store.blocks.folds(message) && linkPreviewOf(message, store, oldRow),
+      meetingUrl && !store.blocks.folds(message) && joinButton(meetingUrl),
       meta(row, ticks, actions),
       buttons,
       message.replies > 0 && !thread && repliesButton(message, store, actions.openThread),
@@ -364,8 +371,9 @@ function messageRow(row, context) {
   const buttons = buttonsOf(message, context);
   const delay = delayTextOf(entry, context);
   const changes = context.store.changes.delayedOf({ conv: context.store.openConv, seq: message.seq });
+  const meetingUrl = meetingUrlOf(context.store.client, message);
   const build = oldRow => {
-    const node = bubble(row, { ...context, ticks, oldRow, buttons, delay, changes });
+    const node = bubble(row, { ...context, ticks, oldRow, buttons, delay, changes, meetingUrl });
     node.classList.toggle("arrives", !oldRow && context.animate(row));
     return node;
   };
@@ -375,6 +383,7 @@ function messageRow(row, context) {
       versionOf(row, ticks) +
       !buttons +
       !groupLinkerOf(message, context.store) +
+      meetingUrl +
       delay +
       changes.map(({ cid, isLocalOnly }) => [cid, isLocalOnly]) +
       usersVersionOf(message, context.store) +
