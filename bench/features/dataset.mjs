@@ -191,7 +191,7 @@ export class Dataset {
   }
 
   async start() {
-    await this.server.start({ "link-previews": "all" });
+    await this.server.start({ "link-previews": "all", "call-url": "https://meet.example.org/{room}" });
     // Loading the trusted certificates is part of an email's cost, so there must be as many as in production.
     appendFileSync(this.server.smtp.file("cert.pem"), rootCertificates.join("\n"));
     // This webhook would read the event feed during all tasks.

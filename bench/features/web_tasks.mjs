@@ -216,6 +216,13 @@ const workflows = {
       },
     };
   },
+  async "post a meeting link"(data) {
+    const { user } = await showOwnMessage(data);
+    await press(user, "Start a meeting");
+    await sees(user, "dialog[open]", "Post link");
+    const posted = ".message:last-of-type:has(.tick:not(.waiting)) .join-meeting";
+    return { run: () => press(user, "Post link").then(() => sees(user, posted)) };
+  },
   async "open a link to an old message"(data) {
     const user = await openTab(data, "ann");
     const seq = 1 + data.random.below(data.counts.messages / 2);
