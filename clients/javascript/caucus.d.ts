@@ -198,6 +198,8 @@ export interface Conversation<B = Body> {
   readonly open: boolean;
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   readonly keepMessagesS: number;
+  /** The seconds that a user whose `role` is "member" must wait between two messages, or 0 without slow mode. */
+  readonly slowModeS: number;
   readonly public: boolean;
   /** Whether this is a group direct message. `participants` then lists its members, including the user. */
   readonly groupDm: boolean;

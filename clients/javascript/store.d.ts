@@ -56,7 +56,7 @@ export type UnsentSnapshot<B = Body> = Readonly<
 
 export interface ConversationSnapshot<B = Body>
   extends ConversationSummary<B>,
-    Pick<Conversation, "mutedUntil" | "readOnly"> {
+    Pick<Conversation, "mutedUntil" | "readOnly" | "slowModeS"> {
   /** The loaded messages, the oldest first. */
   readonly messages: readonly Readonly<Message<B>>[];
   /** The loaded messages, interleaved with system messages. */

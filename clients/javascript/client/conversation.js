@@ -56,6 +56,8 @@ export class Conversation {
   byBackend = false;
   /** The group's retention period in seconds, or 0 if it has none of its own. */
   keepMessagesS = 0;
+  /** The seconds that a user whose `role` is "member" must wait between two messages, or 0 without slow mode. */
+  slowModeS = 0;
   members = 0;
   created = 0;
   /** Distinguishes conversations that reuse an id: it increases when the conversation is deleted and recreated. */
@@ -235,6 +237,7 @@ export class Conversation {
     if (row.head >= this.#asOf || this.unknown) {
       for (const field of ROW_FIELDS) if (row[field] !== undefined) this[field] = row[field];
       this.keepMessagesS = row.keep_messages_s ?? 0;
+      this.slowModeS = row.slow_mode_s ?? 0;
       this.avatar = row.avatar || null;
       this.topic = row.topic ?? "";
       this.readOnly = row.read_only ?? "off";
@@ -334,6 +337,7 @@ export class Conversation {
             title: entry.title,
             open: entry.open,
             keepMessagesS: entry.keep_messages_s ?? 0,
+            slowModeS: entry.slow_mode_s ?? 0,
             readOnly: entry.read_only ?? "off",
             history: entry.history ?? "shared",
             data: entry.data ?? this.data,

@@ -89,12 +89,14 @@ export function detailsOf(conversation, outbox) {
     rights,
     mutedUntil,
     readOnly,
+    slowModeS,
   } = conversation;
   return {
     ...summaryOf(conversation),
     hasOlder,
     mutedUntil,
     readOnly,
+    slowModeS,
     rights: rights ?? [],
     lines: [...lines],
     messages: lines.filter(isMessage),
