@@ -729,3 +729,31 @@ export function finishSignOn(
  * `undefined` and `null` give "", and other values are shown as JSON.
  */
 export function visibleText(value: unknown): string;
+
+// -- bans --
+
+export interface BanProgress {
+  deleted: number;
+  /** Null until all the messages are found. */
+  remaining: number | null;
+}
+
+export interface BanOptions {
+  /** Also deletes the user's messages of the last 24 hours in the group, including thread replies. */
+  deleteMessages?: boolean;
+  /** With `deleteMessages`, called once the user is banned, and whenever a count changes. */
+  onProgress?(progress: BanProgress): void;
+  /** Stops the deletion. The ban stays. */
+  signal?: AbortSignal;
+}
+
+/**
+ * Removes and bans a user from a group, even one who has left. With `deleteMessages`, the promise resolves only if no
+ * such message remains. After a rejection, the latest `onProgress` call has the counts. It is safe to repeat the call.
+ */
+export function ban<B extends object>(
+  client: CaucusClient<B>,
+  conv: string,
+  user: string,
+  options?: BanOptions,
+): Promise<{ deleted: number }>;

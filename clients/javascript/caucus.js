@@ -63,6 +63,7 @@ import { Upload } from "./client/upload.js";
 import { checkCalls, checkOptionTypes, checkSuperseded, checkType, warnOnce } from "./client/warnings.js";
 
 export * from "./client/account.js";
+export * from "./client/ban.js";
 export * from "./client/two_factor.js";
 export * from "./client/buttons.js";
 export * from "./client/forward.js";

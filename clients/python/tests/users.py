@@ -151,6 +151,8 @@ async def moderate(ann: CaucusClient, bob: CaucusServer) -> None:
     await ann.revoke_hook(conv, hook["id"])
     await ann.set_role(conv, ["bob"], "admin")
     await bob.leave(conv)
+    assert [await ann.ban(conv, "bob", delete_messages=True) for _ in range(2)] == [1, 0]
+    assert [ban["user"] async for ban in ann.bans(conv)] == ["bob"]
 
 
 async def interrupt(ann: CaucusClient, shop: CaucusServer) -> None:

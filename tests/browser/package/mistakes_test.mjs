@@ -93,6 +93,7 @@ const MISTAKES = {
   CursorFile: [() => new sdk.CursorFile(), /needs a path/],
   indexedDbStorage: [() => sdk.indexedDbStorage(), /expected string/],
   keyValueStores: [() => sdk.keyValueStores("chat"), /getItem/],
+  ban: [client => sdk.ban(client, "c", "ben", { deleteMessages: "no" }), /deleteMessages must be/],
   click: [client => sdk.click(client, "c", "yes"), /conv must be/],
   onClick: [client => sdk.onClick(client, "yes", () => {}), /expected function/],
   waitForDecision: [client => sdk.waitForDecision(client, 1), /conv must be/],

@@ -14,9 +14,11 @@ from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import InvalidStatus, InvalidURI, WebSocketException
 from websockets.typing import Subprotocol
 
+from .ban import BanCommands
 from .batches import BatchCommands
 from .buttons import ButtonCommands
 from .checks import Token, checked_fields, checked_token, checked_type
+from .clock import ServerClock
 from .connection import Connection
 from .conversation_list import list_all_conversations
 from .errors import CaucusError, backoff, is_removed_already, report_retry, report_superseded, retry_wait
@@ -71,7 +73,7 @@ async def _open_socket(url: str) -> ClientConnection:
     raise max(errors, key=lambda error: error.retry)
 
 
-class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks, StreamCommands):
+class CaucusClient(BanCommands, BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks, StreamCommands):
     """A user's WebSocket connection to Caucus.
 
         async with CaucusClient("http://127.0.0.1:8080", token) as client:
@@ -125,6 +127,7 @@ class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks,
         self._retrying: dict[object, CaucusError] = {}  # the latest error of each command that is being retried
         self._token = token if callable(token) else checked_token(token)
         self._device = device
+        self._clock = ServerClock()
         self._connection_state: dict[str, bool] = {}  # per-connection state, sent with the `session.set` command
         self._begins_now = since is None
         self._inbox = Inbox(self._ask_for_ever, {} if since is None else since)
@@ -409,10 +412,11 @@ class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks,
 
     async def _greet(self, connection: Connection) -> None:
         self._inbox.plan_rollback_check()
+        token = await self._next_token()
         hello = await connection.request(
             "hello",
             {
-                "token": await self._next_token(),
+                "token": token,
                 "device": self._device,
                 "agent": "caucus-python",
                 **self._connection_state,
@@ -421,6 +425,7 @@ class CaucusClient(BatchCommands, ButtonCommands, ForwardCommands, MeetingLinks,
         self._rejections = 0
         self.me = hello["user"]
         self.hello = hello
+        self._clock.adjust(token, hello.get("token_s"))
         self.rights = hello.get("rights", [])
         if self._begins_now:
             await self._begin_now(connection)
