@@ -90,19 +90,28 @@ export function isSilent(entry, earlier) {
     earlier !== null &&
     entry.avatar === undefined &&
     entry.topic === undefined &&
-    ["title", "open", "keep_messages_s", "read_only", "history"].every(name => entry[name] === earlier[name])
+    ["title", "open", "keep_messages_s", "read_only", "history", "slow_mode_s"].every(
+      name => entry[name] === earlier[name],
+    )
   );
 }
 
-/** Describes a change to who can post, history visibility or permissions. Returns null if there is none. */
+function slowModeText({ slow_mode_s }) {
+  return slow_mode_s
+    ? t("slow mode is on ({duration})", { duration: durationText(slow_mode_s) })
+    : t("slow mode is off");
+}
+
+/** Describes a change to who can post, history visibility, slow mode or permissions. Returns null if there is none. */
 function policyText(entry, name, earlier) {
   // Without an earlier settings event to compare with, either setting may have changed, so describe both.
   const tells = field => (earlier ? entry[field] !== earlier[field] : entry.read_only || entry.history);
-  const [first, second] = [
+  const parts = [
     tells("read_only") && writersTexts()[entry.read_only ?? "off"],
     tells("history") && historyTexts()[entry.history ?? "shared"],
+    entry.slow_mode_s !== earlier?.slow_mode_s && slowModeText(entry),
   ].filter(Boolean);
-  const rules = second ? t("{first}, and {second}", { first, second }) : first;
+  const rules = parts.length > 0 && parts.reduce((first, second) => t("{first}, and {second}", { first, second }));
   if (rules)
     return name
       ? t("{name} changed the settings: {rules}", { name, rules })

@@ -93,6 +93,12 @@ describe("a change to a group", () => {
       ["ben changed the group: “Lunch”, private", { ...updated, title: "Lunch", open: false }],
       ["ben named the group “Dinner”", { ...updated, title: "Dinner", open: false }, { title: "Lunch", open: false }],
       ["ben made the group public", { ...updated, title: "Lunch", open: true }, { title: "Lunch", open: false }],
+      ["ben changed the settings: slow mode is on (30 seconds)", { ...updated, title: "A", slow_mode_s: 30 }],
+      [
+        "ben changed the settings: only admins can post, and slow mode is off",
+        { ...updated, title: "A", read_only: "members" },
+        { title: "A", slow_mode_s: 30 },
+      ],
       ["ben changed the settings", { ...updated, title: "", open: false }, { title: "Lunch", open: false }],
       ["ben made the group public", { ...updated, title: "", open: true }, { title: "Lunch", open: false }],
       [
