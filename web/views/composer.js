@@ -10,6 +10,7 @@ import { acceptFiles, fileInput, knowsUploads } from "../files/sources.js";
 import { Tray } from "../files/tray.js";
 import { t, tn } from "../i18n/i18n.js";
 import { followDraft, takePreview } from "../link_previews/loader.js";
+import { slowModeBar } from "../moderation/slow_mode_loader.js";
 import { mentionSource } from "../users/mention_source.js";
 import { quoteOf } from "../reading/quote.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -44,6 +45,7 @@ export class Composer {
   #below = ""; // the draft to restore when the edit ends
   /** Draft key -> when the queued message that was taken back into that draft had been written. */
   #writtenAt = new Map();
+  #slowMode;
   #editor;
   #suggestions;
   #tray;
@@ -58,6 +60,7 @@ export class Composer {
     this.#written = written;
     this.#onSent = onSent;
     this.#onLeave = onLeave;
+    this.#slowMode = slowModeBar(store);
     this.#buildReplyBar();
     this.#buildFiles(names);
     this.#build(names);
@@ -147,6 +150,7 @@ export class Composer {
           this.#send();
         },
       },
+      this.#slowMode.element,
       this.problem,
       this.attachOffer,
       this.#tray.element,
@@ -259,6 +263,7 @@ export class Composer {
     this.recordButton.hidden = this.attachButton.hidden;
     this.pollButton.hidden =
       isOpening || Boolean(thread) || !this.#store.client.knows("msg.act") || !this.#store.mayHere("custom");
+    this.#slowMode.draw();
     if (draftKey === this.#draftKey) return this.#drawReply();
     // The first conversation may finish loading while the user is typing a search. Do not steal the focus then.
     const isTypingElsewhere = this.#conv === null && document.activeElement?.matches("input");
@@ -420,6 +425,7 @@ export class Composer {
     const text = this.#editor.finishedText;
     if (this.sendButton.disabled) return;
     if (this.#edited) return this.#saveEdit(text);
+    if (!this.#slowMode.admits()) return;
     if (this.#written.isFull) {
       this.problem.textContent = t("Too many messages are waiting to be sent. Please wait for the connection.");
       return;
