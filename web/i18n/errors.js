@@ -60,6 +60,7 @@ function textsByCode(detail, retryAfterMs) {
     no_answer: uncertain,
     // The remaining keys are values of `reason`, which refines the error codes `forbidden` and `bad_token`.
     login_too_old: t("This action needs a recent login."),
+    slow_mode: t("Slow mode is on. Wait before you send again."),
     password_reset: t("Your password was reset."),
     removal_pending: t("Your account is being deleted."),
     account_removed: t("Your account was deleted."),
