@@ -1,7 +1,6 @@
 // Lets a group admin remove and ban a user, even one who has already left.
 
 import { t } from "../i18n/i18n.js";
-import { ask } from "../ui/ask.js";
 
 /** Returns the user's effective role in a group. Server admins act as owners, except in a group direct message. */
 export function actingRole(group, client) {
@@ -15,34 +14,8 @@ export function outranks(group, client, role = "member") {
 }
 
 /** Asks for confirmation, then removes the member. Returns whether the user confirmed. */
-export async function removeMember({ client, profiles }, conv, user) {
-  const name = profiles.nameOf(user);
-  const isWanted = await ask({
-    title: t("Remove {name}?", { name }),
-    button: t("Remove"),
-    text: t(
-      "{name} will not see new messages in this group, and cannot come back until an admin unbans or adds them.",
-      {
-        name,
-      },
-    ),
-  });
-  if (isWanted) await banMember(client, conv, user);
-  return isWanted;
-}
-
-/**
- * Removes and bans a user. That requires a member record, which the author of an imported message may lack. In that
- * case, a mute that expires immediately (`conv.mute`) creates the record first.
- */
-async function banMember(client, conv, user) {
-  try {
-    await client.removeMembers(conv, [user]);
-  } catch (error) {
-    if (error.code !== "not_member") throw error;
-    await client.request("conv.mute", { conv, user, until: Math.round(client.nodeTime()) });
-    await client.removeMembers(conv, [user]);
-  }
+export async function removeMember(store, conv, user) {
+  return (await import("./ban_dialog.js")).askAndBan(store, conv, user);
 }
 
 /** Returns the "Remove from group" menu item, if the user may remove this message's author. */
