@@ -36,6 +36,11 @@ export function shortTimeOf(ms) {
   return formatTime(ms, { dateStyle: "medium", timeStyle: "short" });
 }
 
+/** Formats the end of a status or a pause. The date is omitted if it is today. */
+export function endTimeOf(ms, now) {
+  return sameDay(ms, now) ? clockOf(ms) : shortTimeOf(ms);
+}
+
 function dateOf(ms, now) {
   const year = new Date(ms).getFullYear() !== new Date(now).getFullYear();
   return formatTime(ms, { day: "numeric", month: "long", ...(year ? { year: "numeric" } : {}) });
