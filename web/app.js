@@ -233,7 +233,7 @@ function showConversations(remembered) {
       written,
       signal: ended.signal,
       settings: { ...settings, isOpen },
-      account: { user: remembered.user, onLogout, onSettings },
+      account: { user: remembered.user, alerts, onLogout, onSettings },
       operate,
       bell: levelButton(store, alerts),
       offer: notificationOffer(store, alerts, ended.signal),
