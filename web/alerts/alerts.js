@@ -10,6 +10,7 @@ import { needsHomeScreen } from "../notifications.js";
 import { authoredText } from "../ui/format.js";
 import { hashOf, threadHashOf } from "../ui/names.js";
 import { Chime } from "./chime.js";
+import { Pause } from "./pause.js";
 
 /**
  * The `localStorage` key for the notification mode: "off", "on", or "no pushes" (on, but without Web Push). If unset,
@@ -27,6 +28,7 @@ const isAllowed = () => globalThis.Notification?.permission === "granted";
 const isListed = (one, seq) => [...one.mentioned, ...one.unreadReplies].some(unread => messageSeqOf(unread) === seq);
 
 export class Alerts {
+  pause;
   #store;
   #pushes;
   #signal;
@@ -43,12 +45,14 @@ export class Alerts {
     this.#store = store;
     this.#pushes = pushes;
     this.#signal = signal;
+    this.pause = new Pause(store, signal, () => this.forgetSettings());
     // Deferred, because the event for a finished streamed message fires just before the conversation's state is
     // updated.
     store.on("messages", event => this.#firstHeads && queueMicrotask(() => this.#onMessages(event)));
     store.client.on("mentioned", event => this.#firstHeads && this.#onMentioned(event).catch(() => {}));
     store.client.on("ready", () => {
       this.#firstHeads ??= new Map(store.sorted().map(({ conv, log }) => [conv, log.head]));
+      if (this.pause.until) this.reloadSettings(); // another device may have ended the pause
     });
     store.on("change", () => {
       this.#closeTimer ??= setTimeout(() => this.#closeOutdated(), WAIT_MS);
@@ -120,6 +124,11 @@ export class Alerts {
     this.#settings = null;
   }
 
+  reloadSettings() {
+    this.forgetSettings();
+    this.#loadSettings();
+  }
+
   get #isOnWithoutPushes() {
     return this.isOn && deviceStorage.getItem(MODE_KEY) === "no pushes";
   }
@@ -137,15 +146,28 @@ export class Alerts {
   #loadSettings() {
     const { status } = this.#store.client;
     const now = this.#store.client.nodeTime();
-    if (this.#settings?.status !== status || this.#settings.until <= now)
-      this.#settings = {
+    if (this.#settings?.status !== status || this.#settings.until <= now) {
+      const settings = {
         status,
         until: now + SETTINGS_LIFE_MS,
         // On a temporary error, hide message text to be safe. A permanent error means that the server does not support
         // these settings.
-        response: this.#store.client.persist("notifications.get", {}).catch(error => ({ hide_text: error.retry })),
+        response: this.#store.client.persist("notifications.get", {}).then(
+          response => this.#takePause(settings, response),
+          error => ({ hide_text: error.retry }),
+        ),
       };
+      this.#settings = settings;
+    }
     return this.#settings.response;
+  }
+
+  /** Ignores a response that a change has overtaken. The cached `paused` must not outlast the pause. */
+  #takePause(settings, response) {
+    if (settings !== this.#settings) return response;
+    settings.until = Math.min(settings.until, response.paused_until ?? Infinity);
+    this.pause.take(response.paused_until);
+    return response;
   }
 
   #notifies(one, message) {
@@ -203,7 +225,7 @@ export class Alerts {
     const { paused, hide_text } = await this.#loadSettings();
     await loadCodesIn(store.summaryOf(waiting));
     const message = one.log.at(waiting.seq) ?? waiting;
-    if (paused || this.#signal.aborted || !this.#notifies(one, message)) return;
+    if (paused || this.pause.until || this.#signal.aborted || !this.#notifies(one, message)) return;
     if (this.hasSound) chime.play();
     const text = hide_text ? t("New message") : store.summaryOf(message);
     if (this.isOn)

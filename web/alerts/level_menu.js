@@ -15,7 +15,7 @@ export const levels = () => ({
 });
 
 /** Returns the next 08:00 for "Mute until tomorrow". Before 04:00, users mean the morning of the same day. */
-function nextMorning(now) {
+export function nextMorning(now) {
   const date = new Date(now);
   if (date.getHours() >= MORNING_HOUR / 2) date.setDate(date.getDate() + 1);
   return date.setHours(MORNING_HOUR, 0, 0, 0);

@@ -3,9 +3,12 @@
 import { ADMIN_URL } from "../base_url.js";
 import { t } from "../i18n/i18n.js";
 import { showInvites } from "../invites/loader.js";
+import { hasVersion6 } from "../state/versions.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { arrowKeys } from "../ui/arrow_keys.js";
 import { userAvatar } from "../ui/avatar.js";
 import { h, icon } from "../ui/dom.js";
+import { endTimeOf } from "../ui/format.js";
 
 const statuses = () => [
   ["online", t("Online")],
@@ -14,8 +17,31 @@ const statuses = () => [
   ["invisible", t("Invisible")],
 ];
 
+/** Builds the menu items for the status and the notification pause. Returns {items, draw(status, pausedUntil)}. */
+function statusItems(store, pause, item) {
+  const show = name => () => store.attempt(async () => (await import("../status/dialogs.js"))[name](store, pause));
+  const pauseEnd = h("span", { class: "hint" });
+  const items = [
+    item("smile", t("Set a status"), show("showStatusDialog")),
+    item("close", t("Clear status"), () => store.attempt(() => store.profiles.setOwn({ custom_status: {} }))),
+    item("muted", t("Pause notifications"), show("showPauseDialog")),
+    item("bell", h("span", { class: "me-text" }, t("Resume notifications"), pauseEnd), () =>
+      store.attempt(() => pause.save(0)),
+    ),
+  ];
+  function draw(status, pausedUntil) {
+    const end = pausedUntil ? t("Paused until {time}", { time: endTimeOf(pausedUntil, store.client.nodeTime()) }) : "";
+    if (pauseEnd.textContent !== end) pauseEnd.textContent = end;
+    const mayEdit = store.may("profile");
+    [mayEdit && store.may("send"), mayEdit && status, !pausedUntil, pausedUntil].forEach((isOffered, i) => {
+      items[i].hidden = !isOffered || !hasVersion6(store.client);
+    });
+  }
+  return { items, draw };
+}
+
 /** Builds the account button and its menu. Returns {button, menu, draw}. */
-export function accountMenu(store, { user, onSettings, onLogout }) {
+export function accountMenu(store, { user, alerts, onSettings, onLogout }) {
   const select = status => {
     store.client.setStatus(status);
     menu.hidePopover();
@@ -54,6 +80,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
   const admin = item("people", t("Administration"), () => location.assign(ADMIN_URL));
   const saved = item("star", t("Saved messages"), () => store.talkTo(store.me));
   const invite = item("link", t("Invite people"), () => showInvites(store));
+  const statusMenu = statusItems(store, alerts.pause, item);
   const menu = arrowKeys(
     h(
       "div",
@@ -63,11 +90,15 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
         popover: "auto",
         role: "menu",
         "aria-label": t("Account"),
-        onToggle: ({ newState }) =>
-          newState === "open" && options.find(option => option.ariaChecked === "true")?.focus(),
+        onToggle: ({ newState }) => {
+          if (newState !== "open") return;
+          options.find(option => option.ariaChecked === "true")?.focus();
+          if (hasVersion6(store.client)) alerts.reloadSettings(); // another device may have changed the pause
+        },
       },
       options,
       h("hr"),
+      statusMenu.items,
       saved,
       item("settings", t("Settings"), onSettings),
       invite,
@@ -77,7 +108,7 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
   );
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
-  const name = h("span", { class: "me-name" });
+  const name = h("span", { class: "me-line" });
   const button = h(
     "button",
     { type: "button", class: "me", popovertarget: menu.id, title: t("Account and status") },
@@ -94,10 +125,21 @@ export function accountMenu(store, { user, onSettings, onLogout }) {
     const online = store.connection.state === "online";
     const shown = online ? status : "offline";
     const ownName = store.profiles.bareNameOf(user);
-    if (drawn === `${shown} ${ownName}`) return;
-    drawn = `${shown} ${ownName}`;
-    name.textContent = ownName;
-    statusText.textContent = online ? statuses().find(([known]) => known === status)[1] : t("Not connected");
+    const customStatus = statusOf(store, user);
+    const { until } = alerts.pause;
+    const pauseText = until && t("Paused");
+    statusMenu.draw(customStatus, until);
+    const version = JSON.stringify([shown, ownName, customStatus, pauseText]);
+    if (drawn === version) return;
+    drawn = version;
+    name.replaceChildren(
+      h("span", { class: "me-name" }, ownName),
+      statusBadge(customStatus),
+      until ? icon("muted") : "",
+    );
+    statusText.textContent = online
+      ? pauseText || statuses().find(([known]) => known === status)[1]
+      : t("Not connected");
     face.replaceChildren(userAvatar(user, store, { status: shown }));
     for (const option of options) option.setAttribute("aria-checked", String(option.dataset.status === status));
   }

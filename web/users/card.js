@@ -1,10 +1,11 @@
 // The user profile card.
 
 import { isolate, t, tc } from "../i18n/i18n.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { userAvatar } from "../ui/avatar.js";
 import { drawWhileOpen, problemLine, showDialog, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { presenceText } from "../ui/format.js";
+import { endTimeOf, presenceText } from "../ui/format.js";
 import { kindBadge } from "./label.js";
 import { editProfile } from "./loader.js";
 
@@ -26,10 +27,12 @@ export function showCard(store, user, onTalk) {
   const talk = textButton(tc("verb", "Message"), () => talkTo(store, user), "primary");
   const toggleBlock = async () => (await import("./blocking.js")).toggleBlock(store, user);
   const block = textButton("", () => attempt(toggleBlock), "quiet danger");
+  const statusLine = h("p", { class: "card-status" });
   const about = h("p", { class: "person-about", dir: "auto" });
   const dialog = showDialog(
     title,
     facts,
+    statusLine,
     about,
     problem,
     h(
@@ -51,10 +54,14 @@ export function showCard(store, user, onTalk) {
       : profiles.get(user).disabled
         ? t("Account disabled")
         : presenceText(store.presenceOf(user, { withLastSeen: true }), client.nodeTime());
-    const version = JSON.stringify([profiles.get(user), status]);
+    const customStatus = statusOf(store, user);
+    const end = customStatus?.until && t("Until {time}", { time: endTimeOf(customStatus.until, client.nodeTime()) });
+    const version = JSON.stringify([profiles.get(user), status, customStatus, end]);
     if (version === drawn) return;
     drawn = version;
     title.textContent = profiles.bareNameOf(user);
+    statusLine.hidden = !customStatus;
+    statusLine.replaceChildren(statusBadge(customStatus, true), end ? h("span", { class: "hint" }, end) : "");
     about.textContent = profiles.get(user).about;
     facts.replaceChildren(
       userAvatar(user, store),

@@ -115,24 +115,26 @@ class OwnData {
 
   async #profile() {
     const {
-      profiles: [{ name, about, avatar }],
+      profiles: [{ name, about, avatar, custom_status }],
     } = await this.#ask("profile.get", { users: [this.#options.user] });
-    return { name, about: about || undefined, avatar: avatar && (await this.#file({ id: avatar })) };
+    return { name, about: about || undefined, custom_status, avatar: avatar && (await this.#file({ id: avatar })) };
   }
 
   async #account() {
-    const [{ name, about, avatar }, contacts, blocks, notifications, sessions, email] = await Promise.all([
-      this.#profile(),
-      this.#rows("contact.list", "contacts"),
-      this.#rows("block.list", "users"),
-      this.#ask("notifications.get", {}),
-      this.#sessions(),
-      this.#email(),
-    ]);
+    const [{ name, about, avatar, custom_status }, contacts, blocks, notifications, sessions, email] =
+      await Promise.all([
+        this.#profile(),
+        this.#rows("contact.list", "contacts"),
+        this.#rows("block.list", "users"),
+        this.#ask("notifications.get", {}),
+        this.#sessions(),
+        this.#email(),
+      ]);
     return {
       user: this.#options.user,
       name,
       about,
+      custom_status,
       role: this.#client.hello.role,
       avatar,
       contacts: contacts.map(row => row.user),

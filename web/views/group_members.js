@@ -3,6 +3,7 @@
 import { t } from "../i18n/i18n.js";
 import { memberMenuItems, roleTexts } from "../moderation/member_menu.js";
 import { actingRole } from "../moderation/remove_member.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { UserPicker } from "../users/picker.js";
 import { userAvatar } from "../ui/avatar.js";
 import { problemLine, textButton } from "../ui/dialog.js";
@@ -164,6 +165,7 @@ export class GroupMembers {
       memberMenuItems(store, this.#group, { user, role, isMuted }, action => this.#change(action));
     const hasMenu = listItems().length > 0;
     const profile = profiles.get(user) ?? {};
+    const customStatus = statusOf(store, user);
     const label = t("Manage {name}", { name });
     const build = () =>
       h(
@@ -177,7 +179,7 @@ export class GroupMembers {
             "span",
             { class: "person-text" },
             h("strong", {}, own ? t("{name} (you)", { name: profiles.bareNameOf(user) }) : name),
-            h("span", {}, text),
+            h("span", { class: "member-line" }, text && h("span", {}, text), statusBadge(customStatus, true)),
           ),
         ),
         kindBadge(profile),
@@ -187,6 +189,9 @@ export class GroupMembers {
             "aria-haspopup": "menu",
           }),
       );
-    return { build, version: [name, role, hasMenu, status, text, profile.bot, profile.guest].join("\n") };
+    return {
+      build,
+      version: JSON.stringify([name, role, hasMenu, status, text, profile.bot, profile.guest, customStatus]),
+    };
   }
 }

@@ -43,7 +43,9 @@ withNode("a user's data export", scene => {
     await asAnn("conv.update", { conv: left, members: [scene.name("bob")], role: "owner" });
     await asAnn("conv.leave", { conv: left });
     await until("the departure", async () => (await asAnn("conv.list", { left: true })).left);
+    await asAnn("profile.set", { custom_status: { text: "Out" } });
     const files = await downloadData(ann);
+    assert.deepEqual(JSON.parse(files["users.jsonl"]).custom_status, { text: "Out" });
     const message = JSON.parse(files[JSON.parse(files["conversations.jsonl"]).messages]);
     assert.deepEqual([message.number, message.body.text, files[message.files[0].path]], [2, "Mine", "tea"]);
     const { user, sessions, notifications } = JSON.parse(files["users.jsonl"]);
