@@ -3,6 +3,7 @@
 import { levelText } from "../alerts/level_menu.js";
 import { messageSeqOf } from "../client/mentions.js";
 import { numberText, t, tc, tn } from "../i18n/i18n.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { avatarOf } from "../ui/avatar.js";
 import { h, icon, iconButton } from "../ui/dom.js";
 import { authoredText, listTime, typingText } from "../ui/format.js";
@@ -88,6 +89,7 @@ function stateOf(one, store) {
     silenced: store.levelOf(one) !== "all",
     muted: store.hasMutedIcon(one) && levelText(one, now),
     status: store.presenceOf(one.peer)?.status,
+    customStatus: one.peer !== store.me && statusOf(store, one.peer),
   };
 }
 
@@ -113,6 +115,7 @@ export function rowOf(one, store, onMenuClosed) {
           "span",
           { class: "row-top" },
           h("span", { class: "row-name" }, name),
+          statusBadge(state.customStatus),
           state.isPrivate && privateMark(),
           muted && h("span", { class: "row-level", role: "img", title: muted, "aria-label": muted }, icon("muted")),
           h("time", { class: "row-time" }, state.when),

@@ -8,6 +8,7 @@ import { newRepliesBar } from "../reading/new_replies.js";
 import { ThreadPanel } from "../reading/thread_panel.js";
 import { Timeline } from "../reading/timeline.js";
 import { ConversationSearch } from "../search/conversation_search.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { avatarOf } from "../ui/avatar.js";
 import { textButton } from "../ui/dialog.js";
 import { h, icon, iconButton } from "../ui/dom.js";
@@ -112,8 +113,12 @@ export function chatView(store, { written, bell, onNew, onBack, onMembers }) {
 
   function drawHead(one) {
     const status = store.presenceOf(one.peer)?.status;
-    const version = [one.conv, store.titleOf(one), status].join("\n");
-    if (version !== drawnFace) face.replaceChildren(avatarOf(one, store));
+    const customStatus = one.peer !== store.me ? statusOf(store, one.peer) : undefined;
+    const version = JSON.stringify([one.conv, store.titleOf(one), status, customStatus]);
+    if (version !== drawnFace) {
+      face.replaceChildren(avatarOf(one, store));
+      title.parentNode.replaceChildren(title, lock, statusBadge(customStatus, true));
+    }
     drawnFace = version;
     title.textContent = store.titleOf(one);
     lock.hidden = !isPrivateGroup(one);

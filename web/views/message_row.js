@@ -11,6 +11,7 @@ import { numberText, t, tc } from "../i18n/i18n.js";
 import { linkPreviewOf } from "../link_previews/loader.js";
 import { groupLinkerOf } from "../mentions/group_linker.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
+import { statusBadge, statusOf } from "../status/status.js";
 import { authorAvatar } from "../ui/avatar.js";
 import { h, icon, orElse } from "../ui/dom.js";
 import { clockOf, dayLabel, fullTimeOf, hueOf, listNames, textOf } from "../ui/format.js";
@@ -285,6 +286,7 @@ function bubble(row, { store, kind, ticks, me, thread, actions, oldRow, buttons,
             onClick,
           },
           message.hook ? hookLabel(message) : name,
+          !message.hook && statusBadge(statusOf(store, message.from)),
         ),
       h("span", { class: "visually-hidden" }, `${own ? t("You") : name}: `),
       hasQuote(message, thread) && !store.blocks.folds(message) && quoteButton(message.reply_to, store, actions.goTo),
@@ -387,6 +389,7 @@ function messageRow(row, context) {
       delay +
       changes.map(({ cid, isLocalOnly }) => [cid, isLocalOnly]) +
       usersVersionOf(message, context.store) +
+      JSON.stringify(row.first && !own && context.kind === "group" && statusOf(context.store, message.from)) +
       (message.reactions ? context.store.mayHere("react") : "") +
       (message.replies && context.store.reading.countUnreadIn(message.seq)) +
       quoteVersionOf(message, context),
