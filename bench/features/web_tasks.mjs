@@ -25,6 +25,8 @@ const RELOAD = { trips: 8, items: 150 };
 const FIRST_LOAD = { ...RELOAD, bytes: 200e3 };
 /** A view loads its code, then one page of records and their authors. */
 const VIEW = { trips: 3, items: 100 };
+/** The messages that a ban deletes. */
+const FLOOD = 20;
 
 // Only a run with this interface needs the npm packages of tests/browser.
 const loadSupport = () => import("../../tests/browser/support/user.mjs");
@@ -250,6 +252,58 @@ const workflows = {
   async "list members"(data) {
     const user = await openTab(data, "ann");
     return { need: VIEW, run: () => user.openGroup().then(() => sees(user, ".group-dialog [data-user]")) };
+  },
+  async "set a status"(data) {
+    const [user, text] = [await openTab(data, "ann"), data.newId()];
+    await user.choose("Set a status");
+    await user.page.getByLabel("Status", { exact: true }).fill(text);
+    await settle(data, user);
+    return {
+      run: () => press(user, "Save").then(() => sees(user, `.me .user-status[title="${text}"]`)),
+      cleanUp: () => data.run("profile.set", { custom_status: {} }, "ann"),
+    };
+  },
+  async "pause notifications"(data) {
+    const user = await openTab(data, "ann");
+    await user.choose("Pause notifications");
+    await settle(data, user);
+    return {
+      run: () => press(user, "Pause").then(() => sees(user, ".me .icon-muted")),
+      async cleanUp() {
+        await user.page.getByTitle("Account and status").click();
+        await user.page.getByRole("menuitem", { name: "Resume notifications" }).click();
+        await sees(user, ".me:not(:has(.icon-muted))");
+      },
+    };
+  },
+  async "turn on slow mode"(data) {
+    const user = await openTab(data, "ann");
+    await user.openGroup("Settings");
+    await settle(data, user);
+    const select = user.page.getByLabel("Slow mode");
+    return {
+      run: () => select.selectOption("10").then(() => sees(user, ".notice:last-of-type", "slow mode is on")),
+      cleanUp: () => data.run("conv.update", { conv: data.team, slow_mode_s: 0 }),
+    };
+  },
+  async "ban a member and delete their messages"(data) {
+    const [conv, author, text] = [`a:${data.newId()}`, await data.newUser(), data.newId()];
+    await data.run("conv.put", { conv, title: "Flooded", team: true, members: ["ann", author] });
+    await data.run("conv.update", { conv, members: ["ann"], role: "owner" });
+    for (let i = 1; i <= FLOOD; ++i)
+      await data.run("msg.send", { conv, cid: data.newId(), body: { text: `${text} ${i}` } }, author);
+    const user = await openTab(data, "ann");
+    await show(data, user, hashOf(conv));
+    await user.act(`${text} ${FLOOD}`, "More");
+    await user.page.getByRole("menuitem", { name: "Remove from group" }).click();
+    await user.page.locator(".ban-option").click();
+    await settle(data, user);
+    return {
+      // The removal, one page of history, and the deletions.
+      need: { trips: 3, items: 2 * FLOOD },
+      run: () => press(user, "Remove").then(() => sees(user, ".ban-progress", `${FLOOD} messages deleted.`)),
+      cleanUp: () => data.run("conv.delete", { conv }),
+    };
   },
   async "download my data"(data) {
     const user = await openTab(data, "olga");
