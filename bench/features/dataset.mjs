@@ -203,6 +203,8 @@ export class Dataset {
     await this.#addSmallGroups();
     await this.#addLists();
     await until("the search index", () => isIndexed(this.node));
+    // The indexer defers a shard's last few messages for up to a minute, unless a search needs them.
+    await this.run("msg.search", { text: this.newId() }, "friend");
   }
 
   async stop() {

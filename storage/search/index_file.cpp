@@ -173,6 +173,21 @@ void index_file::list_segments(const conv_id& conv,
     cached.push_back({segment});
 }
 
+void index_file::preload(const conv_id& conv) {
+  if (cache_.size() >= limits::index_cached_conversations_max)
+    return;
+  std::vector<listed_segment> segments;
+  list_segments(conv, {}, segments);
+  for (const auto& segment : segments)
+    if (auto* cached = find_cached(conv, segment.seqs))
+      load_filter(*cached);
+}
+
+void index_file::load_filter(cached_segment& segment) {
+  if (!segment.filter)
+    segment.filter = make_term_filter(read_block(segment.info.first_block));
+}
+
 index_file::cached_segment* index_file::find_cached(const conv_id& conv,
                                                     seq_range seqs) {
   if (const auto cached = cache_.find(conv); cached != cache_.end())
@@ -201,8 +216,7 @@ lookup index_file::find(const conv_id& conv, seq_range seqs,
                         const std::vector<std::string>& terms) {
   lookup found;
   if (auto* cached = find_cached(conv, seqs)) {
-    if (!cached->filter)
-      cached->filter = make_term_filter(read_block(cached->info.first_block));
+    load_filter(*cached);
     if (!cached->may_match(terms))
       return {.is_complete = status().has_value()};
   }

@@ -73,6 +73,8 @@ public:
   /// a small conversation, so that later searches can rule them out at once.
   void list_segments(const conv_id& conv, std::span<const std::string> terms,
                      std::vector<listed_segment>& into);
+  /// Caches a small conversation ahead of a search, if the cache has room.
+  void preload(const conv_id& conv);
   /// Returns the messages that were edited or deleted after they were indexed.
   [[nodiscard]] std::vector<message_seq> edits_in(const conv_id& conv,
                                                   const segment_info& segment);
@@ -134,6 +136,7 @@ private:
 
   /// Returns null unless `seqs` is a cached segment that may have a filter.
   cached_segment* find_cached(const conv_id& conv, seq_range seqs);
+  void load_filter(cached_segment& segment);
   sqlite_connection& open();
   sqlite_connection& transaction();
   /// The transaction for a change to the conversation's segments.

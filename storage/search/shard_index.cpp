@@ -24,9 +24,11 @@ void shard_index::step(std::size_t budget) {
     advance_rescan();
   for (std::size_t i = 0;
        i < conversations_per_read && !pending_.empty() && budget > 0; ++i)
-    if (conversation_index{store_, file_, conv_id{*pending_.begin()}, budget}
-          .update())
+    if (const conv_id conv{*pending_.begin()};
+        conversation_index{store_, file_, conv, budget}.update()) {
+      file_.preload(conv);
       pending_.erase(pending_.begin());
+    }
   file_.commit();
 }
 

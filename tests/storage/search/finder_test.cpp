@@ -694,7 +694,6 @@ TEST_CASE_FIXTURE(rig,
   std::string after;
   do {
     restart();
-    run_round();
     const auto cold = read_page(after);
     (void)find("absent");
     REQUIRE(read_page(after) == cold);
@@ -702,13 +701,19 @@ TEST_CASE_FIXTURE(rig,
   } while (!after.empty());
 }
 
-TEST_CASE_FIXTURE(rig, "a repeated search skips a small conversation's index") {
+TEST_CASE_FIXTURE(rig, "indexing or a search caches a small conversation") {
   say("tea and coffee");
   run_round();
+  restart();
   const search::seq_range all{message_seq{}, message_seq{1}};
   const search::pattern absent{"biscuit", {}};
   CHECK(index->find(club, all, absent.terms()).bytes > 0);
-  CHECK(find("tea") == seqs{1});
+  SUBCASE("indexing") {
+    run_round();
+  }
+  SUBCASE("a search") {
+    CHECK(find("tea") == seqs{1});
+  }
   const auto found = index->find(club, all, absent.terms());
   CHECK(found.is_complete);
   CHECK(found.bytes == 0);
