@@ -134,7 +134,9 @@ export class Story {
     await this.#setPreferences();
     await this.#setDefaultLevels();
     // The upgrade test also runs the story at the previous cluster version.
-    if ((await this.#operate("cluster", "GET")).cluster_version >= 5) await this.#moveIn();
+    const { cluster_version } = await this.#operate("cluster", "GET");
+    if (cluster_version >= 5) await this.#moveIn();
+    if (cluster_version >= 6) await this.#slowDown();
     const recorded = await parallel(this.#reads, 1, async request => {
       const { status, answer } = await send(this.#node, request);
       assert(status === 200 && !answer.err, JSON.stringify([request, answer]));
@@ -198,6 +200,15 @@ export class Story {
       this.#writes.push({ ...command(token, "conv.list"), status: 401, answer: {} });
     await this.#ask("shop", "conv.put", { conv: "a:gone", members: ["ann"] });
     await this.#ask("shop", "conv.delete", { conv: "a:gone" });
+  }
+
+  async #slowDown() {
+    const conv = "a:slow";
+    await this.#ask("shop", "conv.put", { conv, members: ["ann"], slow_mode_s: 30 });
+    await this.#ask("ann", "msg.send", { conv, cid: "slow", body: { text: "One at a time" } });
+    await this.#ask("ann", "profile.set", { custom_status: { text: "At lunch", emoji: "🍜" } });
+    this.#read("ann", "conv.info", { conv });
+    this.#read("bob", "profile.get", { users: ["ann"] });
   }
 
   async #meet() {

@@ -202,6 +202,15 @@ TEST_CASE_FIXTURE(mailbox,
     CHECK(count_after(35min) == 0); // 01:58
     CHECK(count_after(20min) == 1);
   }
+  SUBCASE("a pause that the user ends early") {
+    mention();
+    run_at(
+      shard_of(bob),
+      set_notifications{.user = bob, .pause_end_ms = wall_ms + in_ms(720h)});
+    CHECK(count_after(20min) == 0);
+    run_at(shard_of(bob), set_notifications{.user = bob, .pause_end_ms = 0});
+    CHECK(count_after(61min) == 1);
+  }
   SUBCASE("activity") {
     run_at(shard_of(bob),
            set_last_seen{bob, wall_ms, presence_status::online, true});
