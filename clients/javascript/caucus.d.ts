@@ -481,7 +481,10 @@ export class CaucusClient<B extends object = Body> {
    * `rights` after each load.
    */
   loadRights(conv: string): Promise<readonly Right[]>;
-  /** Sets the user's presence status on all devices: "online", "away", "busy" or "invisible". */
+  /**
+   * Sets the user's presence status on all devices: "online", "away", "busy" or "invisible". If the server rejects it,
+   * `status` returns to the saved value, and the client emits `error`.
+   */
   setStatus(status: OwnStatus): void;
   /** Reports whether the user is actively using this client, which defers push notifications. Survives reconnects. */
   setActive(active: boolean): void;

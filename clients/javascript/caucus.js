@@ -340,6 +340,7 @@ export class CaucusClient extends BatchCommands {
     const { device, agent, pushEndpoint } = this.#options;
     const status = this.#status.unsaid;
     this.#active.unsaid = null;
+    this.#active.saved = this.#active.value;
     this.#onHello(
       await connection.request("hello", {
         token: this.#tokenManager.takeForHello(),
@@ -621,6 +622,11 @@ export class CaucusClient extends BatchCommands {
 
   setStatus(status) {
     this.#status.choose(status);
+  }
+
+  /** Takes a status that the caller has saved with `presence.set`. Not public API. */
+  _adoptStatus(status) {
+    this.#status.adopt(status);
   }
 
   setActive(active) {

@@ -8,6 +8,8 @@ export class Choice {
   value;
   /** The locally set value that the server has not acknowledged yet, or null. */
   unsaid = null;
+  /** The value that the server has, as far as this client knows. */
+  saved;
   #op;
   #field;
   #socket;
@@ -44,11 +46,20 @@ export class Choice {
         () => null,
         failure => failure,
       );
-      if (error && !error.retry) this.#onError(error);
       if (error?.retry) await this.#wait(retryWaitMs(error, tries, this.#random));
-      else if (value === this.unsaid) this.unsaid = null;
+      else this.#settle(value, error);
     }
     this.#saying = false;
+  }
+
+  /** A rejected value gives way to the saved one, unless a newer value is waiting. */
+  #settle(value, error) {
+    if (!error) this.saved = value;
+    if (value === this.unsaid) {
+      this.unsaid = null;
+      this.value = this.saved;
+    }
+    if (error) this.#onError(error);
   }
 
   #wait(delayMs) {
@@ -59,6 +70,7 @@ export class Choice {
 /** The presence status, which the server shares between all of the user's devices. */
 export class Status extends Choice {
   value = "online";
+  saved = "online";
 
   constructor(options) {
     super("presence.set", "status", options);
@@ -67,6 +79,8 @@ export class Status extends Choice {
   /** Adopts the status reported by the server, which another device may have set. */
   adopt(status) {
     if (this.unsaid === status) this.unsaid = null;
-    if (status && status !== "offline" && this.unsaid === null) this.value = status;
+    if (!status || status === "offline") return;
+    this.saved = status;
+    if (this.unsaid === null) this.value = status;
   }
 }

@@ -327,6 +327,24 @@ describe("a user with several devices", () => {
     assert.equal(client.status, "invisible");
   });
 
+  it("returns to the saved status if the server rejects a choice", async () => {
+    const node = oneConversation();
+    const { client } = await connected(node);
+    const seen = [];
+    client.on("error", ({ code }) => seen.push([code, client.status]));
+    node.intercept = ({ status, rid }, socket) =>
+      status === "invisible" && (socket.say({ re: rid, err: { code: "forbidden" } }), true);
+    for (const choices of [["invisible"], ["busy", "invisible"], ["invisible", "away"]]) {
+      for (const status of choices) client.setStatus(status);
+      await settled();
+    }
+    assert.deepEqual(
+      seen,
+      ["online", "busy", "away"].map(status => ["forbidden", status]),
+    );
+    assert.equal(node.status, "away");
+  });
+
   it("sends the last of two statuses that are chosen quickly", async () => {
     const node = oneConversation();
     const { client, timers } = await connected(node);
