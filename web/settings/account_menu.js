@@ -43,9 +43,13 @@ function statusItems(store, pause, item) {
 /** Builds the account button and its menu. Returns {button, menu, draw}. */
 export function accountMenu(store, { user, alerts, onSettings, onLogout }) {
   const select = status => {
-    store.client.setStatus(status);
     menu.hidePopover();
-    draw();
+    // `setStatus` would show the choice before it is saved, and closing the tab while offline would lose it.
+    store.attempt(async () => {
+      await store.client._write("presence.set", { status });
+      store.client._adoptStatus(status);
+      draw();
+    });
   };
   const item = (name, label, onClick) =>
     h(
