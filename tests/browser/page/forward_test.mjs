@@ -7,7 +7,6 @@ import { CaucusClient, CaucusError, forward } from "../../../clients/javascript/
 import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { chooseFiles, LOADED, makePhoto } from "../support/files.mjs";
-import { Network } from "../support/network.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 const GIF = new Blob(["GIF89a\x01\0\x01\0\0\0\0"], { type: "image/gif" });
@@ -90,7 +89,6 @@ withClub("forwarding", [], club => {
     await club.ask("ben", "conv.update", { conv: await club.group("ben", "News", ["ann"]), read_only: "members" });
     const ann = await club.visit("ann");
     const { page } = ann;
-    const network = await Network.of(ann);
     await ann.open("Holidays");
     await chooseFiles(page, [await makePhoto(page)]);
     await ann.write("The view");
@@ -110,20 +108,7 @@ withClub("forwarding", [], club => {
     await choose("", "Plans");
     assert.equal(await dialog.getByRole("radio", { name: "News" }).count(), 0);
     await checkScreen(page, "forward-dialog");
-    for (const [spoil, error] of [
-      [() => network.cut(), "The server cannot be reached."],
-      [() => network.reject("msg.send"), "You don't have permission"],
-    ]) {
-      await spoil();
-      await button(dialog, "Forward").click();
-      await dialog.getByRole("alert").filter({ hasText: error }).waitFor();
-      await network.restore();
-    }
-    const release = network.hold("msg.send");
-    await button(dialog, "Forward").dblclick();
-    await dialog.getByText("Forwarding…").waitFor();
-    release();
-    await dialog.waitFor({ state: "hidden" });
+    await confirm("Plans");
     assert.deepEqual(
       (await messagesOf("ben", plans)).map(({ files }) => files[0].name),
       ["hills.jpg"],

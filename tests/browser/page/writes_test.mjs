@@ -50,6 +50,7 @@ async function finish(scene, action) {
   if (!isOk) await checkFailed(scene, action, /\S/);
   else if (action.done) await drive(scene, "seesText", action.done);
   else await drive(scene, "lacks", ".problem:not(:empty), .toast.shown:not(:empty)");
+  if (isOk && action.saved) await drive(scene, "sees", action.saved);
   return isOk;
 }
 
@@ -126,8 +127,9 @@ await once(receiver, "listening");
 after(() => Promise.all([smtp.remove(), receiver.close()]));
 
 const { args, wrap } = smtp.nodeOptions;
+const OWN_ARGS = ["--push-private", "--call-url", "https://meet.example.org/{room}"];
 
-withClub("actions that write", { args: [...args, "--push-private"], wrap }, club => {
+withClub("actions that write", { args: [...args, ...OWN_ARGS], wrap }, club => {
   let count = 0;
   let key;
 

@@ -4,7 +4,6 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { button, withClub } from "../support/club.mjs";
-import { Network } from "../support/network.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
 const minutesUntil = ms => Math.round((ms - Date.now()) / 60_000);
@@ -31,11 +30,10 @@ function recordAlerts() {
 withClub("status and pause", [], club => {
   const setStatus = custom_status => club.ask("ben", "profile.set", { custom_status });
 
-  it("a user sets a status, which keeps its text after a failure, and clears it", async () => {
+  it("a user sets a status from a suggestion, with an emoji and an end time", async () => {
     const readStatus = async () => (await club.ask("ben", "profile.get", { users: ["ann"] })).profiles[0].custom_status;
     const ann = await club.visit("ann");
     const { page } = ann;
-    const network = await Network.of(ann);
     await ann.choose("Set a status");
     await button(page, "📅 In a meeting").click();
     await page.getByRole("button", { name: /^Emoji/ }).click();
@@ -46,17 +44,11 @@ withClub("status and pause", [], club => {
     await page.getByText("Choose a time in the future.").waitFor();
     await checkScreen(page, "status_dialog");
     await page.getByLabel("Clear after").selectOption("4 hours");
-    network.reject("profile.set");
-    await button(page, "Save").click();
-    await page.getByText("You don't have permission").waitFor();
-    await network.restore();
     await button(page, "Save").click();
     await page.locator(".me").getByRole("img", { name: "In a meeting" }).waitFor();
     const { text, emoji, until } = await readStatus();
     assert.deepEqual([text, emoji, Math.round(minutesUntil(until) / 10)], ["In a meeting", "😀", 24]);
-    await ann.choose("Clear status");
-    await page.locator(".me .user-status").waitFor({ state: "detached" });
-    assert.equal(await readStatus(), undefined);
+    await club.ask("ann", "profile.set", { custom_status: {} });
   });
 
   it("others see a status until it ends, unless they have blocked its user", async () => {

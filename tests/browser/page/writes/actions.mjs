@@ -8,6 +8,7 @@
 //   isSaved     asks the server. Without it, the server's response decides
 //   again       the steps of its second click, if they are not `steps`
 //   pending     the selector of its own pending indicator
+//   saved       a selector that matches after a success
 //   unsaved     a selector that matches after a failure. `checkUnsaved` can check more
 //   spoil       what someone else does first, so that it must fail. By default, another device does the same first
 //   isQueued    it survives an outage. Other actions are refused
@@ -26,7 +27,6 @@ export const WITHOUT_CASE = {
   "mark.read": "sent in the background",
   typing: "sent in the background",
   "token.refresh": "sent in the background",
-  "presence.set": "the SDK sends it at each reconnect",
   "push.register": "needs a push service, see alerts_test.mjs",
   "push.test": "needs a push service, see alerts_test.mjs",
   "oidc.start": "leaves the page, see sso_test.mjs",
@@ -42,6 +42,11 @@ const findMessage = async ({ ask, seq }) => (await ask("msg.get", { seqs: [seq] 
 const findMember = async ({ ask }, name) => (await ask("conv.members")).members.find(({ user }) => user === name);
 const asAnn = ({ club, conv }, op, fields) => club.ask("ann", op, { conv, ...fields });
 const benSays = ({ ask }, fields) => ask("msg.send", { cid: "b", body: { text: "Pizza?" }, ...fields });
+const findBodies = async ({ ask }) => (await ask("msg.history")).messages.flatMap(({ body }) => body ?? []);
+const findStatus = async ({ club }) =>
+  (await club.ask("ben", "profile.get", { users: ["ann"] })).profiles[0].custom_status;
+const isPaused = async ({ club }) => (await club.ask("ann", "notifications.get")).paused_until > 0;
+const makeReadOnly = ({ ask }) => ask("conv.update", { read_only: "all" });
 const inOrder =
   (...steps) =>
   scene =>
@@ -50,7 +55,8 @@ const inOrder =
 const OWN = `${TEXT} › .bubble`;
 const BENS = "Pizza? › .bubble";
 const GROUP_SETTINGS = ["Group info", "Settings"];
-const SETTINGS = ["Account and status", "Settings"];
+const ACCOUNT = "Account and status";
+const SETTINGS = [ACCOUNT, "Settings"];
 
 /** Ann is an admin of Ben's new group, in which she has written TEXT. */
 export const IN_CHAT = {
@@ -60,8 +66,8 @@ export const IN_CHAT = {
     steps: ["#composer = New", "#composer = ⏎"],
     again: ["#composer = ⏎"],
     pending: ".tick.waiting",
-    isSaved: async ({ ask }) => (await ask("msg.history")).messages.some(({ body }) => body?.text === "New"),
-    spoil: ({ ask }) => ask("conv.update", { read_only: "all" }),
+    isSaved: async scene => (await findBodies(scene)).some(({ text }) => text === "New"),
+    spoil: makeReadOnly,
     unsaved: ".message .failure",
   },
   edit: {
@@ -98,7 +104,25 @@ export const IN_CHAT = {
     op: "msg.send",
     open: ["New poll", "Question = When?", "Option 1 = Now", "Option 2 = Later"],
     steps: ["Send poll"],
-    spoil: ({ ask }) => ask("conv.update", { read_only: "all" }),
+    spoil: makeReadOnly,
+  },
+  forward: {
+    op: "msg.send",
+    open: [OWN, "More", "Forward", "Conversation or person = {id}", ".forward-targets input"],
+    steps: ["Forward"],
+    done: "Forwarded to",
+    isSaved: async scene => (await findBodies(scene)).some(({ forwarded }) => forwarded),
+    spoil: makeReadOnly,
+  },
+  "post a meeting link": {
+    op: "msg.send",
+    isQueued: true,
+    steps: ["Start a meeting", "Post link"],
+    again: [], // confirming it again means another room
+    pending: ".tick.waiting",
+    isSaved: async scene => (await findBodies(scene)).some(({ text }) => text.startsWith("Join the meeting")),
+    spoil: makeReadOnly,
+    unsaved: ".message .failure",
   },
   vote: {
     op: "msg.act",
@@ -165,6 +189,15 @@ export const IN_CHAT = {
     spoil: demote,
     unsaved: ".group-policy option[value=off]:checked",
   },
+  "turn on slow mode": {
+    op: "conv.update",
+    open: GROUP_SETTINGS,
+    steps: ["Slow mode = 5 minutes"],
+    isSaved: async ({ ask }) => (await ask("conv.info")).slow_mode_s === 300,
+    spoil: demote,
+    saved: ".group-policy option[value='300']:checked",
+    unsaved: ".group-policy option[value='0']:checked",
+  },
   "add a member": {
     op: "conv.add",
     open: ["Group info", "#add-people = olga"],
@@ -177,6 +210,15 @@ export const IN_CHAT = {
     prepare: addZola,
     open: ["Group info"],
     steps: ["Manage Émile Zola", "Remove from group", "Remove"],
+    spoil: demote,
+  },
+  "remove a member and their messages": {
+    op: "conv.remove",
+    prepare: inOrder(addZola, ({ club, conv }) => club.say("zola", conv, "Spam")),
+    open: ["Group info"],
+    steps: ["Manage Émile Zola", "Remove from group", ".ban-option input", "Remove"],
+    done: "1 message deleted.",
+    isSaved: async scene => !(await findBodies(scene)).some(({ text }) => text === "Spam"),
     spoil: demote,
   },
   "time out a member": {
@@ -297,6 +339,44 @@ export const IN_CHAT = {
     steps: ["{id} › Unblock"],
   },
   "edit the profile": { op: "profile.set", open: [...SETTINGS, "Your profile", "About you = {id}"], steps: ["Save"] },
+  "set the presence": {
+    op: "presence.set",
+    steps: [ACCOUNT, "Away"],
+    saved: "[data-status=away][aria-checked=true]",
+    unsaved: "[data-status=online][aria-checked=true]",
+  },
+  "set a status": {
+    op: "profile.set",
+    open: [ACCOUNT, "Set a status", "Status = {id}"],
+    steps: ["Save"],
+    isSaved: async scene => (await findStatus(scene))?.text === scene.id,
+    saved: ".me .user-status",
+  },
+  "clear the status": {
+    op: "profile.set",
+    prepare: ({ club, id }) => club.ask("ann", "profile.set", { custom_status: { text: id } }),
+    steps: [ACCOUNT, "Clear status"],
+    isSaved: async scene => (await findStatus(scene)) === undefined,
+    saved: ".me:not(:has(.user-status))",
+    unsaved: ".me .user-status",
+  },
+  "pause notifications": {
+    op: "notifications.set",
+    prepare: ({ club }) => club.ask("ann", "notifications.set", { paused_until: 0 }),
+    open: [ACCOUNT, "Pause notifications"],
+    steps: ["Pause"],
+    isSaved: isPaused,
+    saved: ".me .icon-muted",
+    unsaved: ".me:not(:has(.icon-muted))",
+  },
+  "resume notifications": {
+    op: "notifications.set",
+    prepare: ({ club }) => club.ask("ann", "notifications.set", { paused_until: Date.now() + 3_600_000 }),
+    steps: [ACCOUNT, ".menu-item .me-text"], // its name includes the end time
+    isSaved: async scene => !(await isPaused(scene)),
+    saved: ".me:not(:has(.icon-muted))",
+    unsaved: ".me .icon-muted",
+  },
   "hide message previews": {
     op: "notifications.set",
     prepare: ({ club }) => club.ask("ann", "notifications.set", { hide_text: false }),

@@ -21,7 +21,7 @@ export function findWrites() {
   const sources = globSync("web/**/*.js", { cwd: ROOT, exclude: ["**/node_modules", "web/bundler"] })
     .filter(path => !/^web\/(client\/|caucus)/.test(path))
     .map(codeOf);
-  const source = [...sources, codeOf("web/client/buttons.js")].join("\n");
+  const source = [...sources, ...["ban", "buttons", "forward"].map(name => codeOf(`web/client/${name}.js`))].join("\n");
   const commands = find(read("web/client/commands.js"), /async (\w+)\([^]*?this\._(read|write)\("([\w.]+)"/g)
     .filter(([method, kind, op]) => {
       const call = new RegExp(String.raw`([cC]lient|caucus)\s*\.(${method}\(|(request|persist|_write)\(\s*"${op}")`);
