@@ -16,6 +16,9 @@ export function readEmail(session) {
   return fetchJson(nodes.repeating(fetch), "/api/v1/email", { headers: headersOf(session) });
 }
 
+/** Whether a response of `readEmail` has this address. As on the server, letter case does not matter. */
+export const hasAddress = (stored, address) => stored?.email?.toLowerCase() === address.toLowerCase();
+
 /** Sends a request that may cause an email, which is then written in the page's language. */
 export function requestEmail(path, fields, session) {
   return post(
@@ -53,14 +56,30 @@ function storeAddress(address, mailed, session) {
     : requestEmail("email", { address }, session);
 }
 
+/** A request that has failed may still have stored the address. `stored` is null if the server cannot be asked. */
+function describeFailure(address, stored) {
+  if (hasAddress(stored, address))
+    return [
+      t("Your email address is not confirmed yet"),
+      t("Your account is ready. You can get a confirmation link for {address} later in the settings.", { address }),
+    ];
+  return [
+    stored ? t("Your email address was not saved") : t("Your email address may not have been saved"),
+    t("Your account is ready. You can add {address} later in the settings.", { address }),
+  ];
+}
+
 /** The account works without the address, so after a failure the user can retry or continue. */
 export async function storeAddressOrExplain(address, mailed, session) {
   try {
     await storeAddress(address, mailed, session);
   } catch (error) {
+    const stored = await readEmail(session).catch(() => null);
+    if (hasAddress(stored, address) && stored.email_confirmed) return; // only the response was lost
+    const [title, text] = describeFailure(address, stored);
     const dialog = showPrompt(
-      t("Your email address was not saved"),
-      `${t("Your account is ready. You can add {address} later in the settings.", { address })} ${errorText(error)}`,
+      title,
+      `${text} ${errorText(error)}`,
       h("button", { class: "quiet" }, t("Continue")),
       h("button", { class: "primary", value: "retry" }, t("Try again")),
     );

@@ -4,7 +4,7 @@ import { serverInfo } from "../api.js";
 import { t } from "../i18n/i18n.js";
 import { actionForm, field, problemLine } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
-import { readEmail, requestEmail } from "./api.js";
+import { hasAddress, readEmail, requestEmail } from "./api.js";
 
 function statusOf({ email, email_confirmed }, isOperator) {
   if (!email) return t("Only you and the admins can see your address.");
@@ -31,18 +31,34 @@ export async function emailSettings(store, session) {
   const digests = h("input", {
     type: "checkbox",
     onChange: async () => {
-      await problem.attempt(async () => draw(await change({ digests: digests.checked })));
+      await problem.attempt(async () => {
+        digests.defaultChecked = Boolean((await change({ digests: digests.checked })).email_digests);
+      });
       digests.checked = digests.defaultChecked;
     },
   });
   function draw(state) {
     status.textContent = statusOf(state, store.client.hello.operator);
     digests.checked = digests.defaultChecked = Boolean(state.email_digests);
-    digests.disabled = !state.email;
+    // An address whose link could not be sent gets no digests. The server reports it like any unconfirmed address.
+    digests.disabled = !state.email || !(state.email_confirmed || state.email_digests);
+  }
+  /** The server keeps a first address even if its link cannot be sent, but never replaces an address that way. */
+  async function drawAfterFailure(address) {
+    const state = await readEmail(session);
+    draw(state);
+    if (state.email && !hasAddress(state, address))
+      status.textContent = t("Your address is still {address}.", { address: state.email });
   }
   async function save() {
     const address = input.value.trim();
-    draw(await change({ address }));
+    try {
+      draw(await change({ address }));
+    } catch (error) {
+      status.textContent = "";
+      await drawAfterFailure(address).catch(() => {}); // the first error is shown
+      throw error;
+    }
     if (address) status.textContent = t("Open the link that was sent to {address} to confirm it.", { address });
   }
   draw(stored);

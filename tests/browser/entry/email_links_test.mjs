@@ -96,18 +96,52 @@ describe("email and accounts", { timeout: LIMIT_MS }, () => {
     await german.close();
   });
 
-  it("a registration says that the address was not saved while SMTP is down, and can retry", async () => {
+  it("a registration says what has become of the address while SMTP is down, and can retry", async () => {
     const { code } = await command(node.http, operator, "invite.create", {});
     await ask("POST", `invites/${code}/email`, { address: "kim@example.com" });
     await page.goto((await smtp.take("kim@example.com")).link);
     await smtp.down();
     await page.getByLabel("Email address").fill("kim@example.org");
+    let lost = ["GET", "POST"];
+    await page.route("**/v1/email", route =>
+      lost.includes(route.request().method()) ? route.fulfill({ status: 403, json: {} }) : route.fallback(),
+    );
     const registered = user.createAccount("Kim");
+    await sees("Your email address may not have been saved");
+    lost = ["POST"];
+    await button(page, "Try again").click();
     await sees("Your email address was not saved");
-    await checkScreen(page, "address_not_saved");
+    lost = [];
+    await button(page, "Try again").click();
+    await sees("Your email address is not confirmed yet");
+    await checkScreen(page, "address_not_confirmed");
     await smtp.up();
     await button(page, "Try again").click();
     await Promise.all([registered, smtp.take("kim@example.org")]);
+  });
+
+  it("the settings show which address the server has after a failure, and offer no digests for it yet", async () => {
+    const digests = page.getByRole("checkbox", { name: "Email me" });
+    async function save(address) {
+      await page.getByLabel("Email address").fill(address);
+      await page.getByLabel("Email address").press("Enter");
+    }
+    await page.goto(`${node.url}#/settings`);
+    await sees("Not confirmed.");
+    assert.ok(await digests.isDisabled());
+    await save("");
+    await sees("Only you and the admins");
+    await smtp.down();
+    await save("kim@example.net");
+    await sees("Not confirmed.");
+    assert.ok(await digests.isDisabled());
+
+    await ask("PUT", "users/kim", { email: "kim@example.com" });
+    await save("kim@example.net");
+    await sees(/Your address is still .?kim@example\.com/);
+    await checkScreen(page, "address_not_changed");
+    await digests.uncheck();
+    await digests.check();
     await user.leave();
   });
 });
