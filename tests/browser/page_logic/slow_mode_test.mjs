@@ -26,11 +26,30 @@ describe("the wait of slow mode", () => {
     assert.equal(seconds(), 60);
     await timers.advance(11_000);
     tell("anna", { ev: "message.deleted", target: 3 });
-    assert.equal(seconds(), 50);
+    assert.equal(seconds(), 49);
     tell("ben", { ev: "conv.updated", title: "", slow_mode_s: 30 });
-    assert.equal(seconds(), 20);
+    assert.equal(seconds(), 19);
     tell("ben", { ev: "conv.updated", title: "" });
     assert.equal(seconds(), 0);
+  });
+
+  it("counts only the messages that were sent in slow mode", async () => {
+    const { timers, tell, seconds } = await slowGroup(0);
+    const set = slow_mode_s => tell("ben", { ev: "conv.updated", title: "", slow_mode_s });
+    const say = () => tell("anna", { ev: "message", body: {} });
+    say(); // no loaded event names the settings at this time
+    set(60);
+    assert.equal(seconds(), 0);
+    set(undefined);
+    say();
+    set(60);
+    assert.equal(seconds(), 0);
+    say();
+    await timers.advance(21_000);
+    set(undefined);
+    say();
+    set(60);
+    assert.equal(seconds(), 40);
   });
 
   it("does not apply to a group admin", async () => {
@@ -46,12 +65,17 @@ describe("the wait of slow mode", () => {
     assert.equal(seconds(), Infinity);
   });
 
-  it("covers a message that is not loaded, with one request", async () => {
-    const { node, client, seconds } = await slowGroup(200);
-    const messages = [{ seq: 3, from: "anna", ts: client.nodeTime() - 21_000, body: {} }];
-    node.intercept = ({ filter, rid }, socket) => filter === "own" && (socket.say({ re: rid, ok: { messages } }), true);
-    seconds();
-    await settled();
-    assert.deepEqual([seconds(), node.count("msg.history")], [40, 1]);
-  });
+  for (const [title, later, waitS] of [
+    ["covers a message that is not loaded", [], 40],
+    ["ignores such a message if slow mode was turned on after it", [{ ev: "conv.updated", slow_mode_s: 60 }], 0],
+  ])
+    it(title, async () => {
+      const { node, client, seconds } = await slowGroup(200);
+      const messages = [{ from: "anna", ts: client.nodeTime() - 21_000, body: {} }, ...later];
+      node.intercept = ({ op, rid }, socket) =>
+        op === "msg.history" && (socket.say({ re: rid, ok: { messages } }), true);
+      seconds();
+      await settled();
+      assert.deepEqual([seconds(), node.count("msg.history")], [waitS, 1]);
+    });
 });
