@@ -143,7 +143,7 @@ function failure(entry, actions) {
     { class: "failure", role: "alert" },
     icon("warning"),
     h("span", {}, t("Not sent. {reason}", { reason: errorText(entry.outcome) })),
-    entry.outcome.retry &&
+    (entry.outcome.retry || entry.outcome.reason === "slow_mode") &&
       h(
         "button",
         {

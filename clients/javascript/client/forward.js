@@ -121,7 +121,7 @@ export async function forward(client, conv, message, options = {}) {
     // Without `mentions`, the server would notify the users whom the text names.
     const fields = { conv, cid, mentions: [], ...(files.length > 0 && { files }) };
     return await client.persist("msg.send", { ...fields, body: marked }).catch(error => {
-      if (error.code !== "forbidden") throw error;
+      if (error.code !== "forbidden" || error.reason) throw error;
       return client.persist("msg.send", { ...fields, body: plain }); // only the marker needs the permission `custom`
     });
   } catch (error) {

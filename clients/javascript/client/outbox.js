@@ -231,6 +231,7 @@ export class Outbox {
               code: outcome.code,
               text: outcome.message,
               retry: outcome.retry,
+              ...(outcome.reason && { reason: outcome.reason }),
               ...(outcome.retry_after_ms > 0 && { retry_after_ms: outcome.retry_after_ms }),
             },
           }),

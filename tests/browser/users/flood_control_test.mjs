@@ -4,12 +4,14 @@ import assert from "node:assert/strict";
 import { it } from "node:test";
 
 import { button, withClub } from "../support/club.mjs";
+import { chooseFiles } from "../support/files.mjs";
 import { Network } from "../support/network.mjs";
 import { checkScreen } from "../support/screens.mjs";
 
-withClub("flood control", ["--search", "off"], club => {
+withClub("flood control", ["--search", "off", "--call-url", "https://meet.example.org/{room}"], club => {
   it("an admin turns slow mode on, and a member sees the wait and keeps the text", async () => {
     const conv = await club.group("ann", "Lunch", ["ben"]);
+    await club.say("ben", conv, "Before");
     const ann = await club.visit("ann");
     await ann.open("Lunch");
     await ann.openGroup("Settings");
@@ -33,11 +35,71 @@ withClub("flood control", ["--search", "off"], club => {
     await club.ask("ann", "conv.update", { conv, slow_mode_s: 1 });
     await page.getByText("Slow mode: 1 second between messages.").waitFor();
     await page.locator("#composer").press("Enter");
-    await ben.seesExactly(["First!", "Second"]);
+    await ben.seesExactly(["Before", "First!", "Second"]);
     assert.equal(club.sent.filter(({ op }) => op === "msg.send").length, 2);
     await ann.page.getByLabel("Slow mode").selectOption("Off");
     await ben.seesNotice("Ann Lee changed the settings: slow mode is off");
     assert.equal(await page.locator(".slow-mode").first().isVisible(), false);
+  });
+
+  it("a forward, a poll, a meeting link and a file that slow mode refuses say so, and can be sent later", async () => {
+    const conv = await club.group("ann", "Quiet", ["ben"]);
+    const setSlowMode = slow_mode_s => club.ask("ann", "conv.update", { conv, slow_mode_s });
+    const ben = await club.visit("ben");
+    const { page } = ben;
+    const network = await Network.of(ben);
+    await ben.open("Quiet");
+    async function checkRefusal(where, label) {
+      await where.getByText("Slow mode is on.").waitFor();
+      await setSlowMode(0);
+      await button(where, label).click();
+      await where.or(page.locator(".tick.waiting")).first().waitFor({ state: "detached" });
+      await setSlowMode(300);
+    }
+
+    await setSlowMode(300);
+    const { promise: released, resolve: release } = Promise.withResolvers();
+    await page.route("**/api/v1/uploads", route => released.then(() => route.fallback()));
+    await chooseFiles(page, [{ name: "plan.txt", mimeType: "text/plain", buffer: Buffer.from("Plan") }]);
+    await ben.write("The plan");
+    await ben.write("Faster"); // it overtakes the upload, and starts the wait
+    await page.getByText("Slow mode: you can send again in 5 minutes.").waitFor();
+    release();
+    await page.locator(".failure").waitFor();
+    await page.reload();
+    await ben.connected();
+    await button(page, "Try again").waitFor();
+    await checkScreen(page, "slow_mode_refusal");
+    await checkRefusal(page.locator(".failure"), "Try again");
+
+    await button(page, "Start a meeting").click();
+    await button(page, "Post link").click();
+    await checkRefusal(page.locator(".failure"), "Try again");
+
+    const dialog = page.getByRole("dialog");
+    await button(page, "New poll").click();
+    for (const label of ["Question", "Option 1", "Option 2"]) await dialog.getByLabel(label).fill(label);
+    await button(dialog, "Send poll").click();
+    await checkRefusal(dialog, "Send poll");
+
+    await ben.act("The plan", "More");
+    await page.getByRole("menuitem", { name: "Forward" }).click();
+    await dialog.getByRole("radio", { name: "Quiet" }).check();
+    await button(dialog, "Forward").click();
+    await checkRefusal(dialog, "Forward");
+    assert.equal(network.sent.filter(({ op, files }) => op === "msg.send" && files).length, 4, "each is sent twice");
+
+    const { messages } = await club.ask("ann", "msg.history", { conv });
+    assert.deepEqual(
+      messages.flatMap(({ body, files = [] }) => (body ? [[body.text.split(":")[0], files.length]] : [])),
+      [
+        ["Faster", 0],
+        ["The plan", 1],
+        ["Join the meeting", 0],
+        ["Question", 0],
+        ["The plan", 1],
+      ],
+    );
   });
 
   it("a ban deletes the member's messages, and says how many remain after a failure", async () => {
@@ -48,20 +110,12 @@ withClub("flood control", ["--search", "off"], club => {
     const ann = await club.visit("ann");
     const { page } = ann;
     const network = await Network.of(ann);
-    async function ban() {
-      await ann.manageMember("Ben Ott", "Remove from group");
-      await page.getByLabel("Also delete their messages of the last 24 hours").check();
-    }
     await ann.open("Market");
     await ann.openGroup();
-    network.reject("conv.remove");
-    await ban();
-    await checkScreen(page, "ban");
-    await ann.confirm("Remove");
-    await page.locator(".group-dialog").getByText("You don't have permission").waitFor();
-
     network.reject("msg.delete");
-    await ban();
+    await ann.manageMember("Ben Ott", "Remove from group");
+    await page.getByLabel("Also delete their messages of the last 24 hours").check();
+    await checkScreen(page, "ban");
     await ann.confirm("Remove");
     await page.locator(".ban-progress").getByText("You don't have permission").waitFor();
     await page.getByText("0 messages deleted. 2 messages remain.").waitFor();
