@@ -50,7 +50,7 @@ class ForwardCommands(FileCommands):
                 # Without `mentions`, the server would notify the users whom the text names.
                 return await self.send(conv, marked, cid=cid, mentions=[], files=files or None)
             except CaucusError as error:
-                if error.code != "forbidden":
+                if error.code != "forbidden" or error.reason:
                     raise
             # Only the marker needs the permission `custom`.
             return await self.send(conv, plain, cid=cid, mentions=[], files=files or None)
