@@ -751,8 +751,9 @@ export interface BanOptions {
 }
 
 /**
- * Removes and bans a user from a group, even one who has left. With `deleteMessages`, the promise resolves only if no
- * such message remains. After a rejection, the latest `onProgress` call has the counts. It is safe to repeat the call.
+ * Removes and bans a user from a group, even one who has left. With `deleteMessages`, the promise rejects with
+ * `forbidden` if such messages may remain in history that is hidden from the caller. After a rejection, the latest
+ * `onProgress` call has the counts. It is safe to repeat the call.
  */
 export function ban<B extends object>(
   client: CaucusClient<B>,

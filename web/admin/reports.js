@@ -103,7 +103,9 @@ async function menuItemsOf(report, store, list) {
     isGroup &&
       account &&
       item("close", t("Remove from group"), async () => {
-        if (await removeMember(store, conv, author)) confirm(t("Removed from this group."));
+        // The deletion would take the creator's own messages, and leave those of the webhook.
+        if (await removeMember(store, conv, author, { offersDeletion: !message.hook }))
+          confirm(t("Removed from this group."));
       }),
     account &&
       mayDisable(account, client) &&

@@ -149,11 +149,12 @@ class Deletion {
  * @param {any} store
  * @param {string} conv
  * @param {string} user
+ * @param {boolean} offersDeletion
  */
-export async function askAndBan(store, conv, user) {
+export async function askAndBan(store, conv, user, offersDeletion) {
   const { client, profiles } = store;
   const rights = client.conversations.get(conv)?.rights ?? client.rights;
-  const choice = await confirmRemoval(profiles.nameOf(user), rights.includes("delete"));
+  const choice = await confirmRemoval(profiles.nameOf(user), offersDeletion && rights.includes("delete"));
   if (choice) await (choice.deleteMessages ? new Deletion(store, conv, user).start() : ban(client, conv, user));
   return choice !== null;
 }

@@ -14,8 +14,8 @@ export function outranks(group, client, role = "member") {
 }
 
 /** Asks for confirmation, then removes the member. Returns whether the user confirmed. */
-export async function removeMember(store, conv, user) {
-  return (await import("./ban_dialog.js")).askAndBan(store, conv, user);
+export async function removeMember(store, conv, user, { offersDeletion = true } = {}) {
+  return (await import("./ban_dialog.js")).askAndBan(store, conv, user, offersDeletion);
 }
 
 /** Returns the "Remove from group" menu item, if the user may remove this message's author. */

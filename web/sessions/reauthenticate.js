@@ -24,6 +24,7 @@ function askToReauthenticate(session) {
         : h("p", {}, t("Log in again with single sign-on. It opens in a new window.")),
     ),
   );
+  dialog.classList.add("reauthenticate");
   dialog.addEventListener("close", () => closed.abort());
   return new Promise(resolve => dialog.addEventListener("close", () => resolve(dialog.returnValue === "confirmed")));
 }

@@ -4,7 +4,7 @@ import { EBML_HEADER, readNumber } from "../files/matroska.js";
 
 /**
  * In order of preference. Every supported browser plays AAC, but Firefox and Chromium on Linux cannot record it. Safari
- * plays Opus in WebM since 17.4, and in Ogg only since 18.4. The AAC encoder of Windows needs at least 96 kbit/s.
+ * has played Opus in WebM for longer than in Ogg. The AAC encoder of Windows needs at least 96 kbit/s.
  */
 const FORMATS = [
   { mimeType: "audio/mp4;codecs=mp4a.40.2", extension: "m4a", audioBitsPerSecond: 96_000 },

@@ -34,7 +34,18 @@ async function removeUser(client, conv, user) {
 }
 
 /**
- * Reads the history backwards, because search may be off. Returns the user's messages, the newest first.
+ * Whether the history begins at `firstSeq` because the caller joined there, and not because of retention.
+ * @param {Client} client
+ * @param {string} conv
+ * @param {number} firstSeq
+ */
+async function hidesHistory(client, conv, firstSeq) {
+  return firstSeq > 1 && (await client.persist("conv.info", { conv })).joined_after === firstSeq - 1;
+}
+
+/**
+ * Reads the history backwards, because search may be off. Returns the user's messages, the newest first, and whether
+ * the period reaches into history that is hidden from the caller.
  * @param {Client} client
  * @param {{conv: string, user: string, since: number, signal?: AbortSignal}} wanted
  */
@@ -52,8 +63,9 @@ async function findMessages(client, { conv, user, since, signal }) {
     found.push(...lines.filter(line => !line.ev && line.from === user && line.ts >= since && !line.deleted).reverse());
     // An imported message can be older than the messages before it.
     const older = lines.filter(({ ts }) => ts < since);
-    if (!page.more || older.some(({ imported }) => !imported) || (older.length > 0 && older.length === lines.length))
-      return found;
+    if (older.some(({ imported }) => !imported) || (older.length > 0 && older.length === lines.length))
+      return { found, isCut: false };
+    if (!page.more) return { found, isCut: await hidesHistory(client, conv, page.first_seq ?? 1) };
     seen ||= page.to_seq;
     position = { before: page.from_seq, seen };
   }
@@ -67,7 +79,8 @@ async function findMessages(client, { conv, user, since, signal }) {
  * @param {BanOptions} options
  */
 async function deleteAll(client, conv, messages, { onProgress, signal }) {
-  const queue = [...messages].reverse();
+  // The oldest go first, because they would drop out of the 24 hours of a later attempt.
+  const queue = [...messages];
   /** @type {unknown[]} */
   const errors = [];
   let deleted = 0;
@@ -108,5 +121,9 @@ export async function ban(client, conv, user, options = {}) {
   const { ts = client.nodeTime() } = await removeUser(client, conv, user);
   if (!deleteMessages) return { deleted: 0 };
   onProgress?.({ deleted: 0, remaining: null });
-  return deleteAll(client, conv, await findMessages(client, { conv, user, since: ts - DAY_MS, signal }), options);
+  const { found, isCut } = await findMessages(client, { conv, user, since: ts - DAY_MS, signal });
+  const { deleted } = await deleteAll(client, conv, found, options);
+  if (!isCut) return { deleted };
+  onProgress?.({ deleted, remaining: null });
+  throw new CaucusError("forbidden", "Messages from before you joined may remain, because they are hidden from you.");
 }

@@ -67,6 +67,20 @@ describe("ban", () => {
     assert.deepEqual(await scene.ban(), { deleted: 120 - deleted });
   });
 
+  it("fails if the day reaches into hidden history, but not into expired history", async () => {
+    for (const [joined_after, code] of [
+      [9, "forbidden"],
+      [0, undefined],
+    ]) {
+      const scene = await flood();
+      const responses = { "msg.history": { messages: [], more: false, first_seq: 10 }, "conv.info": { joined_after } };
+      const persist = scene.client.persist.bind(scene.client);
+      scene.client.persist = async (op, fields) => responses[op] ?? persist(op, fields);
+      assert.equal((await scene.ban()).code, code);
+      assert.equal(scene.progress.at(-1).remaining, code ? null : 0);
+    }
+  });
+
   it("deletes nothing unless asked, or once it is aborted", async () => {
     const scene = await flood();
     assert.deepEqual(await scene.ban({ deleteMessages: undefined }), { deleted: 0 });

@@ -33,7 +33,7 @@ class BanCommands(Commands):
         `on_progress(deleted, remaining)` is called once the user is banned, and whenever a count changes. `remaining`
         is None until all the messages are found.
 
-        The call returns only if no such message remains. After an error, the latest `on_progress` call has the counts.
+        The call raises `forbidden` if such messages may remain in history that is hidden from the caller. After an error, the latest `on_progress` call has the counts.
         It is safe to repeat the call.
         """
         checked_id(conv, "conv")
@@ -49,7 +49,14 @@ class BanCommands(Commands):
             return 0
         report = on_progress or (lambda _deleted, _remaining: None)
         report(0, None)
-        return await self._delete_all(conv, await self._find_messages(conv, user, now_ms - _DAY_MS), report)
+        found, is_cut = await self._find_messages(conv, user, now_ms - _DAY_MS)
+        deleted = await self._delete_all(conv, found, report)
+        if is_cut:
+            report(deleted, None)
+            raise CaucusError(
+                "forbidden", "messages from before you joined may remain, because they are hidden from you"
+            )
+        return deleted
 
     async def _remove_user(self, conv: str, user: str) -> Entered:
         """A ban requires a member record, which the author of an imported message may lack. A timeout creates it."""
@@ -61,8 +68,11 @@ class BanCommands(Commands):
         await self.mute(conv, user, self._clock.now_ms())
         return await self.remove_members(conv, [user])
 
-    async def _find_messages(self, conv: str, user: str, since_ms: int) -> list[dict[str, Any]]:
-        """Reads the history backwards, because search may be off. Returns the user's messages, the newest first."""
+    async def _find_messages(self, conv: str, user: str, since_ms: int) -> tuple[list[dict[str, Any]], bool]:
+        """Reads the history backwards, because search may be off.
+
+        Returns the user's messages, the newest first, and whether the period reaches into hidden history.
+        """
         found: list[dict[str, Any]] = []
         # The first page must include every message that was accepted before the removal.
         position: dict[str, int] = {"linearizable": True}
@@ -76,13 +86,20 @@ class BanCommands(Commands):
             ]
             # An imported message can be older than the messages before it.
             older = [line for line in lines if line["ts"] < since_ms]
-            if not page["more"] or any(not line.get("imported") for line in older) or 0 < len(older) == len(lines):
-                return found
+            if any(not line.get("imported") for line in older) or 0 < len(older) == len(lines):
+                return found, False
+            if not page["more"]:
+                return found, await self._hides_history(conv, page.get("first_seq", 1))
             position = {"before": page["from_seq"], "seen": position.get("seen", page["to_seq"])}
+
+    async def _hides_history(self, conv: str, first_seq: int) -> bool:
+        """Whether the history begins at `first_seq` because the caller joined there, and not because of retention."""
+        return first_seq > 1 and (await self._persist("conv.info", conv=conv)).get("joined_after") == first_seq - 1
 
     async def _delete_all(self, conv: str, messages: list[dict[str, Any]], report: OnProgress) -> int:
         """After an error, starts no further deletion, but still counts those in flight."""
-        queue = iter(messages)
+        # The oldest go first, because they would drop out of the 24 hours of a later attempt.
+        queue = reversed(messages)
         errors: list[Exception] = []
         deleted = 0
 
