@@ -5527,6 +5527,8 @@ export interface Methods<B = Body> {
   revokeInvite(id: string): Promise<Empty>;
   /** Accepts an invite link and joins its group.
    *
+   * A guest may accept it despite lacking `start`, unless that permission is denied.
+   *
    * Fails with `forbidden`: The link does not exist or is no longer active.
    * Fails with `too_many_members`: The group is full. */
   acceptInvite(code: string): Promise<InviteAccepted>;

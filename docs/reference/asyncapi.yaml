@@ -1765,6 +1765,8 @@ operations:
       $ref: "#/channels/client"
     summary: Accepts an invite link and joins its group.
     description: |-
+      A guest may accept it despite lacking `start`, unless that permission is denied.
+
       - `forbidden`: The link does not exist or is no longer active.
       - `too_many_members`: The group is full.
     x-errors:

@@ -1382,6 +1382,8 @@ class Commands(Sender):
     ) -> types.InviteAccepted:
         """Accepts an invite link and joins its group.
 
+        A guest may accept it despite lacking `start`, unless that permission is denied.
+
         Fails with `forbidden`: The link does not exist or is no longer active.
         Fails with `too_many_members`: The group is full."""
         return cast(types.InviteAccepted, await self._persist("invite.accept", **{
