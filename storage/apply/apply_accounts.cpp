@@ -26,6 +26,8 @@ struct account_rows {
   bool loses_devices = false;
   /// Set by `end_all_tokens` if the user's session list must be deleted.
   bool had_sessions = false;
+  /// Set by `end_all_tokens` if it has removed a pending email address.
+  bool had_pending_email = false;
   /// True if the user has no valid tokens, because the account is new or all
   /// its tokens were just revoked (by incrementing the token epoch).
   bool has_new_epoch = true;
@@ -92,6 +94,8 @@ struct account_rows {
     erase_grants(row.grants, grant_kind::tokens);
     erase_grants(row.grants, grant_kind::device);
     loses_devices = true;
+    // Whoever held one of the tokens may have entered it.
+    had_pending_email |= !std::exchange(credentials.pending_email, {}).empty();
     drop_reset_link();
   }
 
@@ -273,10 +277,10 @@ struct account_commands : state_machine {
     if (version_ >= version_1_0
         && (account.has_new_epoch || !account.was_claimed))
       account.credentials.lists_all_sessions = true;
-    if (account.had_sessions) {
+    if (account.had_sessions)
       view_.erase(keys_.logins(user));
+    if (account.had_sessions || account.had_pending_email)
       note_removed_text(account.credentials.tokens.since_ms);
-    }
     const auto rows = note_newcomer(user, account);
     view_.put(keys_.user(user), account.row);
     view_.put(keys_.credentials(user), account.credentials);

@@ -164,10 +164,13 @@ account_task account_mail::set_address(sender who, net::email_request request) {
             address, user,
             auth::make_email_code(steps_.tokens(), address, claims));
     const auto sent = AWAIT_RESULT(send({mail, user}, "confirmation"));
-    // Keep a first address, so that the user can ask for the link again.
-    if (!sent && steps_.services().settings.cluster_version() >= version_1_3) {
-      change.is_pending = true;
-      AWAIT_RESULT(store(change)); // the email's error matters more
+    // Keep a first address, so that the user can ask for the link again. A
+    // later address replaces it, because it may be a correction.
+    if ((!sent || !who.credentials.pending_email.empty())
+        && steps_.services().settings.cluster_version() >= version_1_3) {
+      auto pending = change;
+      pending.is_pending = true;
+      AWAIT_RESULT(store(pending)); // the email's outcome matters more
     }
     if (!sent)
       co_return sent.error();

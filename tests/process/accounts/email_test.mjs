@@ -87,7 +87,11 @@ test("a first address is kept as unconfirmed if its link cannot be sent", async 
   assert.deepEqual(await read(first), ["new@example.com", false]);
   assert.deepEqual(await read(other), ["settled@example.com", true]);
   assert.equal((await shop("GET", "users/early")).email, undefined, "neither exported nor invited");
-  await confirmAddress(first, "new@example.com");
+  assert.equal((await as(first, "email", { address: "right@example.com" })).body.email, "right@example.com");
+  await smtp.take("right@example.com");
+  assert.equal((await as(first, "password", { password, new_password: "a new good one" })).status, 200);
+  const { body } = await node.post("/api/v1/login", { user: "early", password: "a new good one" });
+  assert.deepEqual(await read(body), [undefined, false]);
 });
 
 test("nothing is sent to a server whose certificate is not trusted", async t => {
