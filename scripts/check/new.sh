@@ -18,7 +18,7 @@ new_files() {
   } | sort -u
 }
 
-tests=(':!tests' ':!*_test.*')
+tests=(':!tests' ':!*/tests/*' ':!*_test.*')
 mapfile -t cxx < <(new_files '*.cpp' '*.hpp')
 mapfile -t python < <(new_files '*.py' "${tests[@]}")
 mapfile -t javascript < <(new_files '*.js' '*.mjs' '*.cjs' "${tests[@]}")

@@ -33,8 +33,8 @@ class BanCommands(Commands):
         `on_progress(deleted, remaining)` is called once the user is banned, and whenever a count changes. `remaining`
         is None until all the messages are found.
 
-        The call raises `forbidden` if such messages may remain in history that is hidden from the caller. After an error, the latest `on_progress` call has the counts.
-        It is safe to repeat the call.
+        The call raises `forbidden` if such messages may remain in history that is hidden from the caller.
+        After an error, the latest `on_progress` call has the counts. It is safe to repeat the call.
         """
         checked_id(conv, "conv")
         checked_id(user, "user")
