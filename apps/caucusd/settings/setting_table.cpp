@@ -284,7 +284,8 @@ void read_call_url(const setting_input& input, parsed_settings& into) {
         text, [](char next) { return next <= ' ' || next > '~'; }))
     throw bad_setting{fmt::format(
       "must be an HTTP or HTTPS URL of at most {} ASCII characters, with {} "
-      "once after the host, such as https://meet.example.org/{}",
+      "once, after the slash that ends the host, such as "
+      "https://meet.example.org/{}",
       limits::call_url_bytes_max, room, room)};
   into.welcome.call_url = text;
 }
