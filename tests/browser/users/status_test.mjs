@@ -5,6 +5,7 @@ import { it } from "node:test";
 
 import { button, withClub } from "../support/club.mjs";
 import { checkScreen } from "../support/screens.mjs";
+import { PHONE } from "../support/user.mjs";
 
 const minutesUntil = ms => Math.round((ms - Date.now()) / 60_000);
 
@@ -84,6 +85,15 @@ withClub("status and pause", [], club => {
     await page.clock.fastForward(22_000);
     assert.equal(await page.locator(".user-status").count(), 0);
     await setStatus({});
+  });
+
+  it("a tap on a short message opens its actions, not its author's profile", async () => {
+    const conv = await club.group("ben", "Taps", ["zola"]);
+    await club.say("ben", conv, "OK");
+    const zola = await club.visit("zola", `#/c/${conv}`, { viewport: PHONE, hasTouch: true, isMobile: true });
+    await zola.page.locator(".bubble").tap();
+    await button(zola.page, "Reply").waitFor();
+    assert.equal(await zola.page.getByRole("dialog").count(), 0);
   });
 
   it("a pause silences the page, is visible after a reload, and can be ended", async () => {
