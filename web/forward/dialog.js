@@ -2,13 +2,14 @@
 
 import { forward } from "../client/forward.js";
 import { randomId } from "../client/timers.js";
+import { fileNameOf } from "../files/kinds.js";
 import { errorText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { offlineError } from "../state/writes.js";
 import { avatarOf } from "../ui/avatar.js";
 import { actionForm, drawWhileOpen, showDialog } from "../ui/dialog.js";
 import { h, icon, reconcile } from "../ui/dom.js";
-import { membersText } from "../ui/format.js";
+import { membersText, textOf } from "../ui/format.js";
 import { UserSearch } from "../users/search.js";
 import { findTargets } from "./targets.js";
 // @ts-expect-error: only the bundler resolves style sheets
@@ -17,6 +18,22 @@ import "./forward.css";
 /** @typedef {import("./targets.js").Target} Target */
 
 const SUMMARY_LENGTH = 120;
+
+/**
+ * Shows what will be sent: the beginning of the text, and the name of each file.
+ * @param {any} message
+ * @param {any} store
+ */
+function summaryOf(message, store) {
+  /** @type {any[]} */
+  const files = store.blocks.folds(message) ? [] : (message.files ?? []);
+  return h(
+    "div",
+    { class: "forward-summary" },
+    (files.length === 0 || textOf(message)) && h("p", { dir: "auto" }, store.summaryOf(message, SUMMARY_LENGTH)),
+    files.map(file => h("p", { class: "forward-file" }, icon("attach"), h("bdi", {}, fileNameOf(file)))),
+  );
+}
 
 class ForwardDialog {
   #store;
@@ -53,7 +70,7 @@ class ForwardDialog {
       t("Forward message"),
       actionForm(
         { button: t("Forward"), action: () => this.#submit() },
-        h("p", { class: "forward-summary", dir: "auto" }, store.summaryOf(message, SUMMARY_LENGTH)),
+        summaryOf(message, store),
         this.#fields,
         this.#status,
       ),
@@ -72,8 +89,8 @@ class ForwardDialog {
     if (text) store.loadAllConversations();
     const users = text && store.may("start") ? this.#users.find(text) : [];
     const targets = findTargets(store, { text, users, hasFiles: Boolean(this.#message.files?.length) });
-    // The choice stays in view, so that the message cannot go to a conversation that the user no longer sees.
-    if (this.#chosen && !targets.some(({ key }) => key === this.#chosen?.key)) targets.unshift(this.#chosen);
+    // The message must not go to a conversation that the user no longer sees.
+    if (!targets.some(({ key }) => key === this.#chosen?.key)) this.#chosen = null;
     reconcile(
       this.#list,
       targets.map(target => ({ key: target.key, version: target.title, build: () => this.#buildRow(target) })),

@@ -106,6 +106,12 @@ withClub("forwarding", [], club => {
     }
 
     await choose("", "Plans");
+    await dialog.getByText("hills.jpg").waitFor();
+    await dialog.getByRole("textbox").fill("nobody");
+    await dialog.getByText("Nothing found.").waitFor();
+    await dialog.getByRole("textbox").fill("");
+    assert.equal(await dialog.getByRole("radio", { checked: true }).count(), 0);
+    await dialog.getByRole("radio", { name: "Plans" }).check();
     assert.equal(await dialog.getByRole("radio", { name: "News" }).count(), 0);
     await checkScreen(page, "forward-dialog");
     await confirm("Plans");
