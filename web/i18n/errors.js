@@ -83,6 +83,11 @@ export function errorText({ name = Error.name, code, reason, message, retry_afte
   return texts[reason] ?? texts[code] ?? t("Something went wrong. Reload the page.");
 }
 
+/** Says why an unsent message was refused. The text stays for long, so it must not name the wait of slow mode. */
+export function refusalText(outcome) {
+  return outcome.reason === "slow_mode" ? t("Slow mode was on.") : errorText(outcome);
+}
+
 /** Returns the server's English text if the translated message is too general to name the cause. */
 export function errorDetail({ name, code, reason, message, detail }) {
   const isGeneral = name === "CaucusError" && !reason && ["bad_request", "forbidden", "conflict"].includes(code);

@@ -34,6 +34,8 @@ export class SlowModeNotice {
   #refusal = h("strong", { role: "alert" });
   /** The conversation in which the user has tried to send too early. */
   #refusedIn = null;
+  /** The size of the outbox at that time. A later message has a label of its own if it is refused. */
+  #unsentCount = 0;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -48,6 +50,15 @@ export class SlowModeNotice {
     this.#wait = waits.get(store);
     element.className = "slow-mode";
     element.append(icon("clock"), h("span", {}, this.#refusal, " ", this.#countdown));
+    // The refusal is about the text as it was.
+    element.closest("form")?.addEventListener("input", () => {
+      this.#refusedIn = null;
+      this.draw();
+    });
+  }
+
+  #countUnsent() {
+    return this.#store.client.outbox.of(this.#store.openConv).length;
   }
 
   /** Returns whether the user may send now. If not, the notice says that the message was not sent. */
@@ -55,6 +66,7 @@ export class SlowModeNotice {
     const { current } = this.#store;
     const isEarly = this.#wait.secondsIn(current) > 0;
     this.#refusedIn = isEarly ? current : null;
+    this.#unsentCount = this.#countUnsent();
     this.draw();
     return !isEarly;
   }
@@ -62,7 +74,7 @@ export class SlowModeNotice {
   draw() {
     const { current } = this.#store;
     const waitS = this.#wait.secondsIn(current);
-    if (waitS === 0 || current !== this.#refusedIn) this.#refusedIn = null;
+    if (waitS === 0 || current !== this.#refusedIn || this.#countUnsent() > this.#unsentCount) this.#refusedIn = null;
     this.#element.hidden = !isSlowed(current);
     for (const [part, text] of [
       [this.#refusal, this.#refusedIn ? t("Not sent.") : ""],

@@ -6,7 +6,7 @@ import { isOpen } from "../client/entries.js";
 import { meetingUrlOf } from "../client/meetings.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
-import { errorText } from "../i18n/errors.js";
+import { refusalText } from "../i18n/errors.js";
 import { numberText, t, tc } from "../i18n/i18n.js";
 import { linkPreviewOf } from "../link_previews/loader.js";
 import { groupLinkerOf } from "../mentions/group_linker.js";
@@ -142,17 +142,21 @@ function failure(entry, actions) {
     "div",
     { class: "failure", role: "alert" },
     icon("warning"),
-    h("span", {}, t("Not sent. {reason}", { reason: errorText(entry.outcome) })),
-    (entry.outcome.retry || entry.outcome.reason === "slow_mode") &&
-      h(
-        "button",
-        {
-          type: "button",
-          onClick: () => actions.retry(entry.cid),
-        },
-        t("Try again"),
-      ),
-    unsentButtons(entry, actions),
+    h("span", {}, t("Not sent. {reason}", { reason: refusalText(entry.outcome) })),
+    h(
+      "div",
+      {},
+      (entry.outcome.retry || entry.outcome.reason === "slow_mode") &&
+        h(
+          "button",
+          {
+            type: "button",
+            onClick: () => actions.retry(entry.cid),
+          },
+          t("Try again"),
+        ),
+      unsentButtons(entry, actions),
+    ),
   );
 }
 
@@ -373,7 +377,7 @@ function messageRow(row, context) {
   const buttons = buttonsOf(message, context);
   const delay = delayTextOf(entry, context);
   const changes = context.store.changes.delayedOf({ conv: context.store.openConv, seq: message.seq });
-  const meetingUrl = meetingUrlOf(context.store.client, message);
+  const meetingUrl = message.seq && meetingUrlOf(context.store.client, message);
   const build = oldRow => {
     const node = bubble(row, { ...context, ticks, oldRow, buttons, delay, changes, meetingUrl });
     node.classList.toggle("arrives", !oldRow && context.animate(row));

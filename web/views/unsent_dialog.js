@@ -1,7 +1,7 @@
 // Lists the unsent texts whose conversation the user cannot open, so that they can be copied or discarded.
 
 import { fileNameOf } from "../files/kinds.js";
-import { errorText } from "../i18n/errors.js";
+import { refusalText } from "../i18n/errors.js";
 import { t } from "../i18n/i18n.js";
 import { copyText } from "../ui/clipboard.js";
 import { drawWhileOpen, showDialog, textButton } from "../ui/dialog.js";
@@ -22,7 +22,7 @@ function rowOf({ conv, cid, at, body, files = [], outcome, isLocalOnly }, client
   return h(
     "li",
     { class: "report" },
-    recordText(isLocalOnly ? t("Not sent") : t("May have been sent"), shortTimeOf(at), errorText(outcome)),
+    recordText(isLocalOnly ? t("Not sent") : t("May have been sent"), shortTimeOf(at), refusalText(outcome)),
     h("blockquote", { class: "reported", dir: "auto" }, text),
     h(
       "span",

@@ -50,7 +50,9 @@ withClub("flood control", ["--search", "off", "--call-url", "https://meet.exampl
     const network = await Network.of(ben);
     await ben.open("Quiet");
     async function checkRefusal(where, label) {
-      await where.getByText("Slow mode is on.").waitFor();
+      await where
+        .getByText(label === "Try again" ? /^Not sent\. .?Slow mode was on\..?$/ : "Slow mode is on.")
+        .waitFor();
       await setSlowMode(0);
       await button(where, label).click();
       await where.or(page.locator(".tick.waiting")).first().waitFor({ state: "detached" });
@@ -72,8 +74,14 @@ withClub("flood control", ["--search", "off", "--call-url", "https://meet.exampl
     await checkScreen(page, "slow_mode_refusal");
     await checkRefusal(page.locator(".failure"), "Try again");
 
+    await ben.write("Too early");
+    await page.locator(".slow-mode").getByText("Not sent.").waitFor();
     await button(page, "Start a meeting").click();
     await button(page, "Post link").click();
+    await page.locator(".failure").waitFor();
+    assert.equal(await page.getByText("Not sent.").count(), 1);
+    assert.equal(await page.locator(".join-meeting").count(), 0);
+    await page.locator("#composer").fill("");
     await checkRefusal(page.locator(".failure"), "Try again");
 
     const dialog = page.getByRole("dialog");
