@@ -6,10 +6,13 @@ import { isSilent, noticeText } from "./notices.js";
 
 /** Consecutive messages from one author within this interval are grouped visually. */
 const GROUP_MS = 5 * 60_000;
+/** This many adjacent deleted messages share one row. */
+const RUN_MIN = 3;
 
 /**
  * Returns [{type: "day", ts} | {type: "divider", seq} | {type: "notice", seq, text} |
- * {type: "message", message, own, first, last, entry?}]. `first` and `last` mark the ends of a group of bubbles.
+ * {type: "message", message, own, first, last, entry?} | {type: "deleted", seq, message, run}]. `first` and `last` mark
+ * the ends of a group of bubbles. `run` lists adjacent deleted messages, of which `message` is the first.
  * - `lines`: the messages and system messages.
  * - `pending`: the outbox entries.
  * - `readUpTo`: the "New messages" divider goes after this seq. Null for no divider.
@@ -71,7 +74,31 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nod
     rows.push(row);
     previous = row;
   }
-  return rows;
+  return collapseDeleted(rows, thread);
+}
+
+/** A deleted message with replies keeps its row, which leads to its thread. */
+function collapseDeleted(rows, thread) {
+  const isBlank = ({ message } = {}) => message?.deleted !== undefined && !message.replies && message.seq !== thread;
+  const collapsed = [];
+  for (let start = 0, end = 0; start < rows.length; end = start) {
+    while (isBlank(rows[end])) ++end;
+    if (end - start < RUN_MIN) {
+      collapsed.push(rows[start++]);
+      continue;
+    }
+    const run = rows.slice(start, end).map(({ message }) => message);
+    collapsed.push({ type: "deleted", seq: run[0].seq, message: run[0], run });
+    if (rows[start - 1].message) rows[start - 1].last = true;
+    if (rows[end]?.message) rows[end].first = true;
+    start = end;
+  }
+  return collapsed;
+}
+
+/** Returns the messages that a row stands for. */
+export function messagesOf({ message, run }) {
+  return run ?? (message ? [message] : []);
 }
 
 /** Failed thread replies also appear in the main timeline, because the user may have closed the thread panel. */

@@ -6,7 +6,7 @@ import { ScrollPosition } from "../reading/scroll_position.js";
 import { uniqueId } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
 import { onLongPress } from "../ui/long_press.js";
-import { rowsOf, tickOf } from "../ui/rows.js";
+import { messagesOf, rowsOf, tickOf } from "../ui/rows.js";
 import { WindowedList } from "../ui/windowed_list.js";
 import { revealInLongText } from "./long_text.js";
 import { MessageActions } from "./message_actions.js";
@@ -150,9 +150,9 @@ export class MessageList {
     else if (excerpt.hasNewer && this.position.isNearEnd) excerpt.loadNewer();
   }
 
-  /** The messages that are at least partly in view. */
+  /** The messages that are at least partly in view. Of a run of deleted messages, only the first and the last count. */
   get inView() {
-    return this.#rows.inView.map(row => row.message).filter(message => message?.seq);
+    return this.#rows.inView.flatMap(({ message, run }) => [message, run?.at(-1)]).filter(message => message?.seq);
   }
 
   /** The seq of the message a third of the way down the viewport, matching `scrollTo`. Infinity at the bottom. */
@@ -173,19 +173,24 @@ export class MessageList {
 
   /** Returns the lowest message seq in the list that is at least `seq`, or undefined. */
   findFrom(seq) {
-    return this.#rows.items.find(({ message }) => message?.seq >= seq)?.message.seq;
+    return this.#rows.items.flatMap(messagesOf).find(message => message.seq >= seq)?.seq;
   }
 
   /** Scrolls to a message of the list, and returns its node. */
   scrollTo(seq) {
-    const node = this.#rows.drawAround(keyOf(this.#rows.items.find(({ message }) => message?.seq === seq)));
+    const node = this.#rows.drawAround(this.#keyAt(seq));
     this.position.toNode(node);
     return node;
   }
 
   /** Returns a message's element, or null if it is not currently rendered. */
   nodeOf(seq) {
-    return seq ? this.#list.querySelector(`[data-seq="${seq}"]`) : null;
+    return (seq && this.#rows.nodeOf(this.#keyAt(seq))) || null;
+  }
+
+  #keyAt(seq) {
+    const row = this.#rows.items.find(item => messagesOf(item).some(message => message.seq === seq));
+    return row && keyOf(row);
   }
 
   /** Scrolls to a message, and highlights and focuses it. */

@@ -7,7 +7,7 @@ import { meetingUrlOf } from "../client/meetings.js";
 import { hasCodes } from "../emoji/table.js";
 import { filesOf } from "../files/message_files.js";
 import { refusalText } from "../i18n/errors.js";
-import { numberText, t, tc } from "../i18n/i18n.js";
+import { numberText, t, tc, tn } from "../i18n/i18n.js";
 import { linkPreviewOf } from "../link_previews/loader.js";
 import { groupLinkerOf } from "../mentions/group_linker.js";
 import { quoteButton, repliesButton } from "../reading/quote.js";
@@ -361,7 +361,13 @@ export function drawnRow(row, context) {
   if (row.type === "divider")
     return { version: "", build: () => h("li", { class: "divider" }, h("span", {}, t("New messages"))) };
   if (row.type === "notice") return { version: row.text, build: () => h("li", { class: "notice" }, row.text) };
+  if (row.type === "deleted") return { version: row.run.length, build: () => deletedRun(row) };
   return guardedRow(row.message, message => messageRow({ ...row, message }, context));
+}
+
+function deletedRun({ seq, run }) {
+  const text = tn("{count} message deleted", "{count} messages deleted", run.length);
+  return h("li", { class: "message deleted-run", tabindex: -1, "data-seq": seq }, h("div", { class: "bubble" }, text));
 }
 
 function messageRow(row, context) {

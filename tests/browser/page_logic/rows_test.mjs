@@ -34,6 +34,18 @@ describe("rows of a conversation", () => {
     assert.deepEqual(types, ["day", "message", "message", "day", "message"]);
   });
 
+  it("collapse three or more adjacent deleted messages, except those with replies", () => {
+    const kinds = { m: {}, d: { deleted: 1 }, r: { deleted: 1, replies: 1 } };
+    const shapeOf = text =>
+      rows([...text].map((kind, i) => ({ ...said(i + 1, "ben", NOON), ...kinds[kind] })))
+        .slice(1)
+        .map(({ run, first, last }) => run?.length ?? `${first ? "(" : ""}m${last ? ")" : ""}`)
+        .join(" ");
+    assert.equal(shapeOf("mdddm"), "(m) 3 (m)");
+    assert.equal(shapeOf("ddmdd"), "(m m m m m)");
+    assert.equal(shapeOf("dddrdddd"), "3 (m) 4");
+  });
+
   it("group what one user writes within five minutes", () => {
     const groups = rows([
       said(1, "ben", NOON),

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { it } from "node:test";
 
+import { until } from "../../process/lib/wait.mjs";
 import { button, withClub } from "../support/club.mjs";
 import { chooseFiles } from "../support/files.mjs";
 import { Network } from "../support/network.mjs";
@@ -108,6 +109,20 @@ withClub("flood control", ["--search", "off", "--call-url", "https://meet.exampl
         ["The plan", 1],
       ],
     );
+  });
+
+  it("deleted messages share a row, which counts as read and is the target of a link to one of them", async () => {
+    const conv = await club.group("ann", "Spam", ["ben"]);
+    await club.say("ben", conv, "Hello");
+    const seqs = [];
+    for (let i = 0; i < 4; ++i) seqs.push(await club.say("ben", conv, "Buy"));
+    for (const seq of seqs) await club.ask("ben", "msg.delete", { conv, seq });
+    const { page } = await club.visit("ann", `#/c/${conv}/${seqs[2]}`);
+    await page.locator(".revealed:focus").getByText("4 messages deleted").waitFor();
+    await until("the read receipt", () => club.sent.some(({ op, seq }) => op === "mark.read" && seq >= seqs[3]));
+    await page.keyboard.press("ArrowUp");
+    await page.locator(".message:focus").getByText("Hello").waitFor();
+    await checkScreen(page, "deleted_run");
   });
 
   it("a ban deletes the member's messages, and says how many remain after a failure", async () => {
