@@ -21,8 +21,9 @@ const statuses = () => [
 function statusItems(store, pause, item) {
   const show = name => () => store.attempt(async () => (await import("../status/dialogs.js"))[name](store, pause));
   const pauseEnd = h("span", { class: "hint" });
+  const statusLabel = new Text();
   const items = [
-    item("smile", t("Set a status"), show("showStatusDialog")),
+    item("smile", statusLabel, show("showStatusDialog")),
     item("close", t("Clear status"), () => store.attempt(() => store.profiles.setOwn({ custom_status: {} }))),
     item("muted", t("Pause notifications"), show("showPauseDialog")),
     item("bell", h("span", { class: "me-text" }, t("Resume notifications"), pauseEnd), () =>
@@ -32,6 +33,7 @@ function statusItems(store, pause, item) {
   function draw(status, pausedUntil) {
     const end = pausedUntil ? t("Paused until {time}", { time: endTimeOf(pausedUntil, store.client.nodeTime()) }) : "";
     if (pauseEnd.textContent !== end) pauseEnd.textContent = end;
+    statusLabel.data = status ? t("Edit status") : t("Set a status");
     const mayEdit = store.may("profile");
     [mayEdit && store.may("send"), mayEdit && status, !pausedUntil, pausedUntil].forEach((isOffered, i) => {
       items[i].hidden = !isOffered || !hasVersion6(store.client);
@@ -112,12 +114,13 @@ export function accountMenu(store, { user, alerts, onSettings, onLogout }) {
   );
   const face = h("span");
   const statusText = h("span", { class: "me-status" });
-  const name = h("span", { class: "me-line" });
+  const name = h("span", { class: "me-name" });
+  const statusLine = h("span", { class: "me-line" });
   const button = h(
     "button",
     { type: "button", class: "me", popovertarget: menu.id, title: t("Account and status") },
     face,
-    h("span", { class: "me-text" }, name, statusText),
+    h("span", { class: "me-text" }, name, statusLine),
     icon("expand"),
   );
   let drawn = "";
@@ -136,11 +139,8 @@ export function accountMenu(store, { user, alerts, onSettings, onLogout }) {
     const version = JSON.stringify([shown, ownName, customStatus, pauseText]);
     if (drawn === version) return;
     drawn = version;
-    name.replaceChildren(
-      h("span", { class: "me-name" }, ownName),
-      statusBadge(customStatus),
-      until ? icon("muted") : "",
-    );
+    name.textContent = ownName;
+    statusLine.replaceChildren(statusBadge(customStatus), until ? icon("muted") : "", statusText);
     statusText.textContent = online
       ? pauseText || statuses().find(([known]) => known === status)[1]
       : t("Not connected");

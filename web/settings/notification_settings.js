@@ -1,9 +1,11 @@
 // Notification settings, both for this browser and for the whole account.
 
 import { levels } from "../alerts/level_menu.js";
+import { keepDrawn } from "../files/linked.js";
 import { t, tc } from "../i18n/i18n.js";
 import { field, problemLine, textButton } from "../ui/dialog.js";
 import { h } from "../ui/dom.js";
+import { endTimeOf } from "../ui/format.js";
 
 const MINUTE_MS = 60_000;
 const NIGHT = { from: 22 * 60, to: 7 * 60 };
@@ -75,18 +77,34 @@ function groupLevelSelect(client, level) {
   return select;
 }
 
-export function sharedSettings({ client }, alerts) {
+/** Shows the end of the current pause, if there is one. */
+function pauseLine(store, pause, problem) {
+  const end = new Text();
+  const resume = textButton(t("Resume notifications"), () => problem.attempt(() => pause.save(0)));
+  const line = h("div", { class: "settings-line" }, h("span", {}, end), resume);
+  return keepDrawn(line, store, () => {
+    const { until } = pause;
+    if (!until && resume.matches(":focus")) line.parentNode.querySelector("select")?.focus();
+    line.hidden = !until;
+    if (until) end.data = t("Paused until {time}", { time: endTimeOf(until, store.client.nodeTime()) });
+  });
+}
+
+export function sharedSettings(store, alerts) {
+  const { client } = store;
   const problem = problemLine();
-  const element = h("div", { class: "settings-fields" }, problem.element);
+  const paused = pauseLine(store, alerts.pause, problem);
+  const element = h("div", { class: "settings-fields" }, paused, problem.element);
   problem.attempt(async () => {
     if (client.state !== "online") throw new Error(t("These settings are not available offline."));
-    const { quiet_hours, hide_text, group_level = "all" } = await client.notifications();
+    const { quiet_hours, hide_text, group_level = "all", paused_until } = await client.notifications();
+    alerts.pause.take(paused_until);
     const level = groupLevelSelect(client, group_level);
     const showsText = checkbox({ ".checked": !hide_text });
     const isQuiet = checkbox({ ".checked": Boolean(quiet_hours) });
     const hours = quietHoursFields(quiet_hours ?? NIGHT);
     hours.element.hidden = !isQuiet.checked;
-    element.prepend(
+    paused.after(
       field(
         t("Default for groups"),
         level,

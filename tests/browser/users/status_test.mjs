@@ -49,6 +49,8 @@ withClub("status and pause", [], club => {
     await page.locator(".me").getByRole("img", { name: "In a meeting" }).waitFor();
     const { text, emoji, until } = await readStatus();
     assert.deepEqual([text, emoji, Math.round(minutesUntil(until) / 10)], ["In a meeting", "😀", 24]);
+    await page.getByTitle("Account and status").click();
+    await page.getByRole("menuitem", { name: "Edit status" }).waitFor();
     await club.ask("ann", "profile.set", { custom_status: {} });
   });
 
@@ -128,5 +130,17 @@ withClub("status and pause", [], club => {
     await paused.waitFor();
     await page.clock.fastForward(22_000);
     assert.equal(await paused.count(), 0);
+  });
+
+  it("Settings shows a pause, and ends it", async () => {
+    const zola = await club.visit("zola");
+    await club.ask("zola", "notifications.set", { paused_until: Date.now() + 3_600_000 });
+    await zola.choose("Settings");
+    const line = zola.page.locator(".settings-line", { hasText: "Paused until" });
+    await line.waitFor();
+    await checkScreen(zola.page, "settings_paused");
+    await button(line, "Resume notifications").click();
+    await line.waitFor({ state: "hidden" });
+    assert.ok(!(await club.ask("zola", "notifications.get")).paused_until);
   });
 });

@@ -347,6 +347,7 @@ export const IN_CHAT = {
   },
   "set a status": {
     op: "profile.set",
+    prepare: ({ club }) => club.ask("ann", "profile.set", { custom_status: {} }),
     open: [ACCOUNT, "Set a status", "Status = {id}"],
     steps: ["Save"],
     isSaved: async scene => (await findStatus(scene))?.text === scene.id,
