@@ -55,6 +55,11 @@ export function factsOf(file) {
   return `${ending ?? (file.type || t("File"))} · ${sizeText(file.size)}`;
 }
 
+/** The name marks a voice message, because the server keeps nothing else that could. It is the same in all languages. */
+export const VOICE_NAME = "Voice message";
+
+export const isVoiceMessage = file => kindOf(file) === "audio" && file.name?.replace(/\.\w+$/, "") === VOICE_NAME;
+
 /** Summarises a message that has attachments but no text, for lists and quotes. */
 export function filesText(files) {
   const arePictures = files.every(file => kindOf(file) === "picture");
@@ -62,6 +67,7 @@ export function filesText(files) {
     return arePictures
       ? tn("{count} image", "{count} images", files.length)
       : tn("{count} file", "{count} files", files.length);
+  if (isVoiceMessage(files[0])) return t("Voice message");
   return arePictures ? t("Image") : fileNameOf(files[0]);
 }
 

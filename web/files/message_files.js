@@ -2,7 +2,7 @@
 
 import { t } from "../i18n/i18n.js";
 import { h, icon } from "../ui/dom.js";
-import { boxOf, factsOf, fileNameOf, isAvif, kindOf } from "./kinds.js";
+import { boxOf, factsOf, fileNameOf, filesText, isAvif, isVoiceMessage, kindOf } from "./kinds.js";
 import { downloadLink, linkedImage, linkedPlayer } from "./linked.js";
 import { previewImageOf } from "./preview.js";
 import { showViewer } from "./viewer.js";
@@ -49,18 +49,15 @@ export function fileCard(file, store, face) {
   );
 }
 
-/** Media also gets a download card, because the browser may not support its codec. */
+/** Media also gets a download card, because the browser may not support its codec. A voice message only if it fails. */
 function playerAndCard(file, message, store) {
   const kind = kindOf(file);
-  if (!message.seq)
-    return [
-      kind !== "file" && reserveBox(h(kind, { controls: true }), file),
-      h("span", { class: "file-card" }, cardParts(file)),
-    ];
-  return [
-    kind !== "file" && reserveBox(linkedPlayer(kind, file.id, store, fileNameOf(file)), file),
-    fileCard(file, store),
-  ];
+  const card = message.seq ? fileCard(file, store) : h("span", { class: "file-card" }, cardParts(file));
+  if (kind === "file") return card;
+  const player = message.seq ? linkedPlayer(kind, file.id, store, filesText([file])) : h(kind, { controls: true });
+  card.hidden = isVoiceMessage(file) && Boolean(player.canPlayType(file.type));
+  player.addEventListener("error", () => (card.hidden = false));
+  return [reserveBox(player, file), card];
 }
 
 /** Reuses the attachments from `oldRow`, the message's previous row, so that a re-render does not stop a video. */

@@ -220,6 +220,7 @@ export class Composer {
     const [store, conv, draftKey] = [this.#store, this.#conv, this.#draftKey];
     const isOpen = () => draftKey === this.#draftKey;
     this.#isRecording = true;
+    this.#drawSendButton();
     await store.attempt(async () => {
       this.#tray.checkRoom(draftKey);
       const file = await (await import("../voice/recorder.js")).record(this.recordingBar, store, isOpen);
@@ -227,6 +228,7 @@ export class Composer {
         this.#tray.add([file], conv, draftKey);
     });
     this.#isRecording = false;
+    this.#drawSendButton();
     if (isOpen() && document.activeElement === document.body && !isTouchScreen()) this.input.focus();
   }
 
@@ -498,6 +500,7 @@ export class Composer {
   #drawSendButton() {
     const hasFiles = this.#edited ? this.#edited.files : this.#tray.hasFiles;
     this.sendButton.ariaLabel = this.#edited ? t("Save") : t("Send");
-    this.sendButton.disabled = this.#excessBytes > 0 || !(hasFiles || this.input.value.trim());
+    const waitsForRecording = this.#isRecording && !this.#edited; // the text is its caption
+    this.sendButton.disabled = waitsForRecording || this.#excessBytes > 0 || !(hasFiles || this.input.value.trim());
   }
 }

@@ -1,6 +1,7 @@
 // Records a voice message in a bar above the composer. The recording becomes an attachment of the draft, so the user
 // listens to it, sends it or removes it in the attachment tray.
 
+import { VOICE_NAME } from "../files/kinds.js";
 import { t } from "../i18n/i18n.js";
 import { textButton } from "../ui/dialog.js";
 import { h, iconButton } from "../ui/dom.js";
@@ -76,7 +77,7 @@ class Recording {
       const stream = await Promise.race([request, ended]).catch(rejectMicrophone);
       const blob = stream && (await this.#capture(new MediaRecorder(stream, options)));
       if (!blob?.size || this.#isDiscarded) return undefined;
-      return new File([blob], `${t("Voice message")}.${extension}`, { type: options.mimeType });
+      return new File([blob], `${VOICE_NAME}.${extension}`, { type: options.mimeType });
     } finally {
       this.#ended.abort();
       this.#bar.replaceChildren();

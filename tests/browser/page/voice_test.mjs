@@ -61,6 +61,10 @@ withClub("voice messages", ["--allow-origin", site.origin], club => {
   it("a recording stays in its draft when the user leaves, plays there, and plays inline once sent", async () => {
     const { ann, page, conv, title, other } = await visit();
     await recordOneSecond(page);
+    await page.locator("#composer").fill("Listen");
+    await page.keyboard.press("Enter");
+    assert.equal(await page.locator("#composer").inputValue(), "Listen");
+    await page.locator("#composer").fill("");
     await checkScreen(page, "voice-recording");
     await ann.open(other);
     await isReleased(page, 1);
@@ -74,6 +78,10 @@ withClub("voice messages", ["--allow-origin", site.origin], club => {
     await button(page, "Send").click();
     await assertPlays(page.locator(".stored audio[src]"));
     await checkScreen(page, "voice-message");
+    assert.doesNotMatch(await ann.row(title).innerText(), /Voice message\./);
+    assert.equal(await page.locator(".stored .file-card").isVisible(), false);
+    await page.locator(".stored audio").dispatchEvent("error");
+    await page.locator(".stored .file-card").waitFor();
     const [file] = (await club.ask("ben", "msg.history", { conv })).messages.at(-1).files;
     assert.match(`${file.name} ${file.type}`, /^Voice message\.\w+ audio\//);
   });

@@ -31,6 +31,7 @@ const NOT_SHOWN = [
   "Bearer ",
   "Files",
   "no pushes",
+  "Voice message", // the file name that marks a recording
   "The page belongs to another build.",
   // embed.js reports this error to the developer of the host page.
   "Conversation ",
