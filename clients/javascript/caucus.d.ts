@@ -599,8 +599,8 @@ export function baseOf(url: string): string;
 /**
  * Sends the text and the files of `message` to `conv`, as a new message of the user's own. The new message reveals
  * nothing else of its source, and mentions nobody. Its body has `forwarded: true`, unless the user lacks the `custom`
- * permission in `conv`. The files are downloaded and uploaded again, so they count towards the user's quota, and outlive
- * the original.
+ * permission in `conv`, or the text leaves no room for it. The files are downloaded and uploaded again, so they count
+ * towards the user's quota, and outlive the original.
  *
  * The message bypasses the outbox. After an error with `retry`, repeat the call with the same `cid`, of at most 60 bytes.
  * It stores nothing twice. `signal` aborts the copying of files.

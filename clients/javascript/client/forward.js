@@ -17,6 +17,20 @@ const CID_BYTES_MAX = 60;
 /** @param {string} text */
 const bytesOf = text => new TextEncoder().encode(text).length;
 
+/** @param {any} message */
+function checkMessage(message) {
+  if (typeof message !== "object" || !message) throw new TypeError("message must be an object");
+  const { body = {}, files = [] } = message;
+  if (typeof body !== "object" || !body || Array.isArray(body)) throw new TypeError("message.body must be an object");
+  /** @param {any} file */
+  const isFile = file => [file?.id, file?.name, file?.type].every(field => typeof field === "string");
+  if (!Array.isArray(files) || !files.every(isFile))
+    throw new TypeError("message.files must be an array of objects with the strings id, name and type");
+}
+
+/** @param {object} body */
+const fits = body => bytesOf(JSON.stringify(body)) <= BODY_BYTES_MAX;
+
 /** Copies files into a conversation. A repeated copy with the same `cid` yields the same file ids. */
 class FileCopies {
   #client;
@@ -104,15 +118,14 @@ export async function forward(client, conv, message, options = {}) {
   const { cid = randomId(), signal } = checkedOptions(options, "cid", "signal");
   checkedClient(client, "forward");
   checkedFields({ conv });
-  if (typeof message !== "object" || !message) throw new TypeError("message must be an object");
+  checkMessage(message);
   if (!cid || bytesOf(cid) > CID_BYTES_MAX) throw new TypeError(`cid must have 1 to ${CID_BYTES_MAX} bytes`);
   const { body, files: originals = [] } = message;
   const plain = typeof body?.text === "string" && body.text ? { text: body.text } : {};
   const marked = { ...plain, forwarded: true };
   if (!plain.text && originals.length === 0)
     throw new CaucusError("bad_request", "The message has neither text nor files to forward.");
-  if (bytesOf(JSON.stringify(marked)) > BODY_BYTES_MAX)
-    throw new CaucusError("too_large", "The message is too long to forward.");
+  if (!fits(plain)) throw new CaucusError("too_large", "The message is too long to forward.");
   const copies = new FileCopies(client, conv, signal);
   try {
     const files = [];
@@ -120,7 +133,7 @@ export async function forward(client, conv, message, options = {}) {
     throwIfAborted(signal);
     // Without `mentions`, the server would notify the users whom the text names.
     const fields = { conv, cid, mentions: [], ...(files.length > 0 && { files }) };
-    return await client.persist("msg.send", { ...fields, body: marked }).catch(error => {
+    return await client.persist("msg.send", { ...fields, body: fits(marked) ? marked : plain }).catch(error => {
       if (error.code !== "forbidden" || error.reason) throw error;
       return client.persist("msg.send", { ...fields, body: plain }); // only the marker needs the permission `custom`
     });

@@ -113,6 +113,12 @@ async def forward(ann: CaucusClient, shop: CaucusServer) -> None:
     await shop.put_conversation("a:plain", members=["ann"], rights={"custom": False})
     await ann.forward("a:plain", original)
     assert (await ann.history("a:plain"))["messages"][-1]["body"] == {"text": "@bob @here"}
+    longest = {"text": "x" * 16_370}
+    await ann.forward(source, {"body": longest})
+    assert (await ann.history(source))["messages"][-1]["body"] == longest
+    for message in {"body": None}, {"files": None}, {"files": ["id"]}, {"files": [{}]}:
+        [error] = await asyncio.gather(ann.forward(target, message), return_exceptions=True)
+        assert isinstance(error, TypeError) and 'message["' in str(error), error
 
     ack = await ann.forward(target, original, cid="again")
     assert await ann.forward(target, original, cid="again") == ack

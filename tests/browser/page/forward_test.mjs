@@ -53,6 +53,11 @@ withClub("forwarding", [], club => {
     await assert.rejects(forward(ben, target, original), { code: "message_not_found" });
     await assert.rejects(forward(ben, target, { body: { price: 4 } }), { code: "bad_request" });
     await assert.rejects(forward(ben, target, { body: { text: "é".repeat(9000) } }), { code: "too_large" });
+    for (const message of [{ body: null }, { files: null }, { files: ["id"] }, { files: [{}] }])
+      await assert.rejects(forward(ben, target, message), /^TypeError: message\.\w+ must be/);
+    const longest = { text: "x".repeat(16_370) };
+    await forward(ben, target, { body: longest });
+    assert.deepEqual((await messagesOf("ben", target)).at(-1).body, longest);
   });
 
   it("stores nothing twice on a retry, and deletes only the copies of a rejected message", async t => {

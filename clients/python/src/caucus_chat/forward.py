@@ -18,6 +18,15 @@ _CID_BYTES_MAX = 60
 """The server accepts a `cid` of 64 bytes. That of an upload is the message's, with a suffix."""
 
 
+def _check_message(message: Mapping[str, Any]) -> None:
+    checked_type(message, Mapping, "message", "a dict, such as a `message` event")
+    checked_type(message.get("body", {}), Mapping, 'message["body"]', "a dict")
+    for file in checked_type(message.get("files", []), list | tuple, 'message["files"]', "a list"):
+        checked_type(file, Mapping, 'each of message["files"]', "a dict with id, name and type")
+        for field in "id", "name", "type":
+            checked_type(file.get(field), str, f'the {field} of each of message["files"]', "a str")
+
+
 class ForwardCommands(FileCommands):
     """The method `forward`."""
 
@@ -25,13 +34,13 @@ class ForwardCommands(FileCommands):
         """Sends the text and the files of `message` to `conv`, as a new message of the user's own.
 
         The new message reveals nothing else of its source, and mentions nobody. Its body has `forwarded: True`,
-        unless the user lacks the `custom` permission in `conv`. The files are downloaded and uploaded again, so they
-        count towards the user's quota, and outlive the original.
+        unless the user lacks the `custom` permission in `conv`, or the text leaves no room for it. The files are
+        downloaded and uploaded again, so they count towards the user's quota, and outlive the original.
 
         After an error with `retry`, repeat the call with the same `cid`, of at most 60 bytes. It stores nothing twice.
         """
         checked_id(conv, "conv")
-        checked_type(message, Mapping, "message", "a dict, such as a `message` event")
+        _check_message(message)
         cid = cid_or_new(checked_type(cid, str | None, "cid", "a str"))
         if not 0 < len(cid.encode()) <= _CID_BYTES_MAX:
             raise ValueError(f"cid must have 1 to {_CID_BYTES_MAX} bytes")
@@ -41,14 +50,15 @@ class ForwardCommands(FileCommands):
         originals = message.get("files", [])
         if not plain and not originals:
             raise CaucusError("bad_request", "the message has neither text nor files to forward")
-        if len(to_json(marked)) > _BODY_BYTES_MAX:
+        if len(to_json(plain)) > _BODY_BYTES_MAX:
             raise CaucusError("too_large", "the message is too long to forward")
+        body = marked if len(to_json(marked)) <= _BODY_BYTES_MAX else plain
         fresh: list[str] = []
         try:
             files = [await self._copy_attachment(conv, file, f"{cid}.{i}", fresh) for i, file in enumerate(originals)]
             try:
                 # Without `mentions`, the server would notify the users whom the text names.
-                return await self.send(conv, marked, cid=cid, mentions=[], files=files or None)
+                return await self.send(conv, body, cid=cid, mentions=[], files=files or None)
             except CaucusError as error:
                 if error.code != "forbidden" or error.reason:
                     raise
