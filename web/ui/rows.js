@@ -1,6 +1,7 @@
 // Converts messages into timeline rows: date separators, the "New messages" divider, system messages and bubbles.
 
 import { isNotice } from "../client/entries.js";
+import { LINES_MAX } from "../reading/excerpt.js";
 import { sameDay } from "./format.js";
 import { isSilent, noticeText } from "./notices.js";
 
@@ -8,6 +9,8 @@ import { isSilent, noticeText } from "./notices.js";
 const GROUP_MS = 5 * 60_000;
 /** This many adjacent deleted messages share one row. */
 const RUN_MIN = 3;
+/** A full excerpt needs this many rows. With fewer, both ends are near the viewport, and it would page back and forth. */
+const FULL_ROWS_MIN = 50;
 
 /**
  * Returns [{type: "day", ts} | {type: "divider", seq} | {type: "notice", seq, text} |
@@ -74,15 +77,17 @@ export function rowsOf({ lines, pending, me, readUpTo, base, nameOf, thread, nod
     rows.push(row);
     previous = row;
   }
-  return collapseDeleted(rows, thread);
+  const collapsed = collapseDeleted(rows, thread);
+  const isTooShort = lines.length >= LINES_MAX && collapsed.length < FULL_ROWS_MIN;
+  return isTooShort ? collapseDeleted(rows, thread, LINES_MAX / FULL_ROWS_MIN) : collapsed;
 }
 
 /** A deleted message with replies keeps its row, which leads to its thread. */
-function collapseDeleted(rows, thread) {
+function collapseDeleted(rows, thread, runMax = Infinity) {
   const isBlank = ({ message } = {}) => message?.deleted !== undefined && !message.replies && message.seq !== thread;
   const collapsed = [];
   for (let start = 0, end = 0; start < rows.length; end = start) {
-    while (isBlank(rows[end])) ++end;
+    while (end - start < runMax && isBlank(rows[end])) ++end;
     if (end - start < RUN_MIN) {
       collapsed.push(rows[start++]);
       continue;

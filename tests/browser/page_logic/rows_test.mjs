@@ -44,6 +44,8 @@ describe("rows of a conversation", () => {
     assert.equal(shapeOf("mdddm"), "(m) 3 (m)");
     assert.equal(shapeOf("ddmdd"), "(m m m m m)");
     assert.equal(shapeOf("dddrdddd"), "3 (m) 4");
+    assert.equal(shapeOf("d".repeat(999)), "999");
+    assert.equal(shapeOf("d".repeat(1000)).split(" ").length, 50, "a full excerpt stays taller than the viewport");
   });
 
   it("group what one user writes within five minutes", () => {
