@@ -62,6 +62,8 @@ export class Store extends Users {
   /** The open conversation, if the user has looked away from it after reading everything. */
   #leftAsRead = null;
   #leaving = null;
+  /** The conversations that the user was in since the page loaded, as they were when the membership ended. */
+  former = new Map();
   #listing = null;
   #growthTimer = null;
   /** True if there has been no input for a while, so the user may be away. */
@@ -582,7 +584,8 @@ export class Store extends Users {
   }
 
   #onRemoved(one) {
-    const { conv } = one;
+    const { conv, open, _isBanned: isBanned } = one;
+    if (!one.unknown) this.former.set(conv, { isPrivate: !open, isBanned });
     this.#dividers.delete(conv);
     this.#prepared.delete(conv);
     if (conv === this.openConv) this.reading = new Reading(this);

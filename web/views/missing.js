@@ -60,7 +60,10 @@ export function missingView(store, onBack) {
     const mayPreview = store.may("start") && /^(?!d:)./.test(conv ?? "");
     requestPreview(isLoaded && mayPreview && store.client.knows("conv.preview") ? conv : null);
     // In an embedded chat, the host application decides who is in a group with a backend-chosen id (`a:`).
-    const mayJoin = mayPreview && (preview !== null || parent === window || !conv.startsWith("a:"));
+    const former = store.former.get(conv);
+    // A preview proves that the group has become public since.
+    const isShutOut = former?.isBanned || (former?.isPrivate && !preview);
+    const mayJoin = mayPreview && !isShutOut && (preview !== null || parent === window || !conv.startsWith("a:"));
     title.textContent = isLoaded ? t("You are not in this conversation") : t("Loading…");
     text.textContent = !isLoaded
       ? ""
@@ -69,11 +72,13 @@ export function missingView(store, onBack) {
             "If the group is public, you can join. If it is private or you were removed, ask one of its " +
               "admins to add you.",
           )
-        : t("The link may be invalid or out of date.");
+        : mayPreview && isShutOut
+          ? t("To join it again, ask to be added.")
+          : t("The link may be invalid or out of date.");
     join.hidden = !isLoaded || !mayJoin;
     if (!preview) return;
     title.textContent = preview.title || t("Untitled group");
-    text.textContent = t("This is a preview. Join to see new messages.");
+    if (mayJoin) text.textContent = t("This is a preview. Join to see new messages.");
   }
   return { element, draw };
 }

@@ -292,10 +292,13 @@ export class Inbox {
   takeEntry(event) {
     const { conv, seq } = event;
     const putOut = event.ev === "conv.member_removed" && event.members.includes(this.me);
+    const one = this.conversations.get(conv);
     if (!putOut) this.deliver(this.ensure(conv, seq - 1), [event]);
-    else if (seq > (this.conversations.get(conv)?.log.seen ?? 0))
+    else if (seq > (one?.log.seen ?? 0)) {
       // The user was removed from the conversation. Comparing seqs ignores an old removal that arrives after a rejoin.
+      if (one && event.from !== this.me) one._isBanned = true;
       this.drop(conv);
+    }
   }
 
   /** Handles the `msg.appended` event, which adds text to a streamed message. */

@@ -53,6 +53,8 @@ withNode("a group", scene => {
     await anna.closeGroup();
     await wasTold(ben, "You are no longer in “Lunch”.");
     await ben.row("Lunch").waitFor({ state: "detached" });
+    await ben.page.getByText("To join it again, ask to be added.").waitFor();
+    assert.equal(await ben.page.getByRole("button", { name: "Join", exact: true }).count(), 0);
     await anna.seesNotice(`You removed ${ben.name}`);
     await anna.write("Only me here");
     await anna.seesTick("Only me here", "sent");

@@ -200,9 +200,10 @@ describe("the web client", {
     await anna.leave();
   });
 
-  it("says that the user was removed, and offers to join again", { timeout: LIMIT_MS }, async () => {
+  it("offers to rejoin a public group that the user has left elsewhere", { timeout: LIMIT_MS }, async () => {
     const anna = await annaInGroup();
-    node.tellEntry(group.remove("ben", ["anna"]));
+    node.tellEntry(group.update("ben", { open: true }));
+    node.tellEntry(group.remove("anna", ["anna"]));
     await anna.page.getByText("You are no longer in “Lunch”.").waitFor();
     await anna.page.getByRole("button", { name: "Join", exact: true }).filter({ visible: true }).click();
     await anna.sees("At noon");

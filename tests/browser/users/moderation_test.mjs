@@ -75,6 +75,8 @@ withNode(
 
       await club.ask("anna", "conv.update", { members: [scene.name("clara")], role: "owner" });
       await club.ask("clara", "conv.remove", { members: [anna.name] });
+      await page.getByText("To join it again, ask to be added.").waitFor();
+      await page.reload(); // the page no longer knows of the ban
       await page.getByRole("button", { name: "Join", exact: true }).click();
       await page.getByText("Only an admin can add you to this group").waitFor();
       await club.close();
