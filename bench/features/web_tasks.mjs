@@ -282,7 +282,7 @@ const workflows = {
     await settle(data, user);
     const select = user.page.getByLabel("Slow mode");
     return {
-      run: () => select.selectOption("10").then(() => sees(user, ".notice:last-of-type", "slow mode is on")),
+      run: () => select.selectOption("10").then(() => sees(user, ".notice", "slow mode is on")),
       cleanUp: () => data.run("conv.update", { conv: data.team, slow_mode_s: 0 }),
     };
   },
