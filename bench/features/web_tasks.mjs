@@ -225,6 +225,17 @@ const workflows = {
     const posted = ".message:last-of-type:has(.tick:not(.waiting)) .join-meeting";
     return { run: () => press(user, "Post link").then(() => sees(user, posted)) };
   },
+  // This task needs the newest messages on the screen, which the next one leaves.
+  async "turn on slow mode"(data) {
+    const user = await openTab(data, "ann");
+    await user.openGroup("Settings");
+    await settle(data, user);
+    const select = user.page.getByLabel("Slow mode");
+    return {
+      run: () => select.selectOption("10").then(() => sees(user, ".notice", "slow mode is on")),
+      cleanUp: () => data.run("conv.update", { conv: data.team, slow_mode_s: 0 }),
+    };
+  },
   async "open a link to an old message"(data) {
     const user = await openTab(data, "ann");
     const seq = 1 + data.random.below(data.counts.messages / 2);
@@ -274,16 +285,6 @@ const workflows = {
         await user.page.getByRole("menuitem", { name: "Resume notifications" }).click();
         await sees(user, ".me:not(:has(.icon-muted))");
       },
-    };
-  },
-  async "turn on slow mode"(data) {
-    const user = await openTab(data, "ann");
-    await user.openGroup("Settings");
-    await settle(data, user);
-    const select = user.page.getByLabel("Slow mode");
-    return {
-      run: () => select.selectOption("10").then(() => sees(user, ".notice", "slow mode is on")),
-      cleanUp: () => data.run("conv.update", { conv: data.team, slow_mode_s: 0 }),
     };
   },
   async "ban a member and delete their messages"(data) {
