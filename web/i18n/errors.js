@@ -74,7 +74,7 @@ const IMPORT_FAILURE = /dynamically imported module|Importing a module script/;
  * Returns the user-facing message for an error. The web client's own errors are already translated. In English, the
  * server's message is used, because it is more specific.
  */
-export function errorText({ name = Error.name, code, reason, message, retry_after_ms, cause = undefined }) {
+export function errorText({ name = Error.name, code, reason, message, retry_after_ms, cause }) {
   if (name === TypeError.name && IMPORT_FAILURE.test(message))
     return t("This page could not be loaded. Please reload it.");
   const isFromBrowser = code === "disconnected" && cause; // such as "Failed to fetch"

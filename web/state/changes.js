@@ -179,7 +179,7 @@ export class Changes {
    */
   #fail({ conv, seq, id, cid, body, files, text, draftKey }, error) {
     const store = this.#store;
-    store.emit("problem", { text: errorText(error) });
+    store.emit("problem", { text: errorText(/** @type {any} */ (error)) });
     if (text === undefined) return;
     const draft = store.client.conversations.has(conv) && store.drafts?.get(draftKey);
     // The user may be typing the next message, which must not turn into an edit between two keystrokes.
