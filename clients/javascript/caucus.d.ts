@@ -580,7 +580,7 @@ export function endLogin(
 ): Promise<Account>;
 /** Exchanges a valid token for a new one. Returns {user, token, expires_ms}. */
 export function renew(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Login>;
-/** Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?}. */
+/** Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?, email_pending?}. */
 export function emailInfo(base: Addresses, session: { token: string }, fetch?: typeof globalThis.fetch): Promise<Email>;
 /**
  * Changes the password and revokes all older tokens. Returns {user, token, expires_ms}. Removes the account's email

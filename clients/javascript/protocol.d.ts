@@ -4483,6 +4483,9 @@ export interface Email {
   email_confirmed?: true;
   /** True if the user receives email about missed messages. */
   email_digests?: true;
+  /** True if the address is kept only so that its confirmation link can be requested again. It
+   * cannot receive digests. */
+  email_pending?: true;
 }
 
 /** Changes the caller's email address, or turns digests on or off. */

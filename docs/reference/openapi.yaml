@@ -6923,6 +6923,9 @@ components:
         email_digests:
           type: boolean
           description: True if the user receives email about missed messages.
+        email_pending:
+          type: boolean
+          description: True if the address is kept only so that its confirmation link can be requested again. It cannot receive digests.
     Empty:
       type: object
       description: An empty response, which indicates success.

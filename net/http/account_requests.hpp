@@ -127,6 +127,7 @@ struct account_response {
   std::optional<std::uint64_t> own_session{}; // the caller's, in `sessions`
   two_factor_facts two_factor{};
   account_email email{};
+  bool is_email_pending = false; // `email` is `credentials_row::pending_email`
 };
 
 } // namespace caucus::net

@@ -40,8 +40,7 @@ export async function emailSettings(store, session) {
   function draw(state) {
     status.textContent = statusOf(state, store.client.hello.operator);
     digests.checked = digests.defaultChecked = Boolean(state.email_digests);
-    // An address whose link could not be sent gets no digests. The server reports it like any unconfirmed address.
-    digests.disabled = !state.email || !(state.email_confirmed || state.email_digests);
+    digests.disabled = !state.email || Boolean(state.email_pending);
   }
   /** The server keeps a first address even if its link cannot be sent, but never replaces an address that way. */
   async function drawAfterFailure(address) {

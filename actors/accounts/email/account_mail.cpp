@@ -60,7 +60,9 @@ net::account_response
 account_mail::describe(const storage::credentials_row& credentials) {
   auto response = account_success(credentials.user);
   response.email = credentials.email.value_or(account_email{});
-  if (response.email.address.empty() && !credentials.pending_email.empty())
+  response.is_email_pending
+    = response.email.address.empty() && !credentials.pending_email.empty();
+  if (response.is_email_pending)
     response.email = {.address = credentials.pending_email};
   return response;
 }

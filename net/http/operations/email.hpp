@@ -13,6 +13,9 @@ struct own_email : net::account_response {
     d.object("Email", "The caller's email address, if any.");
     d.required("user", user);
     d.include(email);
+    d.optional("email_pending", is_email_pending,
+               "True if the address is kept only so that its confirmation link "
+               "can be requested again. It cannot receive digests.");
   }
 };
 

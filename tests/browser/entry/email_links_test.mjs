@@ -8,6 +8,7 @@ import { login } from "../../../clients/javascript/caucus.js";
 import { addKey, backEnd } from "../../process/lib/back_end.mjs";
 import { Node } from "../../process/lib/node.mjs";
 import { SmtpServer } from "../../process/lib/smtp.mjs";
+import { until } from "../../process/lib/wait.mjs";
 import { button } from "../support/club.mjs";
 import { command } from "../support/over_http.mjs";
 import { checkScreen } from "../support/screens.mjs";
@@ -141,7 +142,10 @@ describe("email and accounts", { timeout: LIMIT_MS }, () => {
     await sees(/Your address is still .?kim@example\.com/);
     await checkScreen(page, "address_not_changed");
     await digests.uncheck();
+    await until("the saved choice", async () => !(await ask("GET", "users/kim")).email_digests);
+    await page.reload();
     await digests.check();
+    await until("the saved choice", async () => (await ask("GET", "users/kim")).email_digests);
     await user.leave();
   });
 });

@@ -105,7 +105,7 @@ async def renew(url: Urls, token: Token) -> Login:
 
 
 async def email_info(url: Urls, token: Token) -> Email:
-    """Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?}."""
+    """Returns the user's email address, if any, as {user, email?, email_confirmed?, email_digests?, email_pending?}."""
     return cast(Email, await _ask(url, "GET", "email", bearer(token)))
 
 

@@ -3322,13 +3322,16 @@ Email = TypedDict("Email", {
     "email": NotRequired[str],
     "email_confirmed": NotRequired[Literal[True]],
     "email_digests": NotRequired[Literal[True]],
+    "email_pending": NotRequired[Literal[True]],
 })
 """The caller's email address, if any.
 
 `user`: A case-sensitive user id. `.` and `..` are not allowed.
 `email_confirmed`: True if the user or their identity provider has confirmed the
 address.
-`email_digests`: True if the user receives email about missed messages."""
+`email_digests`: True if the user receives email about missed messages.
+`email_pending`: True if the address is kept only so that its confirmation link can
+be requested again. It cannot receive digests."""
 
 Accepted = TypedDict("Accepted", {
 })
