@@ -198,7 +198,7 @@ describe("email delivery", { concurrency: true }, () => {
     await smtp.down();
     for (let i = 0; i < 4; ++i) assert.equal((await request()).code, "refused");
     await smtp.up();
-    assert.deepEqual(await request(), { user: "ann", email: "ann@example.com" });
+    assert.deepEqual(await request(), { user: "ann", email: "ann@example.com", email_pending: true });
     const { email, email_code } = (await smtp.take("ann@example.com")).fields;
     await backEnd(node, ann.token)("POST", "email/confirm", { address: email, code: email_code });
 
