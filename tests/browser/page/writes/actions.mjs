@@ -635,7 +635,8 @@ export const IN_ACCOUNT = {
     prepare: loggedIn,
     open: ["Delete account", ".removal-ways input", "Type {id} to confirm = {id}", `Your password = ${PASSWORD}`],
     steps: ["Delete account"],
-    outage: /The connection was lost/, // it first renews the login
+    // Either the renewal of the login, which comes first, or the deletion itself is refused.
+    outage: /The connection was lost|The server cannot be reached/,
     endsSession: true,
   },
 };
