@@ -6,7 +6,10 @@ import { t } from "../i18n/i18n.js";
 import { showPending } from "../ui/pending.js";
 
 /** The writes that views send with `request` or `persist`, instead of a command method. */
-const DIRECT_WRITES = { request: ["conv.mute", "notifications.set", "push.test"], persist: ["msg.send"] };
+const DIRECT_WRITES = {
+  request: ["conv.mute", "notifications.set", "push.test", "token.renew"],
+  persist: ["msg.send"],
+};
 
 /**
  * Only the latest write can be repeated: in "on, off, on", the third must be sent.

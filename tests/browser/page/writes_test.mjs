@@ -71,7 +71,7 @@ async function offline(scene, action) {
   if (action.needsConnection) assert.equal(await drive(scene, "offers", action.steps[0]), false);
   else {
     await run(scene, action.steps);
-    await checkFailed(scene, action, action.outage ?? /The server cannot be reached/);
+    await checkFailed(scene, action, /The server cannot be reached/);
   }
   await checkUnchanged(scene, action);
   assert.equal(await drive(scene, "count"), 0);

@@ -13,7 +13,7 @@
 //   spoil       what someone else does first, so that it must fail. By default, another device does the same first
 //   isQueued    it survives an outage. Other actions are refused
 //   needsConnection   its control is not offered offline
-//   refusal, outage   its own words for `forbidden`, and for being offline
+//   refusal     its own words for `forbidden`
 
 import { enableSecondFactor, startSecondFactor } from "../../../../clients/javascript/caucus.js";
 import { codeOf } from "../../../process/lib/authenticator.mjs";
@@ -635,8 +635,6 @@ export const IN_ACCOUNT = {
     prepare: loggedIn,
     open: ["Delete account", ".removal-ways input", "Type {id} to confirm = {id}", `Your password = ${PASSWORD}`],
     steps: ["Delete account"],
-    // Either the renewal of the login, which comes first, or the deletion itself is refused.
-    outage: /The connection was lost|The server cannot be reached/,
     endsSession: true,
   },
 };
