@@ -139,7 +139,8 @@ endmacro()
 if(CAF_ROOT)
   find_caf(PATHS "${CAF_ROOT}" NO_DEFAULT_PATH NO_CMAKE_FIND_ROOT_PATH)
 elseif(NOT CAUCUS_SANITIZE MATCHES "thread") # an installed CAF is not instrumented
-  find_caf()
+  # PATH has the cache's `bin`, through which CMake would take any cached variant of CAF.
+  find_caf(NO_SYSTEM_ENVIRONMENT_PATH)
 endif()
 find_package(CRaft ${craft_version} EXACT QUIET)
 if(NOT CAF_FOUND AND CAF_ROOT)
